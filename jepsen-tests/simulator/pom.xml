@@ -62,6 +62,7 @@
         <directory>${project.basedir}/../../kvstore/client/src/main/java</directory>
         <targetPath>dev/palisade/sim/sources</targetPath>
         <includes>
+          <include>dev/palisade/client/*.java</include>
           <include>dev/palisade/client/engine/**</include>
         </includes>
       </resource>

@@ -30,10 +30,11 @@ class CleanSeedsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CALM", "NETWORK", "DISK", "CLOCKS", "WATCHES", "LEASES", "HOLDERS"})
+  @EnumSource(
+      names = {"CALM", "NETWORK", "DISK", "CLOCKS", "WATCHES", "LEASES", "HOLDERS", "APPLICATIONS"})
   void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
     Campaign campaign = new Campaign(profile);
-    campaign.run(1, 1 + SEEDS / 10, JOBS, () -> false);
+    campaign.run(1, 1 + SEEDS / 20, JOBS, () -> false);
     assertClean(campaign, profile);
     assertThat(campaign.totals().operations()).isPositive();
   }

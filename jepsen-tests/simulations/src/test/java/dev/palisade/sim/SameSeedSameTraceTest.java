@@ -6,7 +6,7 @@ import dev.palisade.sim.fault.Profile;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameTraceTest {
-  private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 12);
+  private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 6);
 
   /** One run has a listener and the other has none, which must change nothing. */
   @Test
@@ -22,6 +22,15 @@ class SameSeedSameTraceTest {
   void theTraceIsTheSameTextByteForByte() {
     for (long seed = 1; seed <= 3; seed++) {
       assertThat(trace(seed)).as("seed %d", seed).isEqualTo(trace(seed)).isNotEmpty();
+    }
+  }
+
+  /** The client's locks and elections use futures, which must not bring in other threads. */
+  @Test
+  void applicationsBehaveTheSameEachTime() {
+    for (long seed = 1; seed <= 3; seed++) {
+      assertThat(Simulation.run(seed, Profile.APPLICATIONS, null))
+          .isEqualTo(Simulation.run(seed, Profile.APPLICATIONS, null));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.palisade.sim;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.DetectorSettings;
+import dev.palisade.sim.client.Applications;
 import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.SimClient;
 import dev.palisade.sim.client.SimLeaseKeeper;
@@ -62,6 +63,9 @@ public final class Simulation {
   /** Only with {@link Profile#HOLDERS} and {@link Profile#ENDURANCE}. */
   private final List<SimLeaseKeeper> holders = new ArrayList<>();
 
+  /** Only with {@link Profile#APPLICATIONS}. */
+  private final @Nullable Applications applications;
+
   private Simulation(long seed, Profile profile, Plan plan, @Nullable Consumer<String> listener) {
     Rng rng = Rng.of(seed, "settings " + profile);
     boolean clocks = profile.families().contains(Family.CLOCK) && rng.chance(0.6);
@@ -102,6 +106,7 @@ public final class Simulation {
       holders.add(new SimLeaseKeeper(world, i, load, counts));
     }
     holders.forEach(SimLeaseKeeper::start);
+    applications = profile == Profile.APPLICATIONS ? new Applications(world, counts) : null;
     if (profile == Profile.GRAY) {
       new GrayFaults(world, plan.chaosNanos()).begin();
     }
@@ -200,9 +205,13 @@ public final class Simulation {
     watchers.forEach(SimWatcher::stop);
     owners.forEach(SimLockUser::stop);
     holders.forEach(SimLeaseKeeper::stop);
-    if (!owners.isEmpty() || !holders.isEmpty()) {
+    if (applications != null) {
+      applications.finish((oracle, what, condition) -> await(oracle, 30 * SECOND, what, condition));
+    }
+    if (!owners.isEmpty() || !holders.isEmpty() || applications != null) {
       long longest = holders.stream().mapToLong(SimLeaseKeeper::longestNanos).max().orElse(0);
       await(
+          Oracle.NO_LEFTOVERS,
           longest + 20 * SECOND,
           "everything that leases hold ends with them",
           this::isNothingOwned);
@@ -241,11 +250,15 @@ public final class Simulation {
   }
 
   private void await(long limitNanos, String what, BooleanSupplier condition) {
+    await(Oracle.PROGRESS, limitNanos, what, condition);
+  }
+
+  private void await(Oracle oracle, long limitNanos, String what, BooleanSupplier condition) {
     long deadline = world.scheduler().nowNanos() + limitNanos;
     while (!condition.getAsBoolean()) {
       if (world.scheduler().nowNanos() >= deadline) {
         throw new Violation(
-            Oracle.PROGRESS,
+            oracle,
             "no success within "
                 + limitNanos / SECOND
                 + " s without faults; waited for: "

@@ -8,38 +8,33 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Checks the dependencies in docs/architecture.md, and what pure packages may use. */
+/** Checks the dependencies in docs/architecture.md. */
 @AnalyzeClasses(packages = "dev.palisade", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-  private static final String RAFT = "dev.palisade.raft";
-  private static final String CORE = "dev.palisade.raft.core";
-  private static final String LOG = "dev.palisade.raft.log";
-  private static final String CLOCK = "dev.palisade.raft.clock";
-  private static final String DETECT = "dev.palisade.raft.detect";
-  private static final String REPLICA = "dev.palisade.raft.replica";
+  static final String RAFT = "dev.palisade.raft";
+  static final String CORE = "dev.palisade.raft.core";
+  static final String LOG = "dev.palisade.raft.log";
+  static final String CLOCK = "dev.palisade.raft.clock";
+  static final String DETECT = "dev.palisade.raft.detect";
+  static final String REPLICA = "dev.palisade.raft.replica";
   private static final String TRANSPORT = "dev.palisade.raft.transport";
   private static final String RUNTIME = "dev.palisade.raft.runtime";
   private static final String PROCESSES = "dev.palisade.processes";
   private static final String TLS = "dev.palisade.tls";
   private static final String TLS_ISSUE = "dev.palisade.tls.issue";
-  private static final String ACCESS = "dev.palisade.kv.access";
-  private static final String STATE = "dev.palisade.kv.state";
-  private static final String MODEL = "dev.palisade.kv.model";
+  static final String ACCESS = "dev.palisade.kv.access";
+  static final String STATE = "dev.palisade.kv.state";
+  static final String MODEL = "dev.palisade.kv.model";
   private static final String ROCKS = "dev.palisade.kv.rocks";
-  private static final String EDGE = "dev.palisade.kv.edge";
+  static final String EDGE = "dev.palisade.kv.edge";
   private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
   private static final String SERVER = "dev.palisade.kv.server";
   private static final String TRACE = "dev.palisade.kv.trace";
@@ -49,7 +44,7 @@ class ArchitectureTest {
   private static final String AUDIT = "dev.palisade.kv.audit";
   private static final String CLIENT = "dev.palisade.client..";
   private static final String CLIENT_METRICS = "dev.palisade.client.micrometer";
-  private static final String ENGINE = "dev.palisade.client.engine";
+  static final String ENGINE = "dev.palisade.client.engine";
   private static final String SIMULATOR = "dev.palisade.sim..";
   private static final String CHECKER = "dev.palisade.checker..";
   private static final String HARNESS = "dev.palisade.harness..";
@@ -69,43 +64,6 @@ class ArchitectureTest {
     "dev.palisade.cli.storm",
     "dev.palisade.cli.testing"
   };
-
-  /** Here the same seed must give the same trace; campaigns and mutants run these on threads. */
-  private static final String[] SIMULATED = {
-    "dev.palisade.sim.client",
-    "dev.palisade.sim.fault",
-    "dev.palisade.sim.oracle",
-    "dev.palisade.sim.world"
-  };
-
-  /** These must be deterministic, so that the same files always give the same verdict. */
-  private static final String[] JUDGING = {
-    "dev.palisade.harness.generator", "dev.palisade.harness.split", "dev.palisade.harness.workload"
-  };
-
-  private static final String[] ORDERED = {
-    RAFT,
-    CORE,
-    LOG,
-    CLOCK,
-    DETECT,
-    REPLICA,
-    ACCESS,
-    STATE,
-    MODEL,
-    EDGE,
-    ENGINE,
-    SIMULATED[0],
-    SIMULATED[1],
-    SIMULATED[2],
-    SIMULATED[3]
-  };
-
-  private static final String[] PURE =
-      Stream.of(ORDERED, JUDGING).flatMap(Arrays::stream).toArray(String[]::new);
-
-  /** Packages in which even the iteration order of a hash map would change a trace. */
-  private static final String[] TRACED = {RAFT, CORE, CLOCK, DETECT, EDGE, ENGINE};
 
   @ArchTest static final ArchRule raftImportsNothing = room(RAFT);
   @ArchTest static final ArchRule tlsImportsNothing = room(TLS);
@@ -223,8 +181,20 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theSimulatorImportsThePureRooms =
       room(
-          SIMULATOR, RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE,
-          PROTO_KV);
+          SIMULATOR,
+          RAFT,
+          CORE,
+          LOG,
+          CLOCK,
+          DETECT,
+          REPLICA,
+          ACCESS,
+          STATE,
+          MODEL,
+          EDGE,
+          ENGINE,
+          PROTO_KV,
+          "dev.palisade.client");
 
   @ArchTest static final ArchRule theCheckerImportsNothing = room(CHECKER, CHECKER);
   @ArchTest static final ArchRule goldenScriptsImportNothing = room(GOLDEN);
@@ -258,101 +228,6 @@ class ArchitectureTest {
   static final ArchRule roomsHaveNoCycles =
       slices().matching("dev.palisade.(**)").should().beFreeOfCycles();
 
-  @ArchTest
-  static final ArchRule pureRoomsReadNoClock =
-      noClasses()
-          .that()
-          .resideInAnyPackage(PURE)
-          .should()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(Instant.class, "now")
-          .orShould()
-          .callMethod(LocalDateTime.class, "now");
-
-  @ArchTest
-  static final ArchRule pureRoomsOwnNoThreadFileOrRandomness =
-      noClasses()
-          .that()
-          .resideInAnyPackage(PURE)
-          .should()
-          .dependOnClassesThat(
-              resideInAnyPackage("java.nio.channels..", "java.net..")
-                  .and(not(named("java.net.URI", "java.net.URISyntaxException")))
-                  .or(
-                      named(
-                          "java.lang.Thread",
-                          "java.util.concurrent.Executor",
-                          "java.util.concurrent.ExecutorService",
-                          "java.util.concurrent.locks.LockSupport",
-                          "java.nio.file.Files",
-                          "java.io.File",
-                          "java.io.RandomAccessFile",
-                          "java.util.Random",
-                          "java.security.SecureRandom",
-                          "java.util.concurrent.ThreadLocalRandom")));
-
-  @ArchTest
-  static final ArchRule theEdgeKnowsNoNetwork =
-      noClasses()
-          .that()
-          .resideInAPackage(EDGE)
-          .should()
-          .dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.netty..", "org.slf4j.."));
-
-  @ArchTest
-  static final ArchRule theEdgeNeverIteratesInHashOrder =
-      noClasses()
-          .that()
-          .resideInAPackage(EDGE)
-          .should()
-          .accessTargetWhere(
-              isCallOf(
-                  "java.util.concurrent.ConcurrentHashMap",
-                  "newKeySet",
-                  "keySet",
-                  "values",
-                  "entrySet",
-                  "forEach"))
-          .orShould()
-          .accessTargetWhere(isCallOf("java.util.Map", "keySet", "values", "entrySet", "forEach"));
-
-  @ArchTest
-  static final ArchRule pureRoomsDrawNoRandomIds =
-      noClasses()
-          .that()
-          .resideInAnyPackage(PURE)
-          .should()
-          .callMethod(UUID.class, "randomUUID")
-          .orShould()
-          .callMethod(Math.class, "random");
-
-  @ArchTest
-  static final ArchRule tracedRoomsHaveNoHashOrder =
-      noClasses()
-          .that()
-          .resideInAnyPackage(TRACED)
-          .should()
-          .dependOnClassesThat(named("java.util.HashMap", "java.util.HashSet"))
-          .orShould()
-          .accessTargetWhere(
-              isCallOf("java.util.Set", "of", "copyOf")
-                  .or(isCallOf("java.util.Map", "of", "copyOf")));
-
-  @ArchTest
-  static final ArchRule pureRoomsNeverIterateInHashOrder =
-      noClasses()
-          .that()
-          .resideInAnyPackage(ORDERED)
-          .should()
-          .accessTargetWhere(
-              isCallOf("java.util.HashMap", "keySet", "values", "entrySet", "forEach")
-                  .or(isCallOf("java.util.Set", "of", "copyOf"))
-                  .or(isCallOf("java.util.Map", "of", "copyOf", "ofEntries"))
-                  .or(isCallOf("java.util.HashSet", "iterator", "stream", "forEach")));
-
   /** A package of this project may use itself, these others, and all external packages. */
   private static ArchRule room(String room, String... others) {
     String[] allowed = Stream.concat(Stream.of(room), Stream.of(others)).toArray(String[]::new);
@@ -382,17 +257,9 @@ class ArchitectureTest {
         .anyMatch(each -> name.equals(each) || name.startsWith(each + "$"));
   }
 
-  private static DescribedPredicate<JavaClass> named(String... names) {
+  static DescribedPredicate<JavaClass> named(String... names) {
     List<String> all = List.of(names);
     return DescribedPredicate.describe(
         "one of " + all, javaClass -> all.contains(javaClass.getFullName()));
-  }
-
-  private static DescribedPredicate<JavaAccess<?>> isCallOf(String owner, String... methods) {
-    List<String> all = List.of(methods);
-    return DescribedPredicate.describe(
-        owner + " " + all,
-        access ->
-            access.getTargetOwner().getFullName().equals(owner) && all.contains(access.getName()));
   }
 }

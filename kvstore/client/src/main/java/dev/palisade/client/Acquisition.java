@@ -1,11 +1,11 @@
 package dev.palisade.client;
 
+import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.AwaitResponse;
 import dev.palisade.proto.kv.FenceState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +22,9 @@ final class Acquisition {
   /** However short the wait is, a free lock is not refused while the cluster elects a leader. */
   private static final Duration LEAST_TIME_TO_ANSWER = Duration.ofSeconds(2);
 
+  /** How long after the end of the wait the last answer of the leader may arrive. */
+  private static final Duration LAST_ANSWER = Duration.ofMillis(500);
+
   private static final Duration MOST_TIME_TO_ANSWER = Duration.ofDays(1);
   private static final long PAUSE_MILLIS = 100;
 
@@ -29,7 +32,8 @@ final class Acquisition {
   private final KeptLeases leases;
   private final String lock;
   private final AcquireOptions options;
-  private final long startNanos = System.nanoTime();
+  private final Platform platform;
+  private final long startNanos;
   private final CompletableFuture<LockHandle> result = new CompletableFuture<>();
 
   private Acquisition(Calls calls, KeptLeases leases, String lock, AcquireOptions options) {
@@ -37,6 +41,8 @@ final class Acquisition {
     this.leases = leases;
     this.lock = lock;
     this.options = options;
+    platform = leases.platform();
+    startNanos = platform.nanoTime();
   }
 
   /**
@@ -60,7 +66,7 @@ final class Acquisition {
               .map(wait -> longer(wait, LEAST_TIME_TO_ANSWER))
               .orElse(longer(options.ttl(), most));
     }
-    Duration left = shorter(most, MOST_TIME_TO_ANSWER).minusNanos(System.nanoTime() - startNanos);
+    Duration left = shorter(most, MOST_TIME_TO_ANSWER).minusNanos(platform.nanoTime() - startNanos);
     return longer(left, Duration.ofMillis(1));
   }
 
@@ -75,7 +81,9 @@ final class Acquisition {
   private void askForLease() {
     if (!result.isDone()) {
       Duration atMost = shorter(timeToAnswer(), calls.defaultTimeout());
-      leases.grant(LeaseRequests.grant(options.ttl(), atMost)).whenComplete(this::onLease);
+      leases
+          .grant(LeaseRequests.grant(platform, options.ttl(), atMost))
+          .whenComplete(this::onLease);
     }
   }
 
@@ -106,16 +114,12 @@ final class Acquisition {
 
   /** Fails, or asks again after a pause if that may help and the caller waits for that long. */
   private void failOrRepeat(Throwable failure, boolean mayHelp, Runnable request) {
-    long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS);
+    long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, platform);
     if (mayHelp && !options.waitsNot() && pauseMillis < timeToAnswer().toMillis()) {
-      after(pauseMillis, request);
+      platform.after(pauseMillis, request);
     } else {
       result.completeExceptionally(failure);
     }
-  }
-
-  private static void after(long millis, Runnable request) {
-    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(request);
   }
 
   /** If the outcome of this request is unknown, another one could queue twice. */
@@ -158,15 +162,19 @@ final class Acquisition {
       return;
     }
     Duration atMost = left.compareTo(LONGEST_WAIT) < 0 ? left : LONGEST_WAIT;
+    Duration timeout = atMost.plus(LockRequests.SPARE);
+    if (options.waitLimit().isPresent()) {
+      timeout = shorter(timeout, shorter(left, timeout).plus(LAST_ANSWER));
+    }
     calls
-        .start(LockRequests.await(lock, ticket, atMost))
+        .start(LockRequests.await(lock, ticket, atMost, timeout))
         .whenComplete((answer, why) -> onTurn(lease, ticket, state, answer, why));
   }
 
   private Duration remainingWait() {
     return options
         .waitLimit()
-        .map(limit -> limit.minusNanos(System.nanoTime() - startNanos))
+        .map(limit -> limit.minusNanos(platform.nanoTime() - startNanos))
         .orElse(LONGEST_WAIT);
   }
 
@@ -180,9 +188,9 @@ final class Acquisition {
       if (Refusals.isTemporary(failure)) {
         long pauseMillis =
             Math.min(
-                Refusals.pauseMillis(failure, PAUSE_MILLIS),
+                Refusals.pauseMillis(failure, PAUSE_MILLIS, platform),
                 Math.max(0, remainingWait().toMillis()));
-        after(pauseMillis, () -> await(lease, ticket, before));
+        platform.after(pauseMillis, () -> await(lease, ticket, before));
       } else {
         result.completeExceptionally(failure);
       }
@@ -216,7 +224,7 @@ final class Acquisition {
     var unused =
         leases
             .renewals()
-            .start(LockRequests.await(lock, ticket, Duration.ZERO))
+            .start(LockRequests.await(lock, ticket, Duration.ZERO, LockRequests.SPARE))
             .thenAccept(
                 answer -> {
                   if (answer.getToken() == 0) {

@@ -1,8 +1,7 @@
 package dev.palisade.client;
 
 import dev.palisade.client.engine.Call;
-import dev.palisade.client.transport.Dispatcher;
-import dev.palisade.client.transport.Loop;
+import dev.palisade.client.engine.EngineThread;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -20,7 +19,7 @@ final class Calls {
   /** The largest message that the server accepts. */
   private static final int MAX_BYTES = 4 << 20;
 
-  private final Dispatcher dispatcher;
+  private final EngineThread thread;
   private final Duration defaultTimeout;
   private final Capacity capacity;
   private final @Nullable Executor callbacks;
@@ -35,16 +34,22 @@ final class Calls {
   private volatile @Nullable CallListener listener;
 
   Calls(
-      Dispatcher dispatcher,
+      EngineThread thread,
       Duration defaultTimeout,
       Capacity capacity,
       @Nullable Executor callbacks,
       Consumer<Acknowledgement> acknowledgements) {
-    this.dispatcher = dispatcher;
+    this.thread = thread;
     this.defaultTimeout = defaultTimeout;
     this.capacity = capacity;
     this.callbacks = callbacks;
     this.acknowledgements = acknowledgements;
+  }
+
+  /** Calls without limits or listeners, whose futures complete on the engine's thread. */
+  static Calls unlimited(EngineThread thread, Duration defaultTimeout) {
+    Capacity all = new Capacity(Capacity.MAX_OPERATIONS, Capacity.MAX_BYTES);
+    return new Calls(thread, defaultTimeout, all, null, ignored -> {});
   }
 
   /** Asks the nodes for the stages of each call from now on. */
@@ -62,17 +67,12 @@ final class Calls {
   }
 
   /** The thread that receives the answers. */
-  Loop loop() {
-    return dispatcher.loop();
-  }
-
-  /** Sends a call to which the limits do not apply. */
-  void submit(Call call) {
-    dispatcher.submit(call);
+  EngineThread thread() {
+    return thread;
   }
 
   void close() {
-    dispatcher.close();
+    thread.close();
   }
 
   /** Starts a call; refuses it at once if too many are in flight. */
@@ -81,7 +81,7 @@ final class Calls {
     if (request.bytes > MAX_BYTES) {
       pending.future.completeExceptionally(pending.notSent(tooLarge(request)));
     } else if (capacity.tryAcquire(request.bytes)) {
-      dispatcher.submit(pending);
+      thread.submit(pending);
     } else {
       pending.future.completeExceptionally(pending.notSent(full(request)));
     }
@@ -109,7 +109,7 @@ final class Calls {
               new RefusedException(request.what() + ": interrupted before it was sent", interrupt))
           .withStackOfCaller();
     }
-    dispatcher.submit(pending);
+    thread.submit(pending);
     return await(pending.future, request.what(), request.kind);
   }
 
@@ -138,7 +138,7 @@ final class Calls {
    * Whether the caller may wait for an answer. Only the thread that receives the answers may not.
    */
   boolean mayWait() {
-    return !dispatcher.loop().isCurrent();
+    return !thread.isCurrent();
   }
 
   /** Refuses a blocking call on the thread that receives its answer. */
@@ -191,7 +191,7 @@ final class Calls {
     Pending(Request<T> request) {
       super(
           request.kind,
-          System.nanoTime() + timeoutOf(request).toNanos(),
+          thread.timers().nanoTime() + timeoutOf(request).toNanos(),
           request.bytes,
           request.patience().toNanos());
       this.request = request;

@@ -27,7 +27,7 @@ public final class Elections {
    * @param election 1 to 256 bytes of UTF-8; also the name of its fence
    * @param candidate up to 256 bytes that observers see
    */
-  public Candidacy join(String election, String candidate, ElectionListener listener) {
+  public Leadership join(String election, String candidate, ElectionListener listener) {
     return join(election, AcquireOptions.standard().holder(candidate), listener);
   }
 
@@ -37,14 +37,14 @@ public final class Elections {
    * @param options the TTL, the candidate's name and its probes; the others do not apply. While a
    *     probe fails, the candidate does not stand for election
    */
-  public Candidacy join(String election, AcquireOptions options, ElectionListener listener) {
+  public Leadership join(String election, AcquireOptions options, ElectionListener listener) {
     AcquireOptions campaign =
         AcquireOptions.ttl(options.ttl()).holder(options.holder()).renewWhile(options.probe());
-    Candidacy candidacy =
-        new Candidacy(
+    Leadership leadership =
+        new Leadership(
             locks, calls, leases, Utf8.checked("election name", election), campaign, listener);
-    candidacy.campaign();
-    return candidacy;
+    leadership.campaign();
+    return leadership;
   }
 
   /** The current leader; empty if there is none. */
@@ -67,6 +67,6 @@ public final class Elections {
    */
   public Flow.Publisher<Optional<Leader>> observe(String election) {
     Utf8.checked("election name", election);
-    return subscriber -> new Observation(calls, leases.callbacks(), election, subscriber).begin();
+    return subscriber -> new Observation(calls, leases.platform(), election, subscriber).begin();
   }
 }

@@ -301,9 +301,9 @@ public final class FencedLock implements Lock {
   }
 
   private void leaveUnlessHeld(CompletableFuture<LockHandle> pending) {
-    pending.cancel(false);
     Hold current = hold;
     if (current == null || current.owner != Thread.currentThread()) {
+      Handover.abandon(pending, LockHandle::closeAsync);
       turn.release();
     }
   }

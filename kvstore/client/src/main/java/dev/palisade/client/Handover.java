@@ -29,4 +29,14 @@ final class Handover {
         });
     return result;
   }
+
+  /**
+   * Gives up a resource for which a caller no longer waits. Cancelling is not enough: the resource
+   * may have arrived since the caller was interrupted, and the client would renew it permanently.
+   */
+  static <T> void abandon(CompletableFuture<T> pending, Consumer<T> giveBack) {
+    if (!pending.cancel(false)) {
+      var unused = pending.thenAccept(giveBack);
+    }
+  }
 }

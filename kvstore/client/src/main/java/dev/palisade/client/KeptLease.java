@@ -4,7 +4,6 @@ import dev.palisade.client.engine.ClockReading;
 import dev.palisade.client.engine.LeaseKeeper;
 import dev.palisade.client.engine.LeaseLoss;
 import dev.palisade.client.engine.LeaseWindow;
-import dev.palisade.client.transport.Clocks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -65,7 +64,7 @@ final class KeptLease implements LeaseKeeper.Holder {
   Duration remaining() {
     return lossNow() != null || revoked != null
         ? Duration.ZERO
-        : Duration.ofNanos(window.remainingNanos(Clocks.read()));
+        : Duration.ofNanos(window.remainingNanos(leases.platform().clocks()));
   }
 
   boolean isHeld() {
@@ -77,7 +76,7 @@ final class KeptLease implements LeaseKeeper.Holder {
     if (loss.isDone()) {
       return loss.join();
     }
-    ClockReading now = Clocks.read();
+    ClockReading now = leases.platform().clocks();
     LeaseLoss byTheClock = window.lossAt(now);
     return byTheClock == null ? null : LossReason.of(byTheClock);
   }

@@ -1,18 +1,16 @@
 package dev.palisade.client;
 
 import dev.palisade.client.engine.Call;
+import dev.palisade.client.engine.EngineThread;
 import dev.palisade.client.engine.LeaseKeeper;
-import dev.palisade.client.transport.Clocks;
+import dev.palisade.client.engine.Platform;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +20,14 @@ import org.jspecify.annotations.Nullable;
  * them. Safe for many threads.
  */
 final class KeptLeases implements AutoCloseable {
-  /** This many callbacks of holders may block at the same time; further ones wait. */
-  private static final int CALLBACK_THREADS = 64;
-
-  private static final long IDLE_SECONDS = 10;
   private static final long CLOSE_MILLIS = 250;
   private static final long PAUSE_MILLIS = 100;
 
   private final Calls calls;
-  private final Supplier<Calls> openConnection;
-  private final Executor callbacks = callbackThreads();
-  private final Set<KeptLease> live = ConcurrentHashMap.newKeySet();
+  private final Supplier<EngineThread> openConnection;
+  private final Platform platform;
+  private final Set<KeptLease> live =
+      new ConcurrentSkipListSet<>(Comparator.comparingLong(KeptLease::id));
 
   private @Nullable Calls renewals;
   private @Nullable LeaseKeeper keeper;
@@ -41,32 +36,19 @@ final class KeptLeases implements AutoCloseable {
   /**
    * @param openConnection opens a connection without a session
    */
-  KeptLeases(Calls calls, Supplier<Calls> openConnection) {
+  KeptLeases(Calls calls, Supplier<EngineThread> openConnection, Platform platform) {
     this.calls = calls;
     this.openConnection = openConnection;
+    this.platform = platform;
   }
 
-  /** These threads end when they are idle, and do not keep the process alive. */
-  private static Executor callbackThreads() {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            CALLBACK_THREADS,
-            CALLBACK_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "palisade-leases");
-              thread.setDaemon(true);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
+  Platform platform() {
+    return platform;
   }
 
   /** Runs the callbacks of holders, which may block for a while. */
   Executor callbacks() {
-    return callbacks;
+    return platform::callBack;
   }
 
   /** What a listener throws goes where uncaught exceptions go: nobody else would see it. */
@@ -109,8 +91,9 @@ final class KeptLeases implements AutoCloseable {
   /** The calls of the connection for renewals. */
   synchronized Calls renewals() {
     if (renewals == null) {
-      renewals = openConnection.get();
-      keeper = new LeaseKeeper(renewals.loop(), Clocks::read, renewals::submit);
+      EngineThread thread = openConnection.get();
+      renewals = Calls.unlimited(thread, calls.defaultTimeout());
+      keeper = new LeaseKeeper(thread.timers(), platform::clocks, thread::submit);
       if (closed) {
         renewals.close();
       }
@@ -126,9 +109,7 @@ final class KeptLeases implements AutoCloseable {
   }
 
   void onKeepersThread(Runnable task, Runnable ifClosed) {
-    try {
-      renewals().loop().execute(task);
-    } catch (RejectedExecutionException ended) {
+    if (!renewals().thread().offer(task)) {
       ifClosed.run();
     }
   }
@@ -146,7 +127,7 @@ final class KeptLeases implements AutoCloseable {
   CompletableFuture<Boolean> revoke(KeptLease lease) {
     forget(lease);
     Duration atMost = lease.ttl().plus(calls.defaultTimeout());
-    return revoke(lease.id(), System.nanoTime() + atMost.toNanos());
+    return revoke(lease.id(), platform.nanoTime() + atMost.toNanos());
   }
 
   private CompletableFuture<Boolean> revoke(long lease, long untilNanos) {
@@ -154,13 +135,12 @@ final class KeptLeases implements AutoCloseable {
         .start(LeaseRequests.revoke(lease, Call.Kind.REPEATABLE))
         .exceptionallyCompose(
             failure -> {
-              if (!Refusals.isTemporary(failure) || untilNanos - System.nanoTime() < 0) {
+              if (!Refusals.isTemporary(failure) || untilNanos - platform.nanoTime() < 0) {
                 return CompletableFuture.failedFuture(failure);
               }
-              long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS);
+              long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, platform);
               return CompletableFuture.supplyAsync(
-                      () -> revoke(lease, untilNanos),
-                      CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS))
+                      () -> revoke(lease, untilNanos), task -> platform.after(pauseMillis, task))
                   .thenCompose(again -> again);
             });
   }

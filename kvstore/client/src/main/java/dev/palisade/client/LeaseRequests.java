@@ -3,7 +3,7 @@ package dev.palisade.client;
 import dev.palisade.client.engine.Call;
 import dev.palisade.client.engine.ClockReading;
 import dev.palisade.client.engine.LeaseWindow;
-import dev.palisade.client.transport.Clocks;
+import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
 import dev.palisade.proto.kv.ListLeasesRequest;
@@ -33,18 +33,19 @@ final class LeaseRequests {
     return ttl;
   }
 
-  static Request<Granted> grant(Duration ttl) {
-    return grant(ttl, Optional.empty());
+  static Request<Granted> grant(Platform platform, Duration ttl) {
+    return grant(platform, ttl, Optional.empty());
   }
 
   /**
    * @param atMost the call ends after this long
    */
-  static Request<Granted> grant(Duration ttl, Duration atMost) {
-    return grant(ttl, Optional.of(atMost));
+  static Request<Granted> grant(Platform platform, Duration ttl, Duration atMost) {
+    return grant(platform, ttl, Optional.of(atMost));
   }
 
-  private static Request<Granted> grant(Duration ttl, Optional<Duration> timeout) {
+  private static Request<Granted> grant(
+      Platform platform, Duration ttl, Optional<Duration> timeout) {
     GrantLeaseRequest grant =
         GrantLeaseRequest.newBuilder().setTtlMillis(requireTtl(ttl).toMillis()).build();
     return new Request<>(Result.OutcomeCase.GRANT_LEASE, Call.Kind.MUTATION, timeout, grant) {
@@ -53,14 +54,14 @@ final class LeaseRequests {
       @Override
       void fill(Operation.Builder operation) {
         if (firstSent == null) {
-          firstSent = Clocks.read(); // A later attempt may get the answer to the first one.
+          firstSent = platform.clocks(); // A later attempt may get the answer to the first one.
         }
         operation.setGrantLease(grant);
       }
 
       @Override
       Granted read(Result result) {
-        ClockReading sent = firstSent == null ? Clocks.read() : firstSent;
+        ClockReading sent = firstSent == null ? platform.clocks() : firstSent;
         return new Granted(
             result.getGrantLease().getLease(),
             new LeaseWindow(sent, result.getGrantLease().getTtlMillis() * 1_000_000));

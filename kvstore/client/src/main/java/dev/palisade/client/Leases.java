@@ -29,15 +29,18 @@ public final class Leases {
     CompletableFuture<Lease> granted = grantAsync(ttl);
     try {
       return calls.await(granted, "lease grant", Call.Kind.REPEATABLE);
-    } finally {
-      granted.cancel(false); // After an interrupt: the lease is given back when it comes.
+    } catch (RuntimeException failure) {
+      Handover.abandon(granted, Lease::closeAsync);
+      throw failure;
     }
   }
 
   /** As {@link #grant}. If the future is cancelled, the lease ends. */
   public CompletableFuture<Lease> grantAsync(Duration ttl) {
     return Handover.of(
-        kept.grant(LeaseRequests.grant(ttl)), lease -> new Lease(lease, calls), Lease::closeAsync);
+        kept.grant(LeaseRequests.grant(kept.platform(), ttl)),
+        lease -> new Lease(lease, calls),
+        Lease::closeAsync);
   }
 
   /**
@@ -45,11 +48,13 @@ public final class Leases {
    * {@link #renew}. Returns its id.
    */
   public long grantUnrenewed(Duration ttl) {
-    return calls.await(LeaseRequests.grant(ttl)).lease();
+    return calls.await(LeaseRequests.grant(kept.platform(), ttl)).lease();
   }
 
   public CompletableFuture<Long> grantUnrenewedAsync(Duration ttl) {
-    return calls.start(LeaseRequests.grant(ttl)).thenApply(LeaseRequests.Granted::lease);
+    return calls
+        .start(LeaseRequests.grant(kept.platform(), ttl))
+        .thenApply(LeaseRequests.Granted::lease);
   }
 
   /** Gives a lease its full time to live again. Returns false if it has ended. */

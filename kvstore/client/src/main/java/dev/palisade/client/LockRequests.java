@@ -20,7 +20,7 @@ import java.util.Optional;
 /** The requests about locks and elections. */
 final class LockRequests {
   /** What the leader may need beyond the time for which it holds an answer back. */
-  private static final Duration SPARE = Duration.ofSeconds(10);
+  static final Duration SPARE = Duration.ofSeconds(10);
 
   private LockRequests() {}
 
@@ -67,8 +67,9 @@ final class LockRequests {
    * Asks for a place in the queue; the leader answers when it no longer waits.
    *
    * @param atMost the answer comes after this long in any case
+   * @param timeout the call ends after this long without an answer
    */
-  static Request<AwaitResponse> await(String lock, long ticket, Duration atMost) {
+  static Request<AwaitResponse> await(String lock, long ticket, Duration atMost, Duration timeout) {
     AwaitRequest await =
         AwaitRequest.newBuilder()
             .setLock(lock)
@@ -76,7 +77,7 @@ final class LockRequests {
             .setAtMostMillis((int) atMost.toMillis())
             .build();
     return new Request<>(
-        Result.OutcomeCase.AWAIT, Call.Kind.REPEATABLE, Optional.of(atMost.plus(SPARE)), await) {
+        Result.OutcomeCase.AWAIT, Call.Kind.REPEATABLE, Optional.of(timeout), await) {
       @Override
       void fill(Operation.Builder operation) {
         operation.setAwait(await);

@@ -36,8 +36,9 @@ public final class Locks {
     CompletableFuture<LockHandle> handle = acquireAsync(name, options);
     try {
       return calls.await(handle, "lock '" + name + "'", Call.Kind.REPEATABLE);
-    } finally {
-      handle.cancel(false); // After an interrupt: the place, or the lock, is given back.
+    } catch (RuntimeException failure) {
+      Handover.abandon(handle, LockHandle::closeAsync);
+      throw failure;
     }
   }
 

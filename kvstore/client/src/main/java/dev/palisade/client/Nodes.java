@@ -109,17 +109,17 @@ public final class Nodes {
    * @param to a voter; 0 for the one whose log is most complete
    * @throws NotLeaderException if the node does not lead; the exception may name the leader
    */
-  public Leadership transferLeadership(String endpoint, int to) {
+  public ClusterLeader transferLeadership(String endpoint, int to) {
     return calls.await(transferLeadershipAsync(endpoint, to), "leadership transfer", MUTATION);
   }
 
-  public CompletableFuture<Leadership> transferLeadershipAsync(String endpoint, int to) {
-    Answer<TransferLeadershipResponse, Leadership> answer =
+  public CompletableFuture<ClusterLeader> transferLeadershipAsync(String endpoint, int to) {
+    Answer<TransferLeadershipResponse, ClusterLeader> answer =
         new Answer<>(
             "leadership transfer",
             endpoint,
             MUTATION,
-            response -> new Leadership(response.getLeader(), response.getTerm()));
+            response -> new ClusterLeader(response.getLeader(), response.getTerm()));
     stub(endpoint)
         .transferLeadership(TransferLeadershipRequest.newBuilder().setTo(to).build(), answer);
     return answer.future;

@@ -1,12 +1,10 @@
 package dev.palisade.client;
 
+import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.ObserveResponse;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +16,7 @@ final class Observation implements Flow.Subscription {
   private static final long PAUSE_MILLIS = 250;
 
   private final Calls calls;
-  private final Executor callbacks;
+  private final Platform platform;
   private final String election;
   private final Flow.Subscriber<? super Optional<Leader>> subscriber;
 
@@ -31,11 +29,11 @@ final class Observation implements Flow.Subscription {
 
   Observation(
       Calls calls,
-      Executor callbacks,
+      Platform platform,
       String election,
       Flow.Subscriber<? super Optional<Leader>> subscriber) {
     this.calls = calls;
-    this.callbacks = callbacks;
+    this.platform = platform;
     this.election = election;
     this.subscriber = subscriber;
   }
@@ -71,7 +69,7 @@ final class Observation implements Flow.Subscription {
         last == null
             ? LockRequests.observe(election, ObserveResponse.getDefaultInstance(), Duration.ZERO)
             : LockRequests.observe(election, last, LONGEST_WAIT);
-    calls.start(question).whenCompleteAsync(this::onAnswer, callbacks);
+    calls.start(question).whenCompleteAsync(this::onAnswer, platform::callBack);
   }
 
   private void onAnswer(ObserveResponse answer, @Nullable Throwable failure) {
@@ -86,9 +84,7 @@ final class Observation implements Flow.Subscription {
     } else if (!Refusals.isTemporary(failure)) {
       end(failure);
     } else if (wantsMore()) {
-      CompletableFuture.delayedExecutor(
-              Refusals.pauseMillis(failure, PAUSE_MILLIS), TimeUnit.MILLISECONDS)
-          .execute(this::ask);
+      platform.after(Refusals.pauseMillis(failure, PAUSE_MILLIS, platform), this::ask);
     }
   }
 

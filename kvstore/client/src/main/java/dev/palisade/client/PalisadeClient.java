@@ -29,19 +29,13 @@ public final class PalisadeClient implements AutoCloseable {
   private final Roles roles;
   private final Quotas quotas;
   private final WatchDispatcher watches;
-  private final KeptLeases kept;
-  private final Leases leases;
-  private final Locks locks;
-  private final Elections elections;
+  private final Ownership ownership;
 
-  PalisadeClient(Dispatcher dispatcher, WatchDispatcher watches, Calls calls, KeptLeases kept) {
+  PalisadeClient(Dispatcher dispatcher, WatchDispatcher watches, Calls calls, Ownership ownership) {
     this.dispatcher = dispatcher;
     this.calls = calls;
     this.watches = watches;
-    this.kept = kept;
-    leases = new Leases(calls, kept);
-    locks = new Locks(calls, kept);
-    elections = new Elections(locks, calls, kept);
+    this.ownership = ownership;
     fences = new Fences(calls);
     roles = new Roles(calls);
     quotas = new Quotas(calls);
@@ -275,17 +269,17 @@ public final class PalisadeClient implements AutoCloseable {
 
   /** Leases, which this client renews. */
   public Leases leases() {
-    return leases;
+    return ownership.leases();
   }
 
   /** Locks with a queue and fencing tokens. */
   public Locks locks() {
-    return locks;
+    return ownership.locks();
   }
 
   /** Elections of one leader among several candidates. */
   public Elections elections() {
-    return elections;
+    return ownership.elections();
   }
 
   /** Roles and principals: who may do what. */
@@ -317,7 +311,7 @@ public final class PalisadeClient implements AutoCloseable {
   @Override
   public void close() {
     watches.close();
-    kept.close();
+    ownership.close();
     dispatcher.close();
   }
 }

@@ -1,8 +1,10 @@
 package dev.palisade.client;
 
 import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.engine.EngineThread;
 import dev.palisade.client.transport.Dispatcher;
 import dev.palisade.client.transport.Identity;
+import dev.palisade.client.transport.JvmPlatform;
 import dev.palisade.client.transport.WatchDispatcher;
 import dev.palisade.tls.Tls;
 import java.io.IOException;
@@ -228,21 +230,14 @@ public final class PalisadeClientBuilder {
       calls.observedBy(callListener);
     }
     return new PalisadeClient(
-        dispatcher, watches, calls, new KeptLeases(calls, renewals(identity)));
+        dispatcher, watches, calls, new Ownership(calls, renewals(identity), new JvmPlatform()));
   }
 
   /** Renewals and releases need no session: they can be sent as often as necessary. */
-  private Supplier<Calls> renewals(Identity identity) {
+  private Supplier<EngineThread> renewals(Identity identity) {
     EngineSettings settings = settings(0);
-    Duration patience = timeout;
     String proxy = httpProxy;
-    return () ->
-        new Calls(
-            new Dispatcher(settings, proxy, identity),
-            patience,
-            new Capacity(Capacity.MAX_OPERATIONS, Capacity.MAX_BYTES),
-            null,
-            ignored -> {});
+    return () -> new Dispatcher(settings, proxy, identity);
   }
 
   private EngineSettings settings(long sessionMillis) {

@@ -1,8 +1,8 @@
 package dev.palisade.client;
 
+import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FencedDetail;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Converts errors from the wire format to exceptions. */
 final class Refusals {
@@ -83,14 +83,12 @@ final class Refusals {
    *
    * @param leastMillis the pause after other failures
    */
-  static long pauseMillis(Throwable failure, long leastMillis) {
+  static long pauseMillis(Throwable failure, long leastMillis, Platform platform) {
     long asked =
         failure instanceof OverloadedException
             ? ((OverloadedException) failure).retryAfter().toMillis()
             : 0;
-    return asked <= leastMillis
-        ? leastMillis
-        : ThreadLocalRandom.current().nextLong(asked, 2 * asked);
+    return asked <= leastMillis ? leastMillis : platform.between(asked, 2 * asked);
   }
 
   private static FencedException fenced(String message, FencedDetail detail) {

@@ -51,11 +51,11 @@ final class ElectionsTest {
     client.elections().observe("job").subscribe(new Names(seen));
     until("nobody leads at first", () -> seen.equals(List.of("nobody")));
     List<String> heard = new CopyOnWriteArrayList<>();
-    Candidacy candidacy = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
+    Leadership leadership = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
     until("the first leads", () -> seen.equals(List.of("nobody", "n1")));
     until("it is told", () -> heard.equals(List.of("elected")));
-    assertThat(candidacy.isLeader()).isTrue();
-    candidacy.close();
+    assertThat(leadership.isLeader()).isTrue();
+    leadership.close();
     until("nobody leads again", () -> seen.equals(List.of("nobody", "n1", "nobody")));
     assertThat(store.leases()).isZero();
   }
@@ -63,20 +63,20 @@ final class ElectionsTest {
   @Test
   void aCandidateThatLosesItsLeaseIsRevokedBeforeItIsElectedAgain() {
     List<String> heard = new CopyOnWriteArrayList<>();
-    Candidacy candidacy = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
+    Leadership leadership = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
     until("it leads", () -> heard.size() == 1);
     store.endAll();
     until("it leads again", () -> heard.equals(List.of("elected", "revoked ENDED", "elected")));
-    candidacy.close();
+    leadership.close();
     until("nothing is left", () -> store.leases() == 0 && store.places() == 0);
   }
 
   @Test
   void aResignationWhoseRequestFailsIsSentAgainUntilTheLeadershipHasEnded() {
-    Candidacy candidacy =
+    Leadership leadership =
         client.elections().join("job", BRIEF.holder("n1"), new Diary(new CopyOnWriteArrayList<>()));
-    until("it leads", candidacy::isLeader);
-    long before = candidacy.token().orElseThrow().token();
+    until("it leads", leadership::isLeader);
+    long before = leadership.token().orElseThrow().token();
     boolean[] refused = new boolean[1];
     node.follow(
         operation -> {
@@ -86,21 +86,21 @@ final class ElectionsTest {
           }
           return store.apply(operation);
         });
-    candidacy.resign();
+    leadership.resign();
     until(
         "it leads again, with another token",
-        () -> candidacy.token().filter(token -> token.token() > before).isPresent());
+        () -> leadership.token().filter(token -> token.token() > before).isPresent());
     assertThat(node.received(REVOKE_LEASE)).hasSizeGreaterThan(1);
     assertThat(store.places()).isEqualTo(1);
   }
 
   @Test
   void aReconnectMakesNoSecondLeader() {
-    Candidacy first =
+    Leadership first =
         client.elections().join("job", BRIEF.holder("n1"), new Diary(new CopyOnWriteArrayList<>()));
     until("the first leads", first::isLeader);
     FenceToken token = first.token().orElseThrow();
-    Candidacy second =
+    Leadership second =
         client.elections().join("job", BRIEF.holder("n2"), new Diary(new CopyOnWriteArrayList<>()));
     until("the second waits", () -> store.places() == 2);
     node.breakStreams();
@@ -121,12 +121,12 @@ final class ElectionsTest {
                     Error.newBuilder().setCode(ErrorCode.NOT_ALLOWED).setMessage("no such right"))
                 : store.apply(operation));
     List<String> heard = new CopyOnWriteArrayList<>();
-    Candidacy candidacy = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
+    Leadership leadership = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
     until("it hears of it", () -> heard.size() == 1);
     assertThat(heard.get(0)).startsWith("refused AccessDeniedException: ").endsWith("such right");
     until("nothing is left", () -> store.leases() == 0);
     assertThat(node.received(ACQUIRE)).hasSize(1);
-    assertThat(candidacy.isLeader()).isFalse();
+    assertThat(leadership.isLeader()).isFalse();
   }
 
   /** The store refuses the first attempt as invalid, and says that the fence is of this kind. */
@@ -149,10 +149,10 @@ final class ElectionsTest {
   void aCandidateThatMeetsALimitOfTheStoreTriesAgainUntilItLeads() {
     refuseTheFirstAttempt("limit of 10,000 waiters reached", FenceKind.MINTED);
     List<String> heard = new CopyOnWriteArrayList<>();
-    Candidacy candidacy = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
+    Leadership leadership = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
     until("it hears something", () -> !heard.isEmpty());
     assertThat(heard).containsExactly("elected");
-    assertThat(candidacy.isLeader()).isTrue();
+    assertThat(leadership.isLeader()).isTrue();
   }
 
   @Test
@@ -163,20 +163,20 @@ final class ElectionsTest {
                 ? Scripts.error(operation, Error.newBuilder().setCode(ErrorCode.TOO_LARGE))
                 : store.apply(operation));
     List<String> heard = new CopyOnWriteArrayList<>();
-    Candidacy candidacy = client.elections().join("job", BRIEF, new Diary(heard));
+    Leadership leadership = client.elections().join("job", BRIEF, new Diary(heard));
     until("it hears something", () -> !heard.isEmpty());
     assertThat(heard.get(0)).startsWith("refused TooLargeException: ");
-    assertThat(candidacy.isLeader()).isFalse();
+    assertThat(leadership.isLeader()).isFalse();
   }
 
   @Test
   void aCandidateForTheFenceOfAnotherSystemHearsThatItCannotLead() {
     refuseTheFirstAttempt("the fence is external", FenceKind.EXTERNAL);
     List<String> heard = new CopyOnWriteArrayList<>();
-    Candidacy candidacy = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
+    Leadership leadership = client.elections().join("job", BRIEF.holder("n1"), new Diary(heard));
     until("it hears something", () -> !heard.isEmpty());
     assertThat(heard.get(0)).startsWith("refused InvalidRequestException: ").endsWith("external");
-    assertThat(candidacy.isLeader()).isFalse();
+    assertThat(leadership.isLeader()).isFalse();
   }
 
   @Test
@@ -189,16 +189,16 @@ final class ElectionsTest {
           return healthy.get();
         };
     List<String> heard = new CopyOnWriteArrayList<>();
-    try (Candidacy candidacy =
+    try (Leadership leadership =
         client.elections().join("job", BRIEF.renewWhile(probe), new Diary(heard))) {
-      until("it leads", candidacy::isLeader);
+      until("it leads", leadership::isLeader);
       healthy.set(false);
       until("it is revoked", () -> heard.equals(List.of("elected", "revoked PROBE_FAILED")));
       int before = asked.get();
       until("it could stand again", () -> asked.get() > before + 1);
       assertThat(node.received(ACQUIRE)).hasSize(1);
       healthy.set(true);
-      until("it leads again", candidacy::isLeader);
+      until("it leads again", leadership::isLeader);
     }
   }
 
@@ -216,9 +216,9 @@ final class ElectionsTest {
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, thrown) -> reported.add(String.valueOf(thrown.getMessage())));
-    try (Candidacy candidacy = client.elections().join("job", BRIEF, careless)) {
+    try (Leadership leadership = client.elections().join("job", BRIEF, careless)) {
       until("it is reported", () -> reported.contains("a defect of the listener"));
-      assertThat(candidacy.isLeader()).isTrue();
+      assertThat(leadership.isLeader()).isTrue();
       store.endAll();
       until("it hears that it was revoked", () -> heard.contains("revoked ENDED"));
     } finally {

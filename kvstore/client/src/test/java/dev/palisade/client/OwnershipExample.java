@@ -84,7 +84,7 @@ final class OwnershipExample {
             scheduler.stop();
           }
         };
-    try (Candidacy candidacy = client.elections().join("scheduler", "node-7", listener)) {
+    try (Leadership leadership = client.elections().join("scheduler", "node-7", listener)) {
       serveRequests();
       Optional<Leader> leader = client.elections().leader("scheduler");
       System.out.println(leader.map(Leader::name).orElse("nobody") + " leads");

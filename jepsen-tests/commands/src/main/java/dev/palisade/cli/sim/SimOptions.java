@@ -20,7 +20,8 @@ final class SimOptions {
           "Which faults occur: calm, network, membership, disk, clocks, gray (nodes fail"
               + " partially), storm (more load than the cluster can handle) or everything. Or what"
               + " clients do during the faults: watches (they watch changes), leases (they take"
-              + " leases and locks), holders (they keep leases on machines that pause and sleep) or"
+              + " leases and locks), holders (they keep leases on machines that pause and sleep),"
+              + " applications (they use the Java client's locks and elections on such machines) or"
               + " endurance (they keep thousands of leases for several minutes) (default:"
               + " ${DEFAULT-VALUE}).")
   private Profile profile = Profile.EVERYTHING;

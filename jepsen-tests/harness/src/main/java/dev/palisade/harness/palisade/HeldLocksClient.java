@@ -2,9 +2,9 @@ package dev.palisade.harness.palisade;
 
 import dev.palisade.checker.history.OpType;
 import dev.palisade.client.AcquireOptions;
-import dev.palisade.client.Candidacy;
 import dev.palisade.client.ElectionListener;
 import dev.palisade.client.FenceToken;
+import dev.palisade.client.Leadership;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
@@ -87,7 +87,7 @@ final class HeldLocksClient implements Client {
 
   private Hold lead(String key) throws InterruptedException, TimeoutException {
     CompletableFuture<FenceToken> elected = new CompletableFuture<>();
-    Candidacy candidacy =
+    Leadership leadership =
         client
             .elections()
             .join(
@@ -105,12 +105,12 @@ final class HeldLocksClient implements Client {
     try {
       FenceToken token = elected.get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
       // The client may lose leadership and win the next election, which gives it a new token.
-      BooleanSupplier isSure = () -> candidacy.token().filter(token::equals).isPresent();
-      return new Hold(token, isSure, candidacy::close);
+      BooleanSupplier isSure = () -> leadership.token().filter(token::equals).isPresent();
+      return new Hold(token, isSure, leadership::close);
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     } catch (TimeoutException notElected) {
-      candidacy.close();
+      leadership.close();
       throw notElected;
     }
   }

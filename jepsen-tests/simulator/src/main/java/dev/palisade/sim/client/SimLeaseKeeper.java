@@ -11,7 +11,6 @@ import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.sim.oracle.LeaseOracle;
 import dev.palisade.sim.world.Rng;
-import dev.palisade.sim.world.SimClock;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.List;
@@ -43,13 +42,9 @@ public final class SimLeaseKeeper {
 
   private static final long MILLI = 1_000_000;
   private static final long CALL_NANOS = 3_000 * MILLI;
-  private static final int MOST_DRIFT_PPM = 500;
 
   /** The most requests for leases that are in flight at the same time. */
   private static final int AT_ONCE = 50;
-
-  /** The keeper compares the clocks once a second, and ignores differences of up to a second. */
-  private static final long NOTICES_SLEEP_NANOS = 2_200 * MILLI;
 
   private final World world;
   private final Load load;
@@ -60,14 +55,8 @@ public final class SimLeaseKeeper {
   private final ClientEngine engine;
   private final LeaseKeeper keeper;
 
-  /**
-   * Whether the machine sleeps; otherwise, its wall clock is stepped. It never does both, because a
-   * clock that was set back can hide a sleep.
-   */
-  private final boolean sleeps;
-
+  private final MachineFaults faults;
   private final TreeMap<Long, Held> held = new TreeMap<>();
-  private long sleptUntilNanos;
   private int asked;
   private boolean stopping;
 
@@ -77,11 +66,8 @@ public final class SimLeaseKeeper {
     this.name = "h" + number;
     this.rng = Rng.of(world.seed(), "holder " + number);
     this.holders = world.oracles().holders();
-    this.sleeps = rng.chance(0.5);
-    long driftPpm = rng.between(-MOST_DRIFT_PPM, MOST_DRIFT_PPM + 1);
-    machine =
-        new ClientMachine(
-            world.scheduler(), new SimClock(world.scheduler(), driftPpm, 0), this::resumed);
+    faults = new MachineFaults(world, name, rng, this::resumed);
+    machine = faults.machine();
     engine =
         new ClientEngine(
             new EngineSettings(
@@ -103,12 +89,13 @@ public final class SimLeaseKeeper {
   /** Takes the first leases soon. */
   public void start() {
     machine.schedule(this::takeLeases, rng.around(300 * MILLI));
-    disturbLater();
+    faults.start(load.faultEveryMillis);
   }
 
   /** Stops renewing. */
   public void stop() {
     stopping = true;
+    faults.stop();
     List.copyOf(held.values()).forEach(Held::forget);
   }
 
@@ -158,29 +145,6 @@ public final class SimLeaseKeeper {
     lease.kept = keeper.keep(lease.id, window, lease);
     holders.renewed(lease.id, name, window.ttlNanos(), machine.timeOf(window.sent()));
     holders.claimed(lease.id, lease);
-  }
-
-  private void disturbLater() {
-    world.scheduler().after(rng.around(load.faultEveryMillis * MILLI), this::disturb);
-  }
-
-  private void disturb() {
-    if (stopping) {
-      return;
-    }
-    long nanos = 1 + rng.around(rng.pick(List.of(100L, 500L, 2_000L)) * MILLI);
-    if (rng.chance(0.5)) {
-      world.trace().note(name + " is paused");
-      machine.pause(nanos);
-    } else if (sleeps) {
-      world.trace().note(name + " sleeps");
-      machine.sleep(nanos);
-      sleptUntilNanos = world.scheduler().nowNanos() + nanos;
-    } else {
-      world.trace().note(name + " has its clock set");
-      machine.setClock(rng.chance(0.5) ? nanos / MILLI : -nanos / MILLI);
-    }
-    disturbLater();
   }
 
   /** Before it does anything else, the process may check whether it still has its leases. */
@@ -242,10 +206,9 @@ public final class SimLeaseKeeper {
         return "relies on it for another " + sureNanos / 1_000 + " µs";
       }
       long now = world.scheduler().nowNanos();
-      boolean hasSlept = now - sleptUntilNanos < NOTICES_SLEEP_NANOS;
       // The answer to a grant may come so late that the keeper finds out at once.
       boolean isNew = now - keptNanos < MILLI;
-      return hasSlept || isNew || machine.isCatchingUp() ? null : "was not told";
+      return isNew || faults.delaysNews() ? null : "was not told";
     }
   }
 }

@@ -50,6 +50,7 @@ public final class AppliedLog {
   private final Elections elections;
   private final LeaseOracle holders;
   private final TokenEnds tokenEnds = new TokenEnds();
+  private final Claims claims = new Claims(outcomes::tokens);
   private @Nullable Membership membership;
 
   AppliedLog(Elections elections, LeaseOracle holders) {
@@ -206,6 +207,7 @@ public final class AppliedLog {
     }
     timeline.applied(entry, outcomes.revision());
     tokenEnds.applied(outcomes::fence, outcomes.revision());
+    claims.check();
     if (outcomes.revision() > revisionBefore) {
       tookEffect(index, request.command(), outcome);
       changes.applied(outcomes.revision(), request.command(), outcome);
@@ -326,6 +328,11 @@ public final class AppliedLog {
     } else if (asOf != 0 && answer instanceof Query.Answer.Ranged(_, var revision)) {
       timeline.answered(asOf, revision);
     }
+  }
+
+  /** What applications believe about their locks. */
+  public Claims claims() {
+    return claims;
   }
 
   /** When tokens ended. */

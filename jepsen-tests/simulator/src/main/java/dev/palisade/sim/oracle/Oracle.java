@@ -36,6 +36,8 @@ public enum Oracle {
   HOLDERS_KNOW("a holder relies on its lease no longer than the store keeps it"),
   MUTUAL_EXCLUSION("no two clients can rely on the same exclusive lock at the same time"),
   QUEUE_ORDER("a lock is granted in the order in which clients asked for it"),
+  NO_LEFTOVERS("no lease and no place in a queue outlasts the work of its client"),
+  OBSERVERS("observers of an election see leaders in order, and learn when nobody leads"),
   EVACUATION(
       "a leader that fails hands over at most once a minute, and never to a node that fails"),
   ACCUSATION("a node does not accuse others of what its own pause caused"),

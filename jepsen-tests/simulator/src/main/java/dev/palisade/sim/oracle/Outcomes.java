@@ -38,6 +38,11 @@ final class Outcomes {
     return model.fence(name);
   }
 
+  /** The tokens of all holders of a lock. */
+  List<Long> tokens(String lock) {
+    return model.tokens(lock);
+  }
+
   /** The ids of all leases. */
   List<Long> leases() {
     return model.leases();

@@ -67,7 +67,8 @@ public final class SimClock implements TimeSource {
 
   /** The first simulated time at which the monotonic clock shows at least this value. */
   public long trueTimeOf(long monotonicNanos) {
-    long guess = monotonicNanos - driftOf(monotonicNanos) + suspendedNanos;
+    long unstoppedNanos = monotonicNanos + suspendedNanos;
+    long guess = unstoppedNanos - driftOf(unstoppedNanos);
     while (drifted(guess) < monotonicNanos) {
       guess += 1 + (monotonicNanos - drifted(guess)) / 2;
     }

@@ -8,10 +8,10 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.AcquireOptions;
-import dev.palisade.client.Candidacy;
 import dev.palisade.client.ElectionListener;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.Leader;
+import dev.palisade.client.Leadership;
 import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RefusedException;
@@ -175,7 +175,7 @@ public final class ElectCommand implements Callable<Integer> {
             refusals.add(refusal);
           }
         };
-    try (Candidacy candidacy =
+    try (Leadership leadership =
         client.elections().join(election, AcquireOptions.ttl(ttl).holder(name), listener)) {
       throw refusals.take(); // Otherwise until Ctrl-C.
     }

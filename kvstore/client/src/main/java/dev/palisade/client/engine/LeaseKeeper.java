@@ -37,6 +37,9 @@ public final class LeaseKeeper {
   /** How often the clocks are compared, to notice that the machine slept. */
   private static final long GLANCE_NANOS = 1_000_000_000;
 
+  /** Between two glances, the clocks drift apart by less than this unless the machine sleeps. */
+  private static final long SHORTEST_SLEEP_NANOS = 2_000_000;
+
   private static final long LONGEST_PAUSE_NANOS = 250_000_000;
 
   private final Timers timers;
@@ -99,13 +102,13 @@ public final class LeaseKeeper {
       }
     }
 
-    private void schedule() {
-      long end = window.safeUntilNanos();
+    private void schedule(ClockReading now) {
+      long end = now.monotonicNanos() + window.remainingNanos(now);
       dueNanos = renewing || renewalNanos - end > 0 ? end : renewalNanos;
       byDue.add(this);
     }
 
-    private void renewed(LeaseWindow next) {
+    private void renewed(LeaseWindow next, ClockReading now) {
       if (!ended) {
         byDue.remove(this);
         renewing = false;
@@ -117,18 +120,18 @@ public final class LeaseKeeper {
             next.safeUntilNanos());
         window = next;
         renewalNanos = next.renewalNanos();
-        schedule();
+        schedule(now);
         holder.renewed(next);
       }
     }
 
     /** Tries again soon; its end stays where it was. */
-    private void retry(long nowNanos) {
+    private void retry(ClockReading now) {
       if (!ended) {
         byDue.remove(this);
         renewing = false;
-        renewalNanos = nowNanos + Math.min(window.ttlNanos() / 20, LONGEST_PAUSE_NANOS);
-        schedule();
+        renewalNanos = now.monotonicNanos() + Math.min(window.ttlNanos() / 20, LONGEST_PAUSE_NANOS);
+        schedule(now);
       }
     }
   }
@@ -150,7 +153,7 @@ public final class LeaseKeeper {
       lastGlance = clocks.get();
     }
     Kept kept = new Kept(lease, window, holder);
-    kept.schedule();
+    kept.schedule(clocks.get());
     wakeForNext();
     return kept;
   }
@@ -180,22 +183,24 @@ public final class LeaseKeeper {
     wakeForNext();
   }
 
-  /** Keeps K1. */
+  /** Keeps K1. A sleep that a lease survives still brings its end closer. */
   private void loseWhatIsOver(ClockReading now) {
-    boolean slept = now.jumpNanosSince(lastGlance) > LeaseWindow.NOTICEABLE_JUMP_NANOS;
+    boolean slept = now.jumpNanosSince(lastGlance) > SHORTEST_SLEEP_NANOS;
     lastGlance = now;
-    List<Kept> over = new ArrayList<>();
+    List<Kept> doubtful = new ArrayList<>();
     for (Kept kept : byDue) {
       if (!slept && kept.dueNanos - now.monotonicNanos() > 0) {
         break;
       }
-      if (kept.window.lossAt(now) != null) {
-        over.add(kept);
-      }
+      doubtful.add(kept);
     }
-    for (Kept kept : over) {
+    for (Kept kept : doubtful) {
       LeaseLoss loss = kept.window.lossAt(now);
-      kept.lose(kept.unwanted || loss == null ? LeaseLoss.PROBE_FAILED : loss);
+      if (loss != null) {
+        kept.lose(kept.unwanted ? LeaseLoss.PROBE_FAILED : loss);
+      } else if (byDue.remove(kept)) {
+        kept.schedule(now);
+      }
     }
   }
 
@@ -207,7 +212,7 @@ public final class LeaseKeeper {
       }
       kept.unwanted = !kept.holder.wantsRenewal();
       if (kept.unwanted) {
-        kept.retry(now.monotonicNanos());
+        kept.retry(now);
         continue;
       }
       if (kept.ended) {
@@ -215,7 +220,7 @@ public final class LeaseKeeper {
       }
       byDue.remove(kept);
       kept.renewing = true;
-      kept.schedule();
+      kept.schedule(now);
       batch.add(kept);
       if (batch.size() == MAX_LEASES) {
         sender.accept(new Renewal(batch));
@@ -271,11 +276,12 @@ public final class LeaseKeeper {
     @Override
     protected void answered(Result result) {
       List<Long> ended = result.getRenewLeases().getEndedList();
+      ClockReading now = clocks.get();
       for (Kept kept : leases) {
         if (!ended.isEmpty() && ended.contains(kept.lease)) {
           kept.lose(LeaseLoss.ENDED);
         } else {
-          kept.renewed(new LeaseWindow(sent, kept.window.ttlNanos()));
+          kept.renewed(new LeaseWindow(sent, kept.window.ttlNanos()), now);
         }
       }
       wakeForNext();
@@ -292,7 +298,7 @@ public final class LeaseKeeper {
     }
 
     private void tryAgain() {
-      long now = timers.nanoTime();
+      ClockReading now = clocks.get();
       leases.forEach(kept -> kept.retry(now));
       wakeForNext();
     }

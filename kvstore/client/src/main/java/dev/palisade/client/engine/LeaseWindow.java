@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LeaseWindow(ClockReading sent, long ttlNanos) {
   /** A difference between the clocks that no adjustment explains. */
-  static final long NOTICEABLE_JUMP_NANOS = 1_000_000_000;
+  private static final long NOTICEABLE_JUMP_NANOS = 1_000_000_000;
 
   /**
    * Clocks that are adjusted gradually drift apart by one part in 2,000; up to twice that does not

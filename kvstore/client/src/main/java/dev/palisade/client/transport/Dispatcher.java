@@ -5,6 +5,8 @@ import dev.palisade.client.engine.Circuits;
 import dev.palisade.client.engine.ClientEngine;
 import dev.palisade.client.engine.EngineCounts;
 import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.client.engine.EngineThread;
+import dev.palisade.client.engine.Timers;
 import dev.palisade.tls.Tls;
 import java.util.Map;
 import java.util.Queue;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * loop takes all waiting calls and sends them in one batch. More calls arrive while it works, and
  * these form the next batch. No call waits for a batch to fill.
  */
-public final class Dispatcher implements AutoCloseable {
+public final class Dispatcher implements EngineThread, AutoCloseable {
   private static final long CLOSE_MILLIS = 250;
 
   private final Loop loop = new Loop();
@@ -51,23 +53,39 @@ public final class Dispatcher implements AutoCloseable {
             new GrpcStreams(loop, channels));
   }
 
-  /** Sends the call, and ends it by its deadline. Any thread may call this. */
+  @Override
   public void submit(Call call) {
     if (closed) {
       call.rejectAsClosed();
       return;
     }
     inbox.add(call);
-    if (!awake.get() && awake.compareAndSet(false, true)) {
-      try {
-        loop.execute(drain);
-      } catch (RejectedExecutionException closing) {
-        rejectInbox();
-      }
+    if (!awake.get() && awake.compareAndSet(false, true) && !offer(drain)) {
+      rejectInbox();
     }
     if (closed) {
       rejectInbox();
     }
+  }
+
+  @Override
+  public boolean offer(Runnable task) {
+    try {
+      loop.execute(task);
+      return true;
+    } catch (RejectedExecutionException closing) {
+      return false;
+    }
+  }
+
+  @Override
+  public Timers timers() {
+    return loop;
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return loop.isCurrent();
   }
 
   /** The state of the circuit breaker of each endpoint that was tried. */

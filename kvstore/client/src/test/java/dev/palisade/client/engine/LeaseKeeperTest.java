@@ -118,6 +118,15 @@ final class LeaseKeeperTest {
   }
 
   @Test
+  void aShortSleepBringsTheNewsOfALossForwardByItsLength() {
+    Holder holder = grant(1, 10_000);
+    time.passMillis(4_500);
+    sleptMillis = 800;
+    time.passMillis(10_000);
+    assertThat(holder.heard).containsExactly("NOT_RENEWED at 9100");
+  }
+
+  @Test
   void aHolderWhoseProbeFailsIsNotRenewedForEver() {
     Holder holder = grant(1, TTL);
     holder.healthy = false;

@@ -1,9 +1,9 @@
 package dev.palisade.guards.boot;
 
 import dev.palisade.client.AcquireOptions;
-import dev.palisade.client.Candidacy;
 import dev.palisade.client.ElectionListener;
 import dev.palisade.client.FenceToken;
+import dev.palisade.client.Leadership;
 import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RefusedException;
@@ -38,7 +38,7 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   private final transient Supplier<AcquireOptions> options;
 
   /** By election; null until all beans exist. Guarded by itself. */
-  private final transient Map<String, Optional<Candidacy>> candidacies = new TreeMap<>();
+  private final transient Map<String, Optional<Leadership>> leaderships = new TreeMap<>();
 
   /** By election: why the store refused this instance. */
   private final transient Map<String, RefusedException> refusals = new ConcurrentHashMap<>();
@@ -80,19 +80,19 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
       throw new IllegalStateException(
           "@FencedLeader on " + method + ": a method that is skipped cannot return a primitive");
     }
-    synchronized (candidacies) {
-      candidacies.putIfAbsent(leader.value(), Optional.empty());
+    synchronized (leaderships) {
+      leaderships.putIfAbsent(leader.value(), Optional.empty());
     }
   }
 
   @Override
   public void afterSingletonsInstantiated() {
-    synchronized (candidacies) {
-      candidacies.replaceAll((election, none) -> Optional.of(join(election)));
+    synchronized (leaderships) {
+      leaderships.replaceAll((election, none) -> Optional.of(join(election)));
     }
   }
 
-  private Candidacy join(String election) {
+  private Leadership join(String election) {
     return client.get().elections().join(election, options.get(), new Refusals(election));
   }
 
@@ -120,8 +120,8 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   private void requireNoRefusal(String election) {
     RefusedException refusal = refusals.remove(election);
     if (refusal != null) {
-      synchronized (candidacies) {
-        candidacies.computeIfPresent(election, (name, refused) -> Optional.of(join(name)));
+      synchronized (leaderships) {
+        leaderships.computeIfPresent(election, (name, refused) -> Optional.of(join(name)));
       }
       throw new IllegalStateException(
           "this instance cannot lead in '" + election + "': " + refusal.getMessage(), refusal);
@@ -134,8 +134,8 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
             AnnotatedElementUtils.findMergedAnnotation(invocation.getMethod(), FencedLeader.class));
     requireNoRefusal(leader.value());
     Optional<FenceToken> token;
-    synchronized (candidacies) {
-      token = candidacies.getOrDefault(leader.value(), Optional.empty()).flatMap(Candidacy::token);
+    synchronized (leaderships) {
+      token = leaderships.getOrDefault(leader.value(), Optional.empty()).flatMap(Leadership::token);
     }
     if (token.isEmpty()) {
       return null;
@@ -155,9 +155,9 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
 
   @Override
   public void destroy() {
-    synchronized (candidacies) {
-      candidacies.values().forEach(each -> each.ifPresent(Candidacy::close));
-      candidacies.clear();
+    synchronized (leaderships) {
+      leaderships.values().forEach(each -> each.ifPresent(Leadership::close));
+      leaderships.clear();
     }
   }
 }

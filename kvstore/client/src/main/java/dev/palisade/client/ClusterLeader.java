@@ -1,0 +1,4 @@
+package dev.palisade.client;
+
+/** The node that leads the cluster, and its term. */
+public record ClusterLeader(int leader, long term) {}
