@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import sun.misc.Signal;
 
 /** Runs one node in the foreground until it is stopped. */
 @Command(
@@ -105,6 +106,7 @@ final class ServerCommand implements Callable<Integer> {
                   node.stop();
                 },
                 "stop"));
+    surviveHangUp();
     node.start();
     // Do not wait for a leader: the first nodes of a cluster find one only after others have
     // started, too.
@@ -122,6 +124,15 @@ final class ServerCommand implements Callable<Integer> {
               + " 'palisade member add'");
     }
     return ExitCode.OK;
+  }
+
+  /** Tools that renew certificates send SIGHUP, at which a JVM would exit. */
+  private static void surviveHangUp() {
+    Signal.handle(
+        new Signal("HUP"),
+        _ ->
+            LOG.info(
+                "got SIGHUP; changed certificates take effect within 2 s, other settings at the next start"));
   }
 
   /** A node of a temporary cluster stops when the process at the other end of this pipe ends. */

@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.local.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +107,37 @@ class LauncherIT {
         launch(Map.of("PALISADE_MEMORY", "300m"), home, SCRIPT.toString(), "server", "--help");
     assertEquals(
         "palisade: PALISADE_MEMORY is '300m', but a server needs at least 640m\n", small.err());
+  }
+
+  @Test
+  void aNodeSurvivesTheSignalThatRenewersOfCertificatesSend() throws Exception {
+    List<Integer> ports = FreePorts.choose(2, ThreadLocalRandom.current());
+    Path log = folder.resolve("log");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                SCRIPT.toString(),
+                "server",
+                "--node-id=1",
+                "--cluster-id=1",
+                "--segment-bytes=1048576",
+                "--data=" + folder.resolve("data"),
+                "--members=1=127.0.0.1:%d,127.0.0.1:%d".formatted(ports.get(0), ports.get(1)))
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    builder.environment().put("PALISADE_BUILD", "never");
+    Process node = builder.start();
+    try {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(40))
+          .until(() -> Files.readString(log), text -> text.contains("leads"));
+      assertEquals(
+          0, new ProcessBuilder("/bin/sh", "-c", "kill -HUP " + node.pid()).start().waitFor());
+      Run put = Run.in(folder).palisade("put", "a", "1", "--endpoints=127.0.0.1:" + ports.get(1));
+      assertEquals(ExitCode.OK, put.exitCode(), put::err);
+    } finally {
+      node.destroy();
+    }
+    assertEquals(143, node.waitFor(), "SIGTERM ended it, not SIGHUP");
   }
 
   private Run launch(Map<String, String> environment, Path java, String... command)

@@ -46,7 +46,7 @@ class SecureClusterIT {
         .atMost(Duration.ofSeconds(30))
         .until(() -> Run.in(folder).palisade("health").exitCode() == ExitCode.OK);
     ok("top", "--times=1", "--interval=100ms");
-    ok("bench", "watch", "--seconds=1");
+    ok("bench", "watch", "--seconds=1", "--watchers=10", "--rate=50");
     ok("member", "list");
     ok("snapshot", "now", "--timeout=60s");
     ok("snapshot", "save", "state.backup");
@@ -96,7 +96,7 @@ class SecureClusterIT {
     }
   }
 
-  /** Puts by one client after the other, so that there are always new connections. */
+  /** Puts by one client that stays, and by one new client after the other. */
   private static final class Load implements AutoCloseable {
     private final AtomicBoolean isOver = new AtomicBoolean();
     private final AtomicInteger puts = new AtomicInteger();
@@ -108,9 +108,10 @@ class SecureClusterIT {
           Thread.ofPlatform()
               .start(
                   () -> {
-                    try {
+                    try (PalisadeClient steady = connect(endpoints, tls)) {
                       while (!isOver.get()) {
                         putSome(endpoints, tls);
+                        steady.put("steady", "" + puts.get());
                       }
                     } catch (RuntimeException e) {
                       failure = "after " + puts + " puts: " + e;
@@ -118,8 +119,12 @@ class SecureClusterIT {
                   });
     }
 
+    private static PalisadeClient connect(List<String> endpoints, Path tls) {
+      return PalisadeClient.builder().endpoints(endpoints).tls(tls).build();
+    }
+
     private void putSome(List<String> endpoints, Path tls) {
-      try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).tls(tls).build()) {
+      try (PalisadeClient client = connect(endpoints, tls)) {
         for (int i = 0; i < 50; i++) {
           client.put("load", "" + puts.incrementAndGet());
         }

@@ -5,16 +5,15 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import java.io.IOException;
 import java.net.SocketAddress;
-import java.nio.channels.SocketChannel;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +31,16 @@ public final class Handshakes extends ServerTransportFilter {
 
   private record Begun(Channel channel, long atNanos) {}
 
-  private final int most;
+  private final AcceptedConnections accepted;
 
   /** By remote address, the oldest first. Guarded by this. */
   private final Map<SocketAddress, Begun> begun = new LinkedHashMap<>();
 
-  public Handshakes() {
-    this(MOST);
-  }
-
-  Handshakes(int most) {
-    this.most = most;
+  /**
+   * @param tls ends the connections of this port when its certificates change
+   */
+  public Handshakes(Tls tls) {
+    accepted = tls.accepted();
   }
 
   /** Limits the handshakes of this server; {@link #began} must get its connections. */
@@ -50,33 +48,11 @@ public final class Handshakes extends ServerTransportFilter {
     builder.handshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).addTransportFilter(this);
   }
 
-  /** A listening socket whose connections are counted here. */
-  public NioServerSocketChannel listen() {
-    return new NioServerSocketChannel() {
-      @Override
-      protected int doReadMessages(List<Object> accepted) throws IOException {
-        SocketChannel socket = javaChannel().accept();
-        if (socket == null) {
-          return 0;
-        }
-        long now = System.nanoTime();
-        if (!makeRoom(now)) {
-          socket.close();
-          return 0;
-        }
-        NioSocketChannel channel = new NioSocketChannel(this, socket);
-        began(channel, now);
-        accepted.add(channel);
-        return 1;
-      }
-    };
-  }
-
   /** Whether there is room for another connection; it may replace an old one. */
   public boolean makeRoom(long nowNanos) {
     Channel oldest;
     synchronized (this) {
-      if (begun.size() < most) {
+      if (begun.size() < MOST) {
         return true;
       }
       Iterator<Begun> each = begun.values().iterator();
@@ -106,21 +82,36 @@ public final class Handshakes extends ServerTransportFilter {
   /** gRPC calls this when the handshake has succeeded. */
   @Override
   public Attributes transportReady(Attributes attributes) {
-    ended(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), null);
+    Channel channel = ended(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), null);
+    SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    if (channel != null && session != null) {
+      accepted.add(channel, chainOf(session));
+    }
     return attributes;
   }
 
-  synchronized int count() {
-    return begun.size();
+  private static X509Certificate[] chainOf(SSLSession session) {
+    try {
+      return Arrays.stream(session.getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toArray(X509Certificate[]::new);
+    } catch (SSLPeerUnverifiedException e) {
+      throw new IllegalStateException("a handshake succeeded without a certificate", e);
+    }
   }
 
   /**
+   * Forgets a handshake, and returns its connection; null if it is not known.
+   *
    * @param channel only this one; null for any
    */
-  private synchronized void ended(@Nullable SocketAddress remote, @Nullable Channel channel) {
+  private synchronized @Nullable Channel ended(
+      @Nullable SocketAddress remote, @Nullable Channel channel) {
     Begun found = remote == null ? null : begun.get(remote);
     if (found != null && (channel == null || found.channel() == channel)) {
       begun.remove(remote);
+      return found.channel();
     }
+    return null;
   }
 }

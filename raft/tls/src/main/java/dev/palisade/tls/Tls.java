@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The certificate of this program and the CAs that it trusts, from a {@link TlsFolder}.
  *
- * <p>While it watches the folder, new connections use changed files within seconds; existing ones
- * continue. Files that do not fit together change nothing and are logged. Thread-safe.
+ * <p>While it watches the folder, new connections use changed files within seconds; accepted ones
+ * drain. Files that do not fit together change nothing and are logged. Thread-safe.
  */
 public final class Tls implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("palisade.tls");
@@ -52,9 +52,13 @@ public final class Tls implements AutoCloseable {
   private final Path folder;
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
   private volatile Credentials current;
+  private final AcceptedConnections accepted;
 
-  /** The contents that were last used or refused. For the watching thread. */
-  private TlsFolder.Contents judged;
+  /** The contents in use. For the watching thread. */
+  private TlsFolder.Contents used;
+
+  /** The contents that were last refused, so that they are logged once. As above. */
+  private TlsFolder.@Nullable Contents refused;
 
   /** The contents that were last seen, perhaps in the middle of a change. As above. */
   private TlsFolder.@Nullable Contents seen;
@@ -65,8 +69,9 @@ public final class Tls implements AutoCloseable {
 
   private Tls(Path folder, TlsFolder.Contents contents, Credentials credentials) {
     this.folder = folder;
-    this.judged = contents;
+    this.used = contents;
     this.current = credentials;
+    accepted = new AcceptedConnections(() -> current);
     use(credentials);
   }
 
@@ -176,6 +181,10 @@ public final class Tls implements AutoCloseable {
     return current.own().getNotAfter().toInstant();
   }
 
+  AcceptedConnections accepted() {
+    return accepted;
+  }
+
   private static Trust.Rule ofCluster(long clusterId) {
     return certificate -> {
       Optional<CertificateName> name = CertificateName.of(certificate);
@@ -260,15 +269,22 @@ public final class Tls implements AutoCloseable {
     }
     boolean isSettled = contents.equals(seen);
     seen = contents;
-    if (!isSettled || contents.equals(judged)) {
+    if (!isSettled || contents.equals(used)) {
       return;
     }
-    judged = contents;
     try {
       use(Credentials.of(contents));
+      used = contents;
+      refused = null;
+      accepted.drain();
       expiry = new ExpiryNotes();
       tell(Level.INFO, "using the changed certificates in {0}", folder);
     } catch (IOException e) {
+      // The next look tries them again: a certificate may only become valid in a moment.
+      if (contents.equals(refused)) {
+        return;
+      }
+      refused = contents;
       tell(
           Level.WARNING,
           "continuing with the earlier certificates; those in {0} are unusable: {1}",

@@ -16,7 +16,7 @@ final class ClientSecurity {
 
   private final @Nullable Tls tls;
   private final long clusterId;
-  private final Handshakes handshakes = new Handshakes();
+  private final @Nullable Handshakes handshakes;
 
   /**
    * @param tls the identity of this node; null for none
@@ -24,11 +24,12 @@ final class ClientSecurity {
   ClientSecurity(@Nullable Tls tls, long clusterId) {
     this.tls = tls;
     this.clusterId = clusterId;
+    handshakes = tls == null ? null : new Handshakes(tls);
   }
 
   /** For the port for clients. */
   void listening(NettyServerBuilder builder) {
-    if (tls != null) {
+    if (tls != null && handshakes != null) {
       handshakes.limit(builder);
       builder.sslContext(tls.acceptingClients(clusterId));
     }
@@ -36,11 +37,11 @@ final class ClientSecurity {
 
   /** Whether another connection may begin its handshake. */
   boolean hasRoom(long nowNanos) {
-    return tls == null || handshakes.makeRoom(nowNanos);
+    return handshakes == null || handshakes.makeRoom(nowNanos);
   }
 
   void accepted(Channel channel, long nowNanos) {
-    if (tls != null) {
+    if (handshakes != null) {
       handshakes.began(channel, nowNanos);
     }
   }

@@ -10,6 +10,12 @@ import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.tls.Tls;
 import dev.palisade.tls.TlsFolder;
 import dev.palisade.tls.issue.CertificateFolder;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,10 +29,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.awaitility.Awaitility;
@@ -134,6 +143,44 @@ class ListenersTest {
           .atMost(Duration.ofSeconds(30))
           .until(() -> !answers(port, gone, "TLSv1.3"));
     }
+  }
+
+  @Test
+  void aRevocationEndsTheRunningCallsOfThatCertificateAndDrainsOtherConnections() throws Exception {
+    ManagedChannel thief = connect(certificates.issueClient("stolen"), clients);
+    ManagedChannel honest = connect(certificates.issueClient("honest"), clients);
+    try {
+      CompletableFuture<Status> stolenCall = endlessCall(thief);
+      CompletableFuture<Status> honestCall = endlessCall(honest);
+
+      certificates.revoke("client-stolen");
+
+      assertThat(stolenCall.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      Awaitility.await("the other client is asked to reconnect")
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> honest.getState(false) == ConnectivityState.IDLE);
+      assertThat(endlessCall(honest)).as("a new call").isNotDone();
+      assertThat(honestCall).as("the running call").isNotDone();
+    } finally {
+      thief.shutdownNow();
+      honest.shutdownNow();
+    }
+  }
+
+  private static ManagedChannel connect(Path identity, int port) throws IOException {
+    return NettyChannelBuilder.forAddress("127.0.0.1", port)
+        .sslContext(Tls.open(identity).toServers())
+        .build();
+  }
+
+  /** Returns after the first answer; the future completes when the call ends. */
+  private static CompletableFuture<Status> endlessCall(ManagedChannel channel) {
+    Iterator<?> answers =
+        HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance());
+    answers.next();
+    return CompletableFuture.runAsync(
+            () -> answers.forEachRemaining(_ -> {}), Thread::startVirtualThread)
+        .handle((_, failure) -> failure == null ? Status.OK : Status.fromThrowable(failure));
   }
 
   @Test

@@ -32,7 +32,7 @@ public final class PeerSecurity {
 
   /** For the port for peers; {@link CertifiedPeer} compares each call with its certificate. */
   public void listening(NettyServerBuilder builder) {
-    Handshakes handshakes = tls == null ? null : new Handshakes();
+    Handshakes handshakes = tls == null ? null : new Handshakes(tls);
     PeerConnections connections =
         new PeerConnections(PeerConnections.MOST, PeerConnections.MOST_PARTIAL_BYTES, handshakes);
     builder.channelFactory(connections::listen).addStreamTracerFactory(connections);
