@@ -58,6 +58,9 @@ class SecretsIT {
       fails("snapshot", "verify", "a.backup", "--key-file=login", format, "--debug");
       fails("snapshot", "verify", "a.backup", "--key-file=password", format, "--debug");
     }
+    ok("snapshot", "verify", "a.backup", "--key-command=cat backup.key");
+    fails("snapshot", "verify", "a.backup", "--key-command=cat backup.key; false", "--debug");
+    fails("snapshot", "verify", "a.backup", "--key-command=cat password", "--debug");
     ok("audit", "show", ".palisade/node-1/data/audit");
     Files.writeString(folder.resolve(".palisade/certs/node-1/tls.key"), "damaged by this test");
     fails("get", "a", "--tls=.palisade/certs/node-1", "--debug");

@@ -6,6 +6,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.kv.rocks.BackupKey;
 import java.io.IOException;
+import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,19 +20,52 @@ final class KeyFile {
               + " 'openssl rand -hex 32' prints them. Default: no encryption.")
   private @Nullable String name;
 
+  @Option(
+      names = "--key-command",
+      paramLabel = "COMMAND",
+      description =
+          "Like --key-file, but this shell command prints the key, for example from a vault.")
+  private @Nullable String command;
+
   /**
    * The key; null if the user gave none.
    *
-   * @throws CommandFailed if the file has none
+   * @throws CommandFailed if the file or the command gives none
    */
   @Nullable BackupKey read(GlobalOptions options) {
+    if (name != null && command != null) {
+      throw new CommandFailed(ExitCode.USAGE, "give --key-file or --key-command, not both");
+    }
     if (name == null) {
-      return null;
+      return command == null ? null : run(command, options);
     }
     try {
       return BackupKey.read(options.environment().path(name));
     } catch (IOException e) {
       throw new CommandFailed(ExitCode.USAGE, "cannot use --key-file: " + Reasons.of(e));
+    }
+  }
+
+  /** The command shares the terminal, so that it can ask for a password. */
+  private static BackupKey run(String command, GlobalOptions options) {
+    try {
+      Process process =
+          new ProcessBuilder("/bin/sh", "-c", command)
+              .directory(options.environment().path(".").toFile())
+              .inheritIO()
+              .redirectOutput(ProcessBuilder.Redirect.PIPE)
+              .start();
+      BackupKey key;
+      try (InputStream output = process.getInputStream()) {
+        key = BackupKey.read(output, "its output");
+      }
+      int exitCode = process.onExit().join().exitValue();
+      if (exitCode != 0) {
+        throw new IOException("it exited with " + exitCode);
+      }
+      return key;
+    } catch (IOException e) {
+      throw new CommandFailed(ExitCode.USAGE, "cannot use --key-command: " + Reasons.of(e));
     }
   }
 }

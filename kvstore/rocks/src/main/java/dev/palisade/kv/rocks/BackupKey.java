@@ -1,6 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class BackupKey {
   private static final int SECRET_BYTES = 32;
+  private static final int MOST_TEXT_BYTES = 1_024;
   private static final int TAG_BITS = 128;
   private static final int NONCE_BYTES = 12;
   private static final byte[] PURPOSE = "palisade backup 1".getBytes(StandardCharsets.US_ASCII);
@@ -38,7 +40,18 @@ public final class BackupKey {
    *     shows its content
    */
   public static BackupKey read(Path file) throws IOException {
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    try (InputStream in = Files.newInputStream(file)) {
+      return read(in, file.toString());
+    }
+  }
+
+  /**
+   * Reads the secret from a stream, as from a file. Reads at most 1 KiB.
+   *
+   * @param source names the stream in messages
+   */
+  public static BackupKey read(InputStream in, String source) throws IOException {
+    String text = new String(in.readNBytes(MOST_TEXT_BYTES), StandardCharsets.ISO_8859_1).strip();
     try {
       byte[] secret = HexFormat.of().parseHex(text);
       if (secret.length == SECRET_BYTES) {
@@ -48,7 +61,7 @@ public final class BackupKey {
       // The same answer as for a wrong length, and without the text.
     }
     throw new IOException(
-        file + " is not a key: expected 64 hexadecimal digits, as 'openssl rand -hex 32' prints");
+        source + " is not a key: expected 64 hexadecimal digits, as 'openssl rand -hex 32' prints");
   }
 
   /** The key of one backup. */
