@@ -33,6 +33,7 @@ import dev.palisade.cli.kv.TxnCommand;
 import dev.palisade.cli.kv.WatchCommand;
 import dev.palisade.cli.load.BenchCommand;
 import dev.palisade.cli.load.LeaseBenchCommand;
+import dev.palisade.cli.load.OverheadCommand;
 import dev.palisade.cli.load.WatchBenchCommand;
 import dev.palisade.cli.members.MemberCommand;
 import dev.palisade.cli.output.Json;
@@ -150,11 +151,13 @@ public final class Palisade implements Runnable {
    */
   private static CommandLine commandLine(GlobalOptions options, String first) {
     CommandLine root = new CommandLine(new Palisade(options));
-    Map<String, Function<GlobalOptions, Object>> own = subcommands();
-    Function<GlobalOptions, Object> only = own.get(first);
+    Map<String, Function<GlobalOptions, Object>> all = subcommands();
+    if (!all.containsKey(first)) {
+      providers().forEach(each -> all.putAll(each.commands()));
+    }
+    Function<GlobalOptions, Object> only = all.get(first);
     if (only == null) {
-      own.forEach((name, command) -> root.addSubcommand(name, command.apply(options)));
-      providers().forEach(each -> each.commands(options).forEach(root::addSubcommand));
+      all.forEach((name, command) -> root.addSubcommand(name, command.apply(options)));
       root.addSubcommand(new CompletionCommand(options));
       root.addSubcommand(new ManualCommand(options));
       root.addSubcommand(new CommandLine.HelpCommand());
@@ -220,6 +223,7 @@ public final class Palisade implements Runnable {
     CommandLine bench = new CommandLine(new BenchCommand(options));
     bench.addSubcommand(new WatchBenchCommand(options));
     bench.addSubcommand(new LeaseBenchCommand(options));
+    bench.addSubcommand(new OverheadCommand(options));
     providers().forEach(each -> each.benchmarks(options).forEach(bench::addSubcommand));
     return bench;
   }

@@ -8,17 +8,21 @@ import dev.palisade.cli.compare.CompareCommand;
 import dev.palisade.cli.failover.FailoverCommand;
 import dev.palisade.cli.sim.SimCommand;
 import dev.palisade.cli.steered.SteeredClusterCommand;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /** The commands that simulate, attack, judge and compare. */
 public final class TestingCommands implements CommandProvider {
   @Override
-  public List<Object> commands(GlobalOptions options) {
-    return List.of(
-        new SimCommand(options),
-        ChaosCommand.commandLine(options),
-        new CheckCommand(options),
-        new SteeredClusterCommand(options));
+  public Map<String, Function<GlobalOptions, Object>> commands() {
+    Map<String, Function<GlobalOptions, Object>> all = new LinkedHashMap<>();
+    all.put("sim", SimCommand::new);
+    all.put("chaos", ChaosCommand::commandLine);
+    all.put("check", CheckCommand::new);
+    all.put("steered-cluster", SteeredClusterCommand::new);
+    return all;
   }
 
   @Override

@@ -38,9 +38,20 @@ class BenchIT {
   }
 
   @Test
+  void theOverheadOfEachFeatureIsARatioWithItsError() {
+    int exitCode =
+        bench("overhead", "--of=traces,metrics", "--rounds=2", "--seconds=1", "--warm-up=1");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8).lines().skip(1))
+        .hasSize(2)
+        .allMatch(line -> line.matches("(traces|metrics) +\\d+ +\\d+ +[\\d.]+ ± [\\d.]+"));
+  }
+
+  @Test
   void nonsenseIsRefusedBeforeAnythingIsStarted() {
     assertThat(bench("put", "--seconds=0")).isEqualTo(ExitCode.USAGE);
     assertThat(bench("put", "--in-flight=0")).isEqualTo(ExitCode.USAGE);
+    assertThat(bench("overhead", "--rounds=1")).isEqualTo(ExitCode.USAGE);
     assertThat(bench("scan")).isEqualTo(ExitCode.USAGE);
   }
 

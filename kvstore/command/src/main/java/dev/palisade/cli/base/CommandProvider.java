@@ -1,6 +1,8 @@
 package dev.palisade.cli.base;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Adds commands from another module to {@code palisade}, which finds the provider with {@link
@@ -8,8 +10,8 @@ import java.util.List;
  * on them.
  */
 public interface CommandProvider {
-  /** New top-level commands. */
-  List<Object> commands(GlobalOptions options);
+  /** Makers of top-level commands, by name, in the order of the help text. */
+  Map<String, Function<GlobalOptions, Object>> commands();
 
   /** New commands below {@code palisade bench}. */
   List<Object> benchmarks(GlobalOptions options);

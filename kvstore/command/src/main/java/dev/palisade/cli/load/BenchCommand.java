@@ -155,7 +155,9 @@ public final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, TimeoutException {
     if (named == null) {
       throw new ParameterException(
-          spec.commandLine(), "name what to measure: put, get, mixed, failover or compare");
+          spec.commandLine(),
+          "name what to measure: put, get, mixed, "
+              + String.join(", ", spec.subcommands().keySet()));
     }
     kind = named;
     checkOptions();
@@ -197,7 +199,7 @@ public final class BenchCommand implements Callable<Integer> {
     check("--keys", keys, 1, 100_000_000);
   }
 
-  private static void check(String option, long value, long least, long most) {
+  static void check(String option, long value, long least, long most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
           option + " is " + value + "; expected " + least + " to " + most);
@@ -277,7 +279,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   /** A short name, so that errors of one kind are counted together. */
-  private static String reason(Throwable failure) {
+  static String reason(Throwable failure) {
     if (failure instanceof StatusRuntimeException call) {
       Status status = call.getStatus();
       return status.getCode().name().toLowerCase(Locale.ROOT);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 final class NodeLaunch {
   /** A file in the cluster's folder with settings for all of its nodes; the user's own. */
-  private static final String SETTINGS = "server.properties";
+  static final String SETTINGS = "server.properties";
 
   private final Path folder;
   private final Lifetime lifetime;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A temporary cluster. Its processes and files are removed when it is closed, and when this process
@@ -34,6 +35,15 @@ public final class TemporaryCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** Sets the settings, each KEY=VALUE, of all nodes that start from now on. */
+  public void configure(String... settings) throws IOException {
+    Files.write(settingsFile(), List.of(settings));
+  }
+
+  private Path settingsFile() {
+    return cluster.folder().resolve(NodeLaunch.SETTINGS);
+  }
+
   /** Kills the nodes and removes the folder. Closing again does nothing. */
   @Override
   public void close() {
@@ -52,6 +62,7 @@ public final class TemporaryCluster implements AutoCloseable {
     }
     try {
       cluster.killAll();
+      Files.deleteIfExists(settingsFile());
       cluster.wipe();
       closed = true;
     } catch (IOException e) {

@@ -6,12 +6,14 @@ import io.opentelemetry.api.trace.SpanId;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceId;
 import io.opentelemetry.api.trace.TraceState;
+import java.util.regex.Pattern;
 
 /** Converts spans to traceparents of version 00 of W3C Trace Context, and back. */
 final class TraceParent {
   private static final int TRACE_AT = 3;
   private static final int SPAN_AT = 36;
   private static final int FLAGS_AT = 53;
+  private static final Pattern FLAGS = Pattern.compile("[0-9a-f]{2}");
 
   private TraceParent() {}
 
@@ -36,7 +38,7 @@ final class TraceParent {
     String traceId = text.substring(TRACE_AT, SPAN_AT - 1);
     String spanId = text.substring(SPAN_AT, FLAGS_AT - 1);
     String flags = text.substring(FLAGS_AT);
-    if (!TraceId.isValid(traceId) || !SpanId.isValid(spanId) || !flags.matches("[0-9a-f]{2}")) {
+    if (!TraceId.isValid(traceId) || !SpanId.isValid(spanId) || !FLAGS.matcher(flags).matches()) {
       return SpanContext.getInvalid();
     }
     return SpanContext.createFromRemoteParent(

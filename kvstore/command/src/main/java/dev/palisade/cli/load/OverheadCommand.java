@@ -1,0 +1,159 @@
+package dev.palisade.cli.load;
+
+import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.Table;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Measures how much throughput a feature costs. */
+@Command(
+    name = "overhead",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Measure how much throughput metrics, traces and TLS cost.",
+      "",
+      "Starts a temporary cluster of three processes on this machine, and a second one for TLS."
+          + " Keeps 256 puts in flight, and switches the feature on and off several times a second,"
+          + " so that other work on the machine affects both sides alike. RATIO is the throughput"
+          + " with the feature divided by that without it: the mean of the rounds, and its standard"
+          + " error."
+    })
+public final class OverheadCommand implements Callable<Integer> {
+  private static final int SLICES_A_SECOND = 4;
+  private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1) / SLICES_A_SECOND;
+
+  private final GlobalOptions options;
+
+  @Option(
+      names = "--of",
+      split = ",",
+      paramLabel = "FEATURE,…",
+      defaultValue = "metrics,traces,tls",
+      description =
+          "What to measure: metrics (each node is scraped once a second), traces (one call in a"
+              + " hundred is traced), tls, or nothing, which shows the noise (default:"
+              + " ${DEFAULT-VALUE}).")
+  private List<OverheadLoad.Feature> features = new ArrayList<>();
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "5",
+      description = "Rounds for each feature, at least 2 (default: ${DEFAULT-VALUE}).")
+  private int rounds;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      defaultValue = "16",
+      description = "How long a round takes (default: ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "S",
+      defaultValue = "30",
+      description =
+          "Seconds of load with a feature before its first round (default: ${DEFAULT-VALUE}).")
+  private int warmUpSeconds;
+
+  /** Puts a second. */
+  record Round(double without, double with) {
+    double ratio() {
+      return with / without;
+    }
+  }
+
+  /** At least two rounds of one feature. */
+  record Result(OverheadLoad.Feature feature, List<Round> rounds) {
+    long without() {
+      return Math.round(rounds.stream().mapToDouble(Round::without).average().orElseThrow());
+    }
+
+    long with() {
+      return Math.round(rounds.stream().mapToDouble(Round::with).average().orElseThrow());
+    }
+
+    double ratio() {
+      return rounds.stream().mapToDouble(Round::ratio).average().orElseThrow();
+    }
+
+    double standardError() {
+      double mean = ratio();
+      double squares = rounds.stream().mapToDouble(each -> Math.pow(each.ratio() - mean, 2)).sum();
+      return Math.sqrt(squares / (rounds.size() - 1) / rounds.size());
+    }
+
+    Json json() {
+      return Json.object()
+          .put("feature", feature.name())
+          .put("without", without())
+          .put("with", with())
+          .put("ratio", ratio())
+          .put("standard_error", standardError())
+          .put("rounds", rounds.stream().map(Round::ratio).toList());
+    }
+  }
+
+  /** With the options of all commands. */
+  public OverheadCommand(GlobalOptions options) {
+    this.options = options;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, TimeoutException {
+    BenchCommand.check("--rounds", rounds, 2, 1_000);
+    BenchCommand.check("--seconds", seconds, 1, 3_600);
+    BenchCommand.check("--warm-up", warmUpSeconds, 0, 3_600);
+    List<Result> results = new ArrayList<>();
+    try (OverheadLoad load = new OverheadLoad()) {
+      for (OverheadLoad.Feature feature : features) {
+        results.add(measure(load, feature));
+      }
+    }
+    options.show(
+        () -> Json.object().put("features", results.stream().map(Result::json).toList()),
+        () -> table(results));
+    return ExitCode.OK;
+  }
+
+  private Result measure(OverheadLoad load, OverheadLoad.Feature feature)
+      throws IOException, InterruptedException, TimeoutException {
+    options.progress(feature + ": warming up …");
+    load.warmUp(feature, TimeUnit.SECONDS.toNanos(warmUpSeconds));
+    List<Round> measured = new ArrayList<>();
+    for (int round = 1; round <= rounds; round++) {
+      options.progress("%s: round %d of %d …".formatted(feature, round, rounds));
+      double without = 0;
+      double with = 0;
+      for (int second = 0; second < seconds; second++) {
+        // In this order, a steady trend favours neither side.
+        without += load.putsPerSecond(OverheadLoad.Feature.nothing, SLICE_NANOS);
+        with += load.putsPerSecond(feature, SLICE_NANOS);
+        with += load.putsPerSecond(feature, SLICE_NANOS);
+        without += load.putsPerSecond(OverheadLoad.Feature.nothing, SLICE_NANOS);
+      }
+      measured.add(new Round(without / (2 * seconds), with / (2 * seconds)));
+    }
+    load.requireEvidenceOf(feature);
+    return new Result(feature, measured);
+  }
+
+  private static String table(List<Result> results) {
+    Table table = new Table("FEATURE", "PUTS/S WITHOUT", "PUTS/S WITH", "RATIO");
+    for (Result each : results) {
+      String ratio = String.format(Locale.ROOT, "%.3f ± %.3f", each.ratio(), each.standardError());
+      table.row(each.feature(), each.without(), each.with(), ratio);
+    }
+    return table.toString();
+  }
+}

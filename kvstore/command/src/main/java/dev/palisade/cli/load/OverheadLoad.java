@@ -1,0 +1,178 @@
+package dev.palisade.cli.load;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Connection;
+import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.bench.BenchKeys;
+import dev.palisade.cli.bench.ClosedLoop;
+import dev.palisade.cli.bench.Load;
+import dev.palisade.cli.bench.LoadResult;
+import dev.palisade.cli.local.LocalCluster;
+import dev.palisade.cli.local.TemporaryCluster;
+import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.PalisadeClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The clusters, the collector of traces and the puts of {@link OverheadCommand}. Not thread-safe.
+ */
+final class OverheadLoad implements AutoCloseable {
+  /** The names are those of the command line. */
+  enum Feature {
+    nothing,
+    metrics,
+    traces,
+    tls
+  }
+
+  private static final int IN_FLIGHT = 256;
+  private static final int KEYS = 100_000;
+  private static final int VALUE_BYTES = 128;
+  private static final int CALLS_PER_TRACE = 100;
+  private static final long SCRAPE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private record Target(PalisadeClient client, List<String> adminEndpoints) {}
+
+  private final BenchKeys content = new BenchKeys(VALUE_BYTES, new Random(1));
+  private final Deque<Runnable> closers = new ArrayDeque<>();
+  private final Map<Feature, Target> targets = new EnumMap<>(Feature.class);
+  private final AtomicLong traceBytes = new AtomicLong();
+  private final HttpServer collector;
+  private volatile boolean isTracing;
+  private long untilScrapeNanos;
+  private boolean isPlainWarm;
+
+  OverheadLoad() throws IOException {
+    collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    collector.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            traceBytes.addAndGet(
+                exchange.getRequestBody().transferTo(OutputStream.nullOutputStream()));
+            exchange.sendResponseHeaders(200, -1);
+          }
+        });
+    collector.start();
+    closers.push(() -> collector.stop(0));
+  }
+
+  /** Starts the clusters that a feature needs, and lets their JVMs compile what it runs. */
+  void warmUp(Feature feature, long nanos)
+      throws IOException, InterruptedException, TimeoutException {
+    if (!isPlainWarm) {
+      isPlainWarm = true;
+      putsPerSecond(Feature.nothing, nanos);
+    }
+    for (long done = 0; done < nanos; done += SCRAPE_EVERY_NANOS) {
+      putsPerSecond(feature, SCRAPE_EVERY_NANOS);
+    }
+  }
+
+  /** Puts for this long, with this feature and no other. */
+  double putsPerSecond(Feature feature, long nanos)
+      throws IOException, InterruptedException, TimeoutException {
+    Target target = target(feature == Feature.tls ? Feature.tls : Feature.nothing);
+    isTracing = feature == Feature.traces;
+    CompletableFuture<?> scraped = CompletableFuture.completedFuture(null);
+    if (feature == Feature.metrics) {
+      if (untilScrapeNanos <= 0) {
+        untilScrapeNanos = SCRAPE_EVERY_NANOS;
+        scraped = CompletableFuture.runAsync(() -> target.adminEndpoints.forEach(this::scrape));
+      }
+      untilScrapeNanos -= nanos;
+    }
+    Load load = new Load(_ -> put(target.client), BenchCommand::reason, Load.Progress.NONE);
+    LoadResult result = ClosedLoop.run(IN_FLIGHT, nanos, load);
+    scraped.join();
+    if (result.failed() > 0) {
+      throw new CommandFailed(ExitCode.ERROR, "some puts failed: " + result.errors());
+    }
+    return result.operationsPerSecond();
+  }
+
+  /** A feature that did no work would seem to cost nothing. */
+  void requireEvidenceOf(Feature feature) {
+    if (feature == Feature.traces && traceBytes.get() == 0) {
+      throw new CommandFailed(ExitCode.ERROR, "no trace reached the collector; raise --seconds");
+    }
+  }
+
+  private CompletableFuture<?> put(PalisadeClient client) {
+    int number = ThreadLocalRandom.current().nextInt(KEYS);
+    return client.putAsync(Bytes.wrap(BenchKeys.key(number)), Bytes.wrap(content.value(number)));
+  }
+
+  private void scrape(String endpoint) {
+    try (InputStream page = URI.create("http://" + endpoint + "/metrics").toURL().openStream()) {
+      page.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the metrics at " + endpoint, e);
+    }
+  }
+
+  private String traceParent() {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    if (!isTracing || random.nextInt(CALLS_PER_TRACE) != 0) {
+      return "";
+    }
+    String id = HexFormat.of().toHexDigits(random.nextLong(1, Long.MAX_VALUE));
+    return "00-" + id + id + "-" + id + "-01";
+  }
+
+  private Target target(Feature security) throws IOException, InterruptedException {
+    Target target = targets.get(security);
+    if (target == null) {
+      target = start(security);
+      targets.put(security, target);
+    }
+    return target;
+  }
+
+  private Target start(Feature security) throws IOException, InterruptedException {
+    TemporaryCluster temporary = TemporaryCluster.create(3);
+    closers.push(temporary::close);
+    LocalCluster cluster = temporary.cluster();
+    temporary.configure("trace-to=http://127.0.0.1:" + collector.getAddress().getPort());
+    if (security == Feature.tls) {
+      cluster.secure();
+    }
+    LocalClusterStart.startAll(cluster);
+    LocalClusterStart.awaitLeader(cluster, PATIENCE);
+    List<String> endpoints = cluster.file().clientEndpoints();
+    PalisadeClient client =
+        Connection.builder(endpoints, PATIENCE, cluster.tls())
+            .traceParent(this::traceParent)
+            .build();
+    closers.push(client::close);
+    return new Target(
+        client,
+        endpoints.stream().map(each -> client.status(each).adminEndpoint().orElseThrow()).toList());
+  }
+
+  @Override
+  public void close() {
+    closers.forEach(Runnable::run);
+  }
+}
