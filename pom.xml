@@ -59,6 +59,7 @@
     <module>jepsen-tests/commands</module>
     <module>kvstore/cli</module>
     <module>jepsen-tests/junit</module>
+    <module>kvstore/client-shaded</module>
     <module>kvstore/guards/boot</module>
     <module>kvstore/guards/examples</module>
   </modules>
@@ -73,13 +74,19 @@
     <module.name>dev.palisade.internal</module.name>
     <!-- Netty and RocksDB load native code and use Unsafe; both are allowed, so nothing is warned. -->
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <!-- More for the tests of a module; most of them live too briefly for the optimizing compiler. -->
+    <!-- See the profile short-lived. -->
     <jvm.flags.tests/>
     <!-- "check" refuses unformatted sources, "write" formats them: scripts/format. -->
     <format.mode>check</format.mode>
     <format.skip>false</format.skip>
-    <!-- Hand-written code only: the proto module switches this off. -->
-    <nullaway.level>ERROR</nullaway.level>
+    <!-- Error Prone's errors fail the build. Its advice doubles the time to compile: -Padvice. -->
+    <lint.warnings>-XepDisableAllWarnings</lint.warnings>
+    <lint.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.warnings}</lint.plugin>
+    <!-- The profile full also checks the sources of tests, and runs those with this tag. -->
+    <lint.tests>-nowarn</lint.tests>
+    <excludedGroups>slow</excludedGroups>
+    <!-- The java on the path may be an older one. -->
+    <java.command>${java.home}/bin/java</java.command>
 
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest generator that is published as a binary. -->
@@ -507,19 +514,18 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
         </plugin>
-        <!-- javac runs in the JDK that was selected, so that Maven itself may run on an older one. -->
+        <!-- javac runs inside Maven, with the flags of .mvn/jvm.config. If Maven runs on an older
+             JDK, javac is a process of the selected one, with the flags that begin with -J. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.0</version>
           <configuration>
-            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:${nullaway.level} -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -547,6 +553,24 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>${lint.plugin}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>${lint.tests}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -589,24 +613,6 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Finds a JDK 25 or later on this machine, whatever JDK Maven runs on. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <version>[25,)</version>
-          <!-- Also when Maven itself runs on such a JDK: the java on the path may be another. -->
-          <useJdk>Never</useJdk>
-        </configuration>
-      </plugin>
       <!-- The formatter parses with the JVM it runs in, so it too runs in the selected JDK; once for
            the whole repository. scripts/format rewrites what this refuses. -->
       <plugin>
@@ -648,7 +654,7 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <executable>java</executable>
+              <executable>${java.command}</executable>
               <commandlineArgs>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp "${project.build.directory}/google-java-format.jar" "${project.basedir}/scripts/FormatSources.java" ${format.mode} "${project.basedir}"</commandlineArgs>
             </configuration>
           </execution>
@@ -658,6 +664,75 @@
   </build>
 
   <profiles>
+    <!-- ./mvnw runs Maven on JDK 25 or later. On an older one, this finds such a JDK. -->
+    <profile>
+      <id>old-jdk</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <java.command>java</java.command>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <version>[25,)</version>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Most tests end before the optimizing compiler pays off. Benchmarks and long runs are
+         selected with -Dtest, and get the JVM's defaults. -->
+    <profile>
+      <id>short-lived</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <jvm.flags.tests>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</jvm.flags.tests>
+      </properties>
+    </profile>
+    <!-- Also what does not fit into a quarter of an hour on two cores; see CONTRIBUTING.md. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <lint.tests>${lint.plugin}</lint.tests>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <!-- Without Error Prone, for builds that only want the program: -Dlint.skip. -->
+    <profile>
+      <id>no-lint</id>
+      <activation>
+        <property>
+          <name>lint.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <lint.plugin>-nowarn</lint.plugin>
+      </properties>
+    </profile>
+    <!-- Also prints Error Prone's warnings. -->
+    <profile>
+      <id>advice</id>
+      <properties>
+        <lint.warnings>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</lint.warnings>
+      </properties>
+    </profile>
     <!-- What Maven Central requires of a release; scripts/release uses it. -->
     <profile>
       <id>release</id>

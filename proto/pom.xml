@@ -15,6 +15,8 @@
   <properties>
     <module.name>dev.palisade.proto</module.name>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- Nothing here is written by hand, so nothing is checked. -->
+    <lint.plugin>-nowarn</lint.plugin>
   </properties>
   <dependencies>
     <dependency>
@@ -56,15 +58,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <!-- Nothing here is written by hand, so nothing is checked. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.self="override" />
-          <annotationProcessorPaths combine.self="override" />
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,4 +1,5 @@
 import com.google.googlejavaformat.java.Formatter;
+import com.google.googlejavaformat.java.FormatterException;
 import com.google.googlejavaformat.java.ImportOrderer;
 import com.google.googlejavaformat.java.JavaFormatterOptions;
 import com.google.googlejavaformat.java.RemoveUnusedImports;
@@ -18,26 +19,29 @@ public final class FormatSources {
   public static void main(String[] arguments) throws Exception {
     boolean write = arguments[0].equals("write");
     Path root = Path.of(arguments[1]);
-    int wrong = 0;
-    for (Path source : sources(root)) {
-      String before = Files.readString(source);
-      String after = formatted(before);
-      if (before.equals(after)) {
-        continue;
-      }
-      wrong++;
+    List<Path> wrong = sources(root).parallelStream().filter(FormatSources::isUnformatted).toList();
+    for (Path source : wrong) {
       System.err.println((write ? "formatted " : "not formatted: ") + root.relativize(source));
       if (write) {
-        Files.writeString(source, after);
+        Files.writeString(source, formatted(Files.readString(source)));
       }
     }
-    if (wrong > 0 && !write) {
-      System.err.println(wrong + " source(s) not formatted; run ./scripts/format");
+    if (!wrong.isEmpty() && !write) {
+      System.err.println(wrong.size() + " source(s) not formatted; run ./scripts/format");
       System.exit(1);
     }
   }
 
-  private static String formatted(String source) throws Exception {
+  private static boolean isUnformatted(Path source) {
+    try {
+      String text = Files.readString(source);
+      return !text.equals(formatted(text));
+    } catch (IOException | FormatterException e) {
+      throw new IllegalStateException("cannot format " + source + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static String formatted(String source) throws FormatterException {
     String ordered = ImportOrderer.reorderImports(source, JavaFormatterOptions.Style.GOOGLE);
     return new Formatter().formatSource(RemoveUnusedImports.removeUnusedImports(ordered));
   }

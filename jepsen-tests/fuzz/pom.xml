@@ -13,7 +13,6 @@
   <name>Palisade: decoders under invented inputs</name>
   <properties>
     <module.internal>true</module.internal>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
   </properties>
   <dependencies>
     <dependency>

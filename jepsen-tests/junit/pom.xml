@@ -14,7 +14,6 @@
   <description>A JUnit extension that runs tests against real nodes, and kills them</description>
   <properties>
     <module.name>dev.palisade.test</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>dev.palisade</groupId>
+        <artifactId>palisade-client-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
         <artifactId>palisade-client-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

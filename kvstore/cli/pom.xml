@@ -13,7 +13,6 @@
   <name>Palisade: the palisade command</name>
   <properties>
     <module.internal>true</module.internal>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
   </properties>
 
   <dependencies>
@@ -112,6 +111,12 @@
       <artifactId>selenium</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- RimMutantsIT runs single tests of other modules. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
@@ -167,7 +172,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.command}</executable>
               <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/*" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
               <outputFile>${project.build.directory}/warm-up.log</outputFile>
               <!-- Without the record all works, only slower. -->
@@ -190,9 +195,9 @@
             <palisade.home>${project.build.directory}</palisade.home>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Nodes and commands of these tests live for seconds: what the optimizing compiler
-                 would make of them costs more than it brings. -->
-            <PALISADE_JVM>-XX:TieredStopAtLevel=1</PALISADE_JVM>
+            <!-- Nodes and commands of these tests live for seconds: optimizing their code, or
+                 compiling it in advance, costs more than it saves. -->
+            <PALISADE_JVM>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</PALISADE_JVM>
           </environmentVariables>
         </configuration>
       </plugin>

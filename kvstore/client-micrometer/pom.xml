@@ -14,7 +14,6 @@
   <description>The figures of Palisade's Java client in a registry of Micrometer</description>
   <properties>
     <module.name>dev.palisade.client.micrometer</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

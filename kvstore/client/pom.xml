@@ -14,7 +14,6 @@
   <description>The Java client of Palisade, a replicated key-value store that enforces fencing tokens</description>
   <properties>
     <module.name>dev.palisade.client</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -14,7 +14,6 @@
   <description>Starts, freezes, stops and kills processes on this machine</description>
   <properties>
     <module.name>dev.palisade.processes</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
   </properties>
   <dependencies>
     <dependency>

@@ -14,7 +14,6 @@
   <description>Certificates and TLS 1.3 for nodes and clients</description>
   <properties>
     <module.name>dev.palisade.tls</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

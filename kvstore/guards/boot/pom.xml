@@ -14,7 +14,6 @@
   <description>Client, health, metrics, locks and leader methods of Palisade for Spring Boot 4</description>
   <properties>
     <module.name>dev.palisade.guards.boot</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -13,7 +13,6 @@
   <name>Palisade: examples of the guards</name>
   <properties>
     <module.internal>true</module.internal>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- "exec:java -Dexample=SqlExample" runs one of them. -->
     <example>SqlExample</example>

@@ -14,7 +14,6 @@
   <description>Lets consumers of Kafka topics skip late records of former lock holders</description>
   <properties>
     <module.name>dev.palisade.guards.kafka</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -14,7 +14,6 @@
   <description>Refuses late writes of former lock holders in object stores</description>
   <properties>
     <module.name>dev.palisade.guards.objects</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -14,7 +14,6 @@
   <description>Refuses late requests of former lock holders, over gRPC and HTTP</description>
   <properties>
     <module.name>dev.palisade.guards.requests</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -14,7 +14,6 @@
   <description>Keeps the locks of ShedLock in Palisade</description>
   <properties>
     <module.name>dev.palisade.guards.shedlock</module.name>
-    <jvm.flags.tests>-XX:TieredStopAtLevel=1</jvm.flags.tests>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

@@ -75,7 +75,7 @@ public final class Campaign {
     System.exit(found == 0 ? 0 : 1);
   }
 
-  /** Returns whether an input broke a promise. */
+  /** Returns whether an input broke a promise, or the search did not run to its end. */
   private boolean run(int seconds) throws IOException, InterruptedException {
     out.printf("%s: %d s ...%n", target.key(), seconds);
     Path inputs = emptyFolder("inputs");
@@ -86,15 +86,21 @@ public final class Campaign {
       Files.write(inputs.resolve("kept-" + i), begin.get(i));
     }
     Path log = folder.resolve("log");
-    jazzer(
-        log,
-        "-max_total_time=" + seconds,
-        "-timeout=" + TIMEOUT_SECONDS,
-        "-max_len=" + MOST_BYTES_OF_AN_INPUT,
-        "-artifact_prefix=" + findings + "/",
-        inputs.toString());
+    int exitCode =
+        jazzer(
+            log,
+            "-max_total_time=" + seconds,
+            "-timeout=" + TIMEOUT_SECONDS,
+            "-max_len=" + MOST_BYTES_OF_AN_INPUT,
+            "-artifact_prefix=" + findings + "/",
+            inputs.toString());
     List<byte[]> broken =
         contents(findings, "(crash|timeout|oom)-.*").stream().filter(this::isBroken).toList();
+    if (broken.isEmpty() && exitCode != 0) {
+      out.printf(
+          "  the fuzzer stopped early with exit code %d; see %s%n", exitCode, log.toAbsolutePath());
+      return true;
+    }
     if (broken.isEmpty()) {
       keepWhatReachesDifferentCode(inputs);
     }
@@ -130,15 +136,15 @@ public final class Campaign {
     out.printf("  %d inputs reach different code%n", kept.size());
   }
 
-  private void jazzer(Path log, String... options) throws IOException, InterruptedException {
+  private int jazzer(Path log, String... options) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx1g", "-Dfuzz.target=" + target.key()));
+    command.addAll(List.of("-Xmx1g", "-XX:+UseSerialGC", "-Dfuzz.target=" + target.key()));
     command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-XX:+EnableDynamicAgentLoading"));
     command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(JAZZER);
     command.addAll(List.of(options));
-    new ProcessBuilder(command)
+    return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(log.toFile())
         .start()

@@ -47,6 +47,9 @@ class ExplainIT {
   private static final String HEALTHY_TRACE = "0af7651916cd43dd8448eb211c80319c";
   private static final String CLIENT_SPAN = "00f067aa0ba902b7";
 
+  /** Of one put only: on a busy machine, the others are slow too. */
+  private static final String STALLED_KEY = "stalled";
+
   @TempDir private Path folder = Path.of("");
 
   @AfterEach
@@ -132,7 +135,7 @@ class ExplainIT {
       client.put("a", "1");
       span.set("00-" + TRACE + "-" + CLIENT_SPAN + "-01");
       cluster.pause(slow);
-      CompletableFuture<PutResult> put = client.putAsync(Bytes.of("a"), Bytes.of("2"));
+      CompletableFuture<PutResult> put = client.putAsync(Bytes.of(STALLED_KEY), Bytes.of("2"));
       Thread.sleep(STALL_MILLIS); // This is how slow the follower is.
       cluster.resume(slow);
       put.get(60, TimeUnit.SECONDS);
@@ -158,7 +161,7 @@ class ExplainIT {
               .follow(FollowRequest.getDefaultInstance());
       while (true) {
         for (NodeEvent event : answers.next().getEventsList()) {
-          if (event.hasCall() && event.getCall().getOperation().equals("put")) {
+          if (event.hasCall() && event.getCall().getSubject().toStringUtf8().equals(STALLED_KEY)) {
             return event.getCall();
           }
         }

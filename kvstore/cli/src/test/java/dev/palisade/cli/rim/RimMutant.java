@@ -1,6 +1,7 @@
 package dev.palisade.cli.rim;
 
 import dev.palisade.sim.mutant.Mutant;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -64,6 +65,23 @@ record RimMutant(Mutant mutant, String module, String testClass, String method) 
       sources.put(edit.file(), edit.applyTo(source, mutant.name()));
     }
     return sources;
+  }
+
+  /** The source of its test. */
+  Path testSource(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(tests(root))) {
+      return files.filter(file -> file.endsWith(testClass + ".java")).findFirst().orElseThrow();
+    }
+  }
+
+  /** The name of the test's class, with its package. */
+  String fullTestClass(Path root) throws IOException {
+    String file = tests(root).relativize(testSource(root)).toString();
+    return file.replace(".java", "").replace(File.separatorChar, '.');
+  }
+
+  private Path tests(Path root) {
+    return root.resolve(module).resolve("src/test/java");
   }
 
   /** What {@code mvnw -Dtest} takes. */

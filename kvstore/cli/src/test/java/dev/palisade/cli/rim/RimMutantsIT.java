@@ -2,19 +2,16 @@ package dev.palisade.cli.rim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,23 +19,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The named test detects each mutant: in a copy of the repository the test passes, and it fails
- * once the sources are changed. Run by {@code scripts/rim-mutants}.
+ * The named test detects each mutant: the test passes, and it fails with the changed classes. Run
+ * by {@code scripts/rim-mutants}.
  */
 @EnabledIfSystemProperty(
     named = RimMutantsIT.PROPERTY,
     matches = ".+",
-    disabledReason = "builds a module for each; run scripts/rim-mutants")
-@Timeout(600)
+    disabledReason = "starts two processes for each; run scripts/rim-mutants")
+@Timeout(300)
 class RimMutantsIT {
   /** {@code true}, or names, separated by commas. */
   static final String PROPERTY = "palisade.rim";
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final Set<String> NOT_COPIED = Set.of(".git", "docs", "test-home");
-  private static final long MOST_SECONDS = 500;
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
 
-  @TempDir private static Path copy = Path.of("");
+  /** The modules whose test classes other modules use. */
+  private static final List<String> SHARED_TESTS =
+      List.of("kvstore/state", "raft/core", "raft/node");
+
+  @TempDir private Path changed = Path.of("");
 
   static List<RimMutant> asked() throws IOException {
     List<String> asked = Arrays.asList(System.getProperty(PROPERTY, "").split(",", -1));
@@ -47,74 +47,61 @@ class RimMutantsIT {
         .toList();
   }
 
-  @BeforeAll
-  static void copyTheRepository() throws IOException {
-    Files.walkFileTree(
-        ROOT,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes)
-              throws IOException {
-            if (NOT_COPIED.contains(folder.getFileName().toString())
-                || folder.endsWith("kvstore/cli/target")) {
-              return FileVisitResult.SKIP_SUBTREE;
-            }
-            Files.createDirectories(copy.resolve(ROOT.relativize(folder)));
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.copy(
-                file,
-                copy.resolve(ROOT.relativize(file)),
-                StandardCopyOption.COPY_ATTRIBUTES,
-                StandardCopyOption.REPLACE_EXISTING);
-            return FileVisitResult.CONTINUE;
-          }
-        });
-  }
-
   @ParameterizedTest
   @MethodSource("asked")
   void isSeenByTheTestThatItNames(RimMutant each) throws Exception {
-    Map<String, String> changed = each.sources(copy);
-    try {
-      for (Map.Entry<String, String> file : changed.entrySet()) {
-        Files.writeString(copy.resolve(file.getKey()), file.getValue());
-      }
-      String said = run(each);
-      assertThat(said).as("%s fails %s", each.test(), each).contains("There are test failures");
-    } finally {
-      for (String file : changed.keySet()) {
-        // With a new modification time, so that the build notices the change.
-        Files.writeString(copy.resolve(file), Files.readString(ROOT.resolve(file)));
-      }
-    }
-    assertThat(run(each)).as("%s passes without %s", each.test(), each).contains("BUILD SUCCESS");
+    assertVerdict(each, OneTest.PASSED, "passes without");
+    compile(each);
+    assertVerdict(each, OneTest.FAILED, "fails with");
   }
 
-  private static String run(RimMutant each) throws Exception {
-    Path log = copy.resolve("rim.log");
-    Process build =
+  private void compile(RimMutant each) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("-nowarn", "-proc:none", "-cp", CLASS_PATH, "-d", changed.toString()));
+    for (Map.Entry<String, String> file : each.sources(ROOT).entrySet()) {
+      Path source = changed.resolve(Path.of(file.getKey()).getFileName());
+      arguments.add(Files.writeString(source, file.getValue()).toString());
+    }
+    int exitCode =
+        ToolProvider.findFirst("javac")
+            .orElseThrow()
+            .run(System.out, System.err, arguments.toArray(String[]::new));
+    assertThat(exitCode).as("%s compiles", each).isZero();
+  }
+
+  private void assertVerdict(RimMutant each, int expected, String words) throws Exception {
+    Path log = changed.resolve("test.log");
+    Process test =
         new ProcessBuilder(
-                copy.resolve("mvnw").toString(),
-                "-pl",
-                each.module(),
-                "-am",
-                "test",
-                "-Dformat.skip",
-                "-Dtest=" + each.test(),
-                "-Dsurefire.failIfNoSpecifiedTests=false")
-            .directory(copy.toFile())
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-ea",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath(each),
+                OneTest.class.getName(),
+                each.fullTestClass(ROOT),
+                each.method())
+            .directory(ROOT.resolve(each.module()).toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
-    boolean ended = build.waitFor(MOST_SECONDS, TimeUnit.SECONDS);
-    build.destroyForcibly();
-    String said = Files.readString(log);
-    assertThat(ended).as("the build of %s ended: %s", each, said).isTrue();
-    return said;
+    try {
+      int exitCode = test.waitFor();
+      assertThat(exitCode)
+          .as("%s %s %s:%n%s", each.test(), words, each, Files.readString(log))
+          .isEqualTo(expected);
+    } finally {
+      test.destroyForcibly();
+    }
+  }
+
+  /** The changed classes come first, and hide the original ones. */
+  private String classPath(RimMutant each) {
+    List<String> places = new ArrayList<>(List.of(changed.toString()));
+    Stream.concat(Stream.of(each.module()), SHARED_TESTS.stream())
+        .forEach(module -> places.add(ROOT.resolve(module + "/target/test-classes").toString()));
+    places.add(CLASS_PATH);
+    return String.join(File.pathSeparator, places);
   }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,12 +28,7 @@ class RimMutantsTest {
       assertThat(Files.readString(ROOT.resolve(file.getKey()))).isNotEqualTo(file.getValue());
     }
     assertThat(each.mutant().mechanism()).endsWith(".");
-    Path tests = ROOT.resolve(each.module()).resolve("src/test/java");
-    try (Stream<Path> files = Files.walk(tests)) {
-      Path test =
-          files.filter(file -> file.endsWith(each.testClass() + ".java")).findFirst().orElseThrow();
-      assertThat(Files.readString(test)).contains("void " + each.method() + "(");
-    }
+    assertThat(Files.readString(each.testSource(ROOT))).contains("void " + each.method() + "(");
   }
 
   @Test
