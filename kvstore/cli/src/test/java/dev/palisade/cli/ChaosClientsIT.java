@@ -40,6 +40,7 @@ class ChaosClientsIT {
     functions.put("register", REGISTER);
     functions.put("fenced-lock", LOCK);
     functions.put("set", Set.of("add", "read", "final"));
+    functions.put("watches", Set.of("write", "poll", "catch-up"));
     functions.put("counter", Set.of("add", "read"));
     functions.put("append", Set.of("append", "read", "final"));
     functions.put("revisions", Set.of("put", "txn", "get", "get-at", "stale-get-at"));

@@ -32,7 +32,9 @@ public final class Preloaded {
      */
     UNSYNCED,
     /** Each sync takes 100 ms longer. */
-    SLOW
+    SLOW,
+    /** Each sync takes 300 ms longer. */
+    SLOWER
   }
 
   private static final int CONTROL_BYTES = 4096;

@@ -34,6 +34,7 @@ public final class PalisadeClients {
           Optional.of(new Holders(cluster, endpoints(cluster), Holders.Hold.FENCE));
       case "lost-lock" -> Optional.of(new Holders(cluster, endpoints(cluster), Holders.Hold.LOCK));
       case "held-locks" -> noting(cluster, HeldLocksClient::new);
+      case "watches" -> noting(cluster, (client, _) -> new WatchesClient(client));
       case "set" -> noting(cluster, (client, _) -> new SetClient(client));
       case "append" -> noting(cluster, (client, _) -> new AppendClient(client));
       case "revisions" -> noting(cluster, (client, _) -> new RevisionsClient(client));

@@ -14,6 +14,7 @@ public final class Workloads {
           new LostLockWorkload(),
           new FencedLockWorkload(),
           new HeldLocksWorkload(),
+          new WatchesWorkload(),
           new BankWorkload(),
           new SetWorkload(),
           new CounterWorkload(),
