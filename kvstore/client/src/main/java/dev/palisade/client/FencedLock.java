@@ -231,8 +231,9 @@ public final class FencedLock implements Lock {
     return current;
   }
 
-  /** One more hold of the thread that has the lock. */
+  /** Begins every attempt. Returns true after one more hold of the thread that has the lock. */
   private boolean takeAgain() {
+    locks.requireOtherThread(name);
     Hold current = hold;
     if (current == null || current.owner != Thread.currentThread()) {
       return false;

@@ -30,6 +30,9 @@ public final class Leadership implements AutoCloseable {
   private volatile @Nullable LockHandle held;
   private boolean closed;
 
+  /** The newest token that this candidate has given up voluntarily. */
+  private volatile long givenUpToken;
+
   Leadership(
       Locks locks,
       Calls calls,
@@ -109,7 +112,13 @@ public final class Leadership implements AutoCloseable {
       return;
     }
     held = handle;
-    tell(() -> listener.onElected(handle.token()));
+    tell(
+        () -> {
+          // No onRevoked would follow to stop the work that the listener starts.
+          if (handle.token().token() > givenUpToken) {
+            listener.onElected(handle.token());
+          }
+        });
     handle.onLost(reason -> revoked(handle, reason));
   }
 
@@ -123,6 +132,15 @@ public final class Leadership implements AutoCloseable {
     if (reason != LossReason.CLIENT_CLOSED) {
       campaign();
     }
+  }
+
+  private synchronized @Nullable LockHandle giveUp() {
+    LockHandle handle = held;
+    held = null;
+    if (handle != null) {
+      givenUpToken = handle.token().token();
+    }
+    return handle;
   }
 
   private void tell(Runnable event) {
@@ -174,11 +192,7 @@ public final class Leadership implements AutoCloseable {
    * listener.
    */
   public void resign() {
-    LockHandle handle;
-    synchronized (this) {
-      handle = held;
-      held = null;
-    }
+    LockHandle handle = giveUp();
     if (handle != null) {
       handle.close();
       campaign();
@@ -194,8 +208,7 @@ public final class Leadership implements AutoCloseable {
     LockHandle handle;
     synchronized (this) {
       closed = true;
-      handle = held;
-      held = null;
+      handle = giveUp();
       if (campaign != null) {
         campaign.cancel(false);
       }

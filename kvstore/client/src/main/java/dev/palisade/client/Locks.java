@@ -48,6 +48,11 @@ public final class Locks {
     return Acquisition.start(calls, leases, name, options);
   }
 
+  /** Refuses to wait for a lock on the thread that would receive it. */
+  void requireOtherThread(String name) {
+    calls.requireOtherThread("lock '" + name + "'");
+  }
+
   /** The lock as a {@link java.util.concurrent.locks.Lock} that belongs to threads. */
   public FencedLock get(String name) {
     return get(name, AcquireOptions.standard());

@@ -27,7 +27,7 @@ final class MachineFaults {
   private final boolean sleeps;
 
   private long everyMillis;
-  private long sleptUntilNanos;
+  private long sleptUntilNanos = -NOTICES_SLEEP_NANOS;
   private boolean stopping;
 
   /**
@@ -77,8 +77,10 @@ final class MachineFaults {
       machine.pause(nanos);
     } else if (sleeps) {
       world.trace().note(name + " sleeps");
-      machine.sleep(nanos);
-      sleptUntilNanos = world.scheduler().nowNanos() + nanos;
+      if (!machine.isStopped()) {
+        machine.sleep(nanos);
+        sleptUntilNanos = world.scheduler().nowNanos() + nanos;
+      }
     } else {
       world.trace().note(name + " has its clock set");
       machine.setClock(rng.chance(0.5) ? nanos / MILLI : -nanos / MILLI);

@@ -6,6 +6,8 @@ import dev.palisade.client.engine.ClockReading;
 import dev.palisade.client.engine.EngineSettings;
 import dev.palisade.client.engine.Platform;
 import dev.palisade.sim.oracle.Claims;
+import dev.palisade.sim.oracle.Oracle;
+import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -82,6 +84,14 @@ final class SimApplication implements Platform {
     world.trace().note(name + " " + what);
   }
 
+  /** Ends the run, even from within a callback of a future, which would swallow an exception. */
+  void violated(Oracle oracle, String what) {
+    callBack(
+        () -> {
+          throw new Violation(oracle, name + " " + what);
+        });
+  }
+
   /** Ends the faults of the machine. The application starts no new work. */
   void stop() {
     isStopping = true;
@@ -145,7 +155,6 @@ final class SimApplication implements Platform {
     machine.schedule(task, millis * MILLI);
   }
 
-  /** Also takes checks out of the callbacks of futures, which would swallow a violation. */
   @Override
   public void callBack(Runnable listener) {
     machine.schedule(listener, 0);

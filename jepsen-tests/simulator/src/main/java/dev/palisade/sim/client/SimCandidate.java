@@ -7,6 +7,7 @@ import dev.palisade.client.FenceToken;
 import dev.palisade.client.Leadership;
 import dev.palisade.client.LossReason;
 import dev.palisade.sim.oracle.Claims;
+import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.world.Rng;
 import java.util.Optional;
 
@@ -36,6 +37,7 @@ final class SimCandidate {
 
   void leave() {
     member.hasLeft = true;
+    token().ifPresent(token -> member.givenUpToken = token.token());
     member.leadership.close();
   }
 
@@ -65,6 +67,7 @@ final class SimCandidate {
     if (rng.chance(0.4)) {
       application.note("resigns " + token);
       member.endedToken = token.token();
+      member.givenUpToken = token.token();
       member.leadership.resign();
     } else {
       var unused = member.leadership.proclaimAsync(proclamation(application.name(), token));
@@ -84,6 +87,7 @@ final class SimCandidate {
     /** The application knows that it no longer leads with this token or an earlier one. */
     private long endedToken;
 
+    private long givenUpToken;
     private boolean hasLeft;
 
     Member() {
@@ -97,6 +101,10 @@ final class SimCandidate {
     @Override
     public void onElected(FenceToken token) {
       application.note("is elected with " + token);
+      if (givenUpToken == token.token()) {
+        application.violated(
+            Oracle.HOLDERS_KNOW, "hears of " + token + " after it has given it up");
+      }
       electedToken = token.token();
       application.callBack(() -> claim(token));
     }

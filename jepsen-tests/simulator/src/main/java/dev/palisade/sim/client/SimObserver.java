@@ -3,7 +3,6 @@ package dev.palisade.sim.client;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.Leader;
 import dev.palisade.sim.oracle.Oracle;
-import dev.palisade.sim.oracle.Violation;
 import java.util.Optional;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +71,6 @@ final class SimObserver implements Flow.Subscriber<Optional<Leader>> {
   }
 
   private void fail(String what) {
-    application.callBack(
-        () -> {
-          throw new Violation(
-              Oracle.OBSERVERS, "the observer of " + application.name() + " " + what);
-        });
+    application.violated(Oracle.OBSERVERS, "has an observer that " + what);
   }
 }

@@ -2,14 +2,15 @@ package dev.palisade.sim.client;
 
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.LockHandle;
+import dev.palisade.client.PalisadeException;
 import dev.palisade.sim.oracle.Claims;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A part of an application that takes one lock after the other: as a writer, as a reader, or for
@@ -38,16 +39,15 @@ final class SimWorker {
     return isIdle;
   }
 
+  /** Its last attempt is one that began without faults, and succeeded. */
   private void nextAttempt() {
-    isIdle = application.isStopping();
-    if (!isIdle) {
-      application.after(rng.around(300), () -> new Attempt().begin());
-    }
+    application.after(rng.around(300), () -> new Attempt().begin());
   }
 
   private final class Attempt {
     private final Duration ttl = application.anyTtl();
     private final long waitMillis = rng.pick(List.of(0L, 100L, 1_500L, 5_000L));
+    private final boolean mayBeLast = application.isStopping();
     private boolean isOver;
 
     void begin() {
@@ -67,7 +67,10 @@ final class SimWorker {
       CompletableFuture<LockHandle> attempt =
           application.client().locks().acquireAsync(lock, options);
       var unused =
-          attempt.whenComplete((handle, _) -> application.callBack(() -> hold(handle, share)));
+          attempt.whenComplete(
+              (handle, failure) ->
+                  application.callBack(
+                      failure == null ? () -> hold(handle, share) : () -> failed(failure)));
       if (rng.chance(0.15)) {
         application.after(rng.around(rng.pick(List.of(5L, 500L))), () -> attempt.cancel(false));
       }
@@ -89,11 +92,14 @@ final class SimWorker {
           });
     }
 
-    private void hold(@Nullable LockHandle handle, int share) {
-      if (handle == null) {
-        nextAttempt();
-        return;
+    private void failed(Throwable failure) {
+      if (!(failure instanceof PalisadeException || failure instanceof CancellationException)) {
+        application.violated(Oracle.INVARIANTS, "cannot lock because of " + failure);
       }
+      nextAttempt();
+    }
+
+    private void hold(LockHandle handle, int share) {
       application.note("holds " + handle.token());
       handle.onLost(_ -> isOver = true);
       Claims.Holder holder = application.holder(handle::isHeld, () -> isOver);
@@ -114,7 +120,10 @@ final class SimWorker {
                     application.callBack(() -> requireLongEffort(handle, startNanos));
                     return null;
                   });
-      nextAttempt();
+      isIdle = mayBeLast;
+      if (!isIdle) {
+        nextAttempt();
+      }
     }
 
     private void requireLongEffort(LockHandle handle, long startNanos) {

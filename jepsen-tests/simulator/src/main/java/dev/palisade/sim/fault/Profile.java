@@ -27,8 +27,8 @@ public enum Profile {
   HOLDERS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.CLOCK, Family.OPERATION)),
   /** The same with thousands of leases, for three to ten minutes, with few faults. */
   ENDURANCE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.CLOCK, Family.OPERATION)),
-  /** The faults of {@link #HOLDERS}, while applications use the client's locks and elections. */
-  APPLICATIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.CLOCK, Family.OPERATION)),
+  /** All but membership changes, while applications use the client's locks and elections. */
+  APPLICATIONS(EnumSet.complementOf(EnumSet.of(Family.MEMBERSHIP))),
   /** Nodes and links that fail partially, while failure detectors watch them. */
   GRAY(EnumSet.noneOf(Family.class)),
   /** More load than a cluster can handle, and other triggers of an overload. */

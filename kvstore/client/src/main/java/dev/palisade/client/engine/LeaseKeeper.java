@@ -183,9 +183,10 @@ public final class LeaseKeeper {
     wakeForNext();
   }
 
-  /** Keeps K1. A sleep that a lease survives still brings its end closer. */
+  /** Keeps K1. A sleep that a lease survives still brings its renewal and its end closer. */
   private void loseWhatIsOver(ClockReading now) {
-    boolean slept = now.jumpNanosSince(lastGlance) > SHORTEST_SLEEP_NANOS;
+    long sleptNanos = now.jumpNanosSince(lastGlance);
+    boolean slept = sleptNanos > SHORTEST_SLEEP_NANOS;
     lastGlance = now;
     List<Kept> doubtful = new ArrayList<>();
     for (Kept kept : byDue) {
@@ -199,6 +200,7 @@ public final class LeaseKeeper {
       if (loss != null) {
         kept.lose(kept.unwanted ? LeaseLoss.PROBE_FAILED : loss);
       } else if (byDue.remove(kept)) {
+        kept.renewalNanos -= slept ? sleptNanos : 0;
         kept.schedule(now);
       }
     }
@@ -278,8 +280,11 @@ public final class LeaseKeeper {
       List<Long> ended = result.getRenewLeases().getEndedList();
       ClockReading now = clocks.get();
       for (Kept kept : leases) {
+        LeaseLoss late = kept.window.lossAt(now);
         if (!ended.isEmpty() && ended.contains(kept.lease)) {
           kept.lose(LeaseLoss.ENDED);
+        } else if (late != null) {
+          kept.lose(late); // The holder may have seen the loss already, and stopped its work.
         } else {
           kept.renewed(new LeaseWindow(sent, kept.window.ttlNanos()), now);
         }

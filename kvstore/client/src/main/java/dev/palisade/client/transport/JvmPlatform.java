@@ -22,14 +22,17 @@ public final class JvmPlatform implements Platform {
 
   private static final long IDLE_SECONDS = 10;
 
-  private final Executor callbacks = callbackThreads();
+  private final Executor callbacks = threads(CALLBACK_THREADS);
+
+  /** Neither listeners nor the common pool, which the application may block, delay a retry. */
+  private final Executor retries = threads(1);
 
   /** These threads end when they are idle, and do not keep the process alive. */
-  private static Executor callbackThreads() {
+  private static Executor threads(int most) {
     ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
-            CALLBACK_THREADS,
-            CALLBACK_THREADS,
+            most,
+            most,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
@@ -49,7 +52,7 @@ public final class JvmPlatform implements Platform {
 
   @Override
   public void after(long millis, Runnable task) {
-    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(task);
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, retries).execute(task);
   }
 
   @Override

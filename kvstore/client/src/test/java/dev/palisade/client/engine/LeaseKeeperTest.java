@@ -127,6 +127,15 @@ final class LeaseKeeperTest {
   }
 
   @Test
+  void anAnswerAfterTheEndOfTheWindowDoesNotBringTheLeaseBack() {
+    Holder holder = grant(1, 10_000);
+    time.passMillis(9_500);
+    sleptMillis = 500;
+    answer(last());
+    assertThat(holder.heard).containsExactly("NOT_RENEWED at 9500");
+  }
+
+  @Test
   void aHolderWhoseProbeFailsIsNotRenewedForEver() {
     Holder holder = grant(1, TTL);
     holder.healthy = false;

@@ -53,6 +53,22 @@ class HandoversTest {
   }
 
   @Test
+  void aQueueTakesTenThousandWaitersAndRefusesTheNext() {
+    long lease = 0;
+    for (int waiter = 0; waiter <= 10_000; waiter++) {
+      if (waiter % Limits.LEASE_PLACES == 0) {
+        kv.run(new Command.GrantLease(10_000));
+        lease = kv.machine.applied().index();
+      }
+      acquire("crowded", lease);
+    }
+    assertThat(kv.run(new Command.Acquire("crowded", lease, "", LockShare.EXCLUSIVE, false)))
+        .asString()
+        .contains("limit of 10,000 waiters reached for lock 'crowded'");
+    assertThat(kv.machine.ownership().waiting("crowded")).isEqualTo(10_000);
+  }
+
+  @Test
   void aReplicaThatRestartsPassesOnTheSameLocks() {
     kv.machine = new KvStateMachine(kv.store, ONE_AT_A_TIME);
     assertThat(kv.machine.ownership().hasLocksToPassOn()).isTrue();
