@@ -83,12 +83,14 @@ final class AcceptedConnections {
   }
 
   /** Bypasses gRPC, which would wait until the other side ends its calls. */
-  private static void abort(Channel channel, long delayMillis) {
+  static void abort(Channel channel, long delayMillis) {
     later(channel, delayMillis, () -> channel.unsafe().close(channel.voidPromise()));
   }
 
   private static void later(Channel channel, long delayMillis, Runnable task) {
-    if (!channel.eventLoop().isShuttingDown()) {
+    if (!channel.isRegistered()) {
+      channel.unsafe().closeForcibly(); // Accepted just now, and without a thread yet.
+    } else if (!channel.eventLoop().isShuttingDown()) {
       var unused = channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     }
   }

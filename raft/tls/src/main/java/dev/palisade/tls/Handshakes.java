@@ -63,7 +63,7 @@ public final class Handshakes extends ServerTransportFilter {
       each.remove();
       oldest = first.channel();
     }
-    oldest.close();
+    AcceptedConnections.abort(oldest, 0);
     return true;
   }
 
@@ -73,8 +73,13 @@ public final class Handshakes extends ServerTransportFilter {
     if (remote == null) {
       return; // It has ended already.
     }
+    Begun twin;
     synchronized (this) {
-      begun.put(remote, new Begun(channel, nowNanos));
+      twin = begun.put(remote, new Begun(channel, nowNanos));
+    }
+    if (twin != null) {
+      // From the same port to another address of this machine; the two could be confused.
+      AcceptedConnections.abort(twin.channel(), 0);
     }
     channel.closeFuture().addListener(closed -> ended(remote, channel));
   }
@@ -84,9 +89,11 @@ public final class Handshakes extends ServerTransportFilter {
   public Attributes transportReady(Attributes attributes) {
     Channel channel = ended(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), null);
     SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    if (channel != null && session != null) {
-      accepted.add(channel, chainOf(session));
+    if (channel == null || session == null) {
+      // gRPC closes it now. Otherwise a revocation could not end it.
+      throw new IllegalStateException("a handshake ended after its connection was replaced");
     }
+    accepted.add(channel, chainOf(session));
     return attributes;
   }
 
