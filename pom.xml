@@ -83,8 +83,8 @@
     <lint.warnings>-XepDisableAllWarnings</lint.warnings>
     <lint.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.warnings}</lint.plugin>
     <!-- The profile full also checks the sources of tests, and runs those with this tag. -->
-    <lint.tests>-nowarn</lint.tests>
     <excludedGroups>slow</excludedGroups>
+    <lint.tests>-nowarn</lint.tests>
     <!-- The java on the path may be an older one. -->
     <java.command>${java.home}/bin/java</java.command>
 

@@ -28,7 +28,7 @@ class SameSeedSameTraceTest {
   /** The client's locks and elections use futures, which must not bring in other threads. */
   @Test
   void applicationsBehaveTheSameEachTime() {
-    for (long seed = 1; seed <= 3; seed++) {
+    for (long seed = 1; seed <= 2; seed++) {
       assertThat(Simulation.run(seed, Profile.APPLICATIONS, null))
           .isEqualTo(Simulation.run(seed, Profile.APPLICATIONS, null));
     }

@@ -6,6 +6,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
+import dev.palisade.cli.nodes.ObservedHealthView;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;

@@ -10,6 +10,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Checks the dependencies in docs/architecture.md. */
-@AnalyzeClasses(packages = "dev.palisade", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+    packages = "dev.palisade",
+    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.HandWritten.class})
 class ArchitectureTest {
   static final String RAFT = "dev.palisade.raft";
   static final String CORE = "dev.palisade.raft.core";
@@ -227,6 +230,14 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule roomsHaveNoCycles =
       slices().matching("dev.palisade.(**)").should().beFreeOfCycles();
+
+  /** Leaves out the generated classes: they are large, and no rule is about them. */
+  static final class HandWritten implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("/dev/palisade/proto/");
+    }
+  }
 
   /** A package of this project may use itself, these others, and all external packages. */
   private static ArchRule room(String room, String... others) {

@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ class ChaosIT {
 
   /** A busy machine may do too few operations in this time: then runs again, for longer. */
   @Test
+  @Tag("slow")
   void holdersThatArePausedBeyondTheirGrantAreRefusedWhenTheyComeBack() throws Exception {
     int paused = 0;
     int written = 0;

@@ -6,11 +6,16 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.palisade.cli.base.ExitCode;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,26 +56,34 @@ class DemoIT {
   }
 
   @Test
-  void nodesOfADemoThatIsKilledEndByThemselves() throws Exception {
-    Process demo = start();
-    await("the cluster is up")
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> output().contains("a majority agreed"));
+  void aWatchedDemoServesTheConsoleAndItsNodesEndIfItIsKilled() throws Exception {
+    Process demo = start("--watch");
+    Matcher address =
+        await("the address of the console")
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> Pattern.compile("(http://\\S+)\\s").matcher(output()), Matcher::find);
+    try (InputStream page = URI.create(address.group(1)).toURL().openStream()) {
+      assertThat(page).asString(StandardCharsets.UTF_8).contains("<title>Palisade");
+    }
     demo.destroyForcibly();
     await("no node is left").atMost(Duration.ofSeconds(20)).until(() -> nodesLeft().isEmpty());
   }
 
-  private Process start() throws IOException {
+  private Process start(String... options) throws IOException {
     Path temporary = Files.createDirectory(folder.resolve("tmp"));
     ProcessBuilder builder =
         new ProcessBuilder(Repository.launcher().toString(), "demo")
             .directory(folder.toFile())
             .redirectOutput(folder.resolve("out").toFile())
             .redirectError(folder.resolve("err").toFile());
+    builder.command().addAll(List.of(options));
+    builder.environment().keySet().removeIf(name -> name.endsWith("DISPLAY")); // No browser.
     builder.environment().put("PALISADE_BUILD", "never");
     builder
         .environment()
-        .put("PALISADE_JVM", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
+        .put(
+            "PALISADE_JVM",
+            System.getenv().getOrDefault("PALISADE_JVM", "") + " -Djava.io.tmpdir=" + temporary);
     return builder.start();
   }
 

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.client.AcquireOptions;
+import dev.palisade.client.LockHandle;
+import dev.palisade.client.PalisadeClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +89,28 @@ class HoldingCommandsIT {
     assertThat(fence).matches("l1:[0-9]+");
     Run late = run("put", "x", "late", "--fence", fence);
     assertThat(late.exitCode()).as("the lock was released").isEqualTo(ExitCode.FENCED);
+  }
+
+  @Test
+  void aSharedLockAdmitsReadersAndKeepsAWriterOut() throws IOException {
+    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints.split(",")).build();
+        LockHandle reader = client.locks().acquire("l3", AcquireOptions.standard().shared())) {
+      ok("lock", "l3", "--shared", "--no-wait", "--", "sh", "-c", "echo $PALISADE_TOKEN > token");
+      assertThat(Long.parseLong(text("token"))).isGreaterThan(reader.token().token());
+      assertThat(run("lock", "l3", "--no-wait", "--", "true").exitCode())
+          .isEqualTo(ExitCode.FENCED);
+    }
+  }
+
+  @Test
+  void topShowsWhoHoldsAFenceAndWhoWasRefused() {
+    String stale = ok("fence", "grant", "t1", "--holder", "worker-a").out().strip();
+    String live = ok("fence", "grant", "t1", "--holder", "worker-b").out().strip();
+    run("put", "x", "late", "--fence", "t1:" + stale);
+    assertThat(ok("top", "--times=1", "--interval=100ms").out())
+        .containsPattern("NODE +ROLE +TERM")
+        .containsPattern(
+            "t1 +worker-b +%s +token %s of worker-a at \\S+ \\(1x\\)".formatted(live, stale));
   }
 
   @Test

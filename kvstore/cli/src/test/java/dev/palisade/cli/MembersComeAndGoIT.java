@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writes all the time. No call fails, and each takes effect once.
  */
 @Timeout(360)
+@Tag("slow")
 class MembersComeAndGoIT {
   private static final long PROGRESS_MILLIS = 60_000;
 

@@ -30,7 +30,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Code that must be deterministic uses no clock, thread, file, randomness or hash order. */
-@AnalyzeClasses(packages = "dev.palisade", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+    packages = "dev.palisade",
+    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.HandWritten.class})
 class PurityTest {
   /** Here the same seed must give the same trace; campaigns and mutants run these on threads. */
   private static final String[] SIMULATED = {

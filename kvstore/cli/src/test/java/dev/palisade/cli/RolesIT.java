@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Roles on a cluster of processes with TLS, as an administrator sets them up. */
+@Tag("slow")
 class RolesIT {
   private static final String PASSWORD = "planted-password-4711";
 

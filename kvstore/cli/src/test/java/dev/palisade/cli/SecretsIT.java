@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * them.
  */
 @Timeout(600)
+@Tag("slow")
 class SecretsIT {
   private static final String PASSWORD = "planted-password-4711";
   private static final String BACKUP_KEY = "5ec2e7".repeat(10) + "4711";

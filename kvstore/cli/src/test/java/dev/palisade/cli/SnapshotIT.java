@@ -36,6 +36,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class SnapshotIT {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
   void aNodeFarBehindIsCaughtUpByASnapshotWhileClientsGoOn() throws Exception {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {

@@ -25,7 +25,6 @@ public final class DurationCounts {
   private final AtomicLongArray coarse = new AtomicLongArray(COARSE + 1);
   private final AtomicLongArray fine = new AtomicLongArray(FINE_BOUNDS.length);
   private final AtomicLong sumNanos = new AtomicLong();
-  private final AtomicLong count = new AtomicLong();
 
   /** Counts one duration. */
   public void record(long nanos) {
@@ -38,12 +37,11 @@ public final class DurationCounts {
     coarse.addAndGet(coarseIndex(length), times);
     fine.addAndGet(fineIndex(length), times);
     sumNanos.addAndGet(length * times);
-    count.addAndGet(times);
   }
 
   /** How many durations were counted. */
   public long count() {
-    return count.get();
+    return Arrays.stream(coarse()).sum();
   }
 
   /** The counts of the coarse buckets, and of the longer durations; each duration counts once. */

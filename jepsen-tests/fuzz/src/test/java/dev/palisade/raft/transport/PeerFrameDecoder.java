@@ -43,12 +43,10 @@ public final class PeerFrameDecoder implements Decoder {
       StateReport report = MessageCodec.report(frame);
       return () -> MessageCodec.encode(report);
     }
-    if (frame.hasTraced()) {
-      TracedEntry traced = MessageCodec.traced(frame);
-      return () -> MessageCodec.encode(traced);
-    }
+    TraceNotes notes = new TraceNotes();
+    TraceNotes.of(frame).forEach(notes::add);
     MessageCodec.Inbound inbound = MessageCodec.decode(frame);
-    return () -> MessageCodec.encode(inbound.message(), inbound.entries());
+    return () -> notes.attachTo(MessageCodec.encode(inbound.message(), inbound.entries()));
   }
 
   private static PeerFrame corrected(PeerFrame frame) {
@@ -67,6 +65,8 @@ public final class PeerFrameDecoder implements Decoder {
     Membership membership = Membership.ofVoters(List.of(new NodeId(1), new NodeId(2)));
     EntryBatch entries = entries(membership);
     EntryBatch none = EntryBatch.none(1);
+    TraceNotes notes = new TraceNotes();
+    notes.add(new TracedEntry(last, "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01"));
     return Stream.of(
             MessageCodec.encode(new Message.PreVote(4, last), none),
             MessageCodec.encode(new Message.Vote(4, last, true), none),
@@ -75,8 +75,8 @@ public final class PeerFrameDecoder implements Decoder {
             MessageCodec.encode(
                 new Message.InstallSnapshot(4, new Snapshot(last, membership, "7-3")), none),
             MessageCodec.encode(new StateReport(last, "0123456789abcdef".repeat(2))),
-            MessageCodec.encode(
-                new TracedEntry(last, "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01")))
+            notes.attachTo(
+                MessageCodec.encode(new Message.Append(4, last, entries.ids(), 6), entries)))
         .map(PeerFrame::toByteArray)
         .toList();
   }

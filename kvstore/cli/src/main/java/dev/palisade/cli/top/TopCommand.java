@@ -7,9 +7,11 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
+import dev.palisade.cli.nodes.ObservedHealthView;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,12 +29,13 @@ import picocli.CommandLine.Option;
     name = "top",
     mixinStandardHelpOptions = true,
     description = {
-      "Show the load of every node, until you press Ctrl-C.",
+      "Show the load of every node, failures, and fences, until you press Ctrl-C.",
       "",
       "BEHIND is the number of entries that the node has not applied yet. PUT/S, GET/S and"
           + " REFUSED/S are operations per second. P99 MS is the 99th percentile of their latency,"
           + " and SYNC MS that of syncs of the log. BUSIEST is the thread with the highest load. If"
-          + " a node's admin port is not reachable from here, only its status is shown."
+          + " a node's admin port is not reachable from here, only its status is shown. Of the"
+          + " first 200 fences, it shows the eight with the newest tokens."
     })
 public final class TopCommand implements Callable<Integer> {
   private static final String STARTED = "grpc_server_started_total";
@@ -70,20 +73,34 @@ public final class TopCommand implements Callable<Integer> {
     }
     try (PalisadeClient client = Connection.open(options);
         AdminPages pages = AdminPages.open(options)) {
-      look(client, pages); // The first look has nothing to compare with.
+      // The first look has nothing to compare with.
+      look(NodeView.ask(client, options.endpoints()), pages);
       for (int shown = 0; times == 0 || shown < times; shown++) {
         Thread.sleep(interval.toMillis());
-        String table = options.fit(look(client, pages)).toString();
+        String screen = screen(client, pages);
         boolean isTerminal = options.environment().isTerminal();
-        options.environment().out().print(isTerminal ? CLEAR + table : table);
+        options.environment().out().print(isTerminal ? CLEAR + screen : screen);
         options.environment().out().flush();
       }
     }
     return ExitCode.OK;
   }
 
-  private Table look(PalisadeClient client, AdminPages pages) throws InterruptedException {
+  private String screen(PalisadeClient client, AdminPages pages) throws InterruptedException {
     List<NodeView> views = NodeView.ask(client, options.endpoints());
+    StringBuilder screen = new StringBuilder(options.fit(look(views, pages)).toString());
+    NodeView.problem(views).ifPresent(problem -> screen.append(problem).append('\n'));
+    ObservedHealthView.of(views).failures().forEach(each -> screen.append(each).append('\n'));
+    try {
+      NewestFences.of(client.fences())
+          .ifPresent(table -> screen.append('\n').append(options.fit(table)));
+    } catch (PalisadeException e) {
+      screen.append("\ncannot read the fences: ").append(e.getMessage()).append('\n');
+    }
+    return screen.toString();
+  }
+
+  private Table look(List<NodeView> views, AdminPages pages) throws InterruptedException {
     long committed =
         views.stream()
             .flatMap(view -> view.status().stream())
@@ -94,6 +111,7 @@ public final class TopCommand implements Callable<Integer> {
         new Table(
             "NODE",
             "ROLE",
+            "TERM",
             "BEHIND",
             "PUT/S",
             "GET/S",
@@ -103,7 +121,7 @@ public final class TopCommand implements Callable<Integer> {
             "BUSIEST");
     for (NodeView view : views) {
       if (view.status().isEmpty()) {
-        table.row(view.endpoint(), view.problem(), "-", "-", "-", "-", "-", "-", "-");
+        table.row(view.endpoint(), view.problem(), "-", "-", "-", "-", "-", "-", "-", "-");
         continue;
       }
       NodeStatus status = view.status().get();
@@ -111,11 +129,13 @@ public final class TopCommand implements Callable<Integer> {
       Scrape earlier = now == null ? null : before.put(view.endpoint(), now);
       long behind = Math.max(0, committed - status.appliedIndex());
       if (now == null || earlier == null) {
-        table.row(status.node(), status.role(), behind, "-", "-", "-", "-", "-", "-");
+        table.row(
+            status.node(), status.role(), status.term(), behind, "-", "-", "-", "-", "-", "-");
       } else {
         table.row(
             status.node(),
             status.role(),
+            status.term(),
             behind,
             count(now.rate(earlier, STARTED, "grpc_method=\"Put\"")),
             count(now.rate(earlier, STARTED, "grpc_method=\"Get\"")),

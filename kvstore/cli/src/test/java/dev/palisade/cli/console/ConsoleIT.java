@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
 import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.KeyRange;
+import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WatchIterator;
 import dev.palisade.client.WriteOptions;
@@ -18,7 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -113,6 +117,52 @@ class ConsoleIT {
     browser.await("#watches", "No client watches keys");
   }
 
+  @AfterEach
+  void noScriptHasFailed() {
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aLockShowsItsTokensItsQueueAndItsLeases() throws Exception {
+    browser.evaluate("location.hash = 'fences'");
+    try (LockHandle held =
+        client.locks().acquire("batch", AcquireOptions.standard().holder("first"))) {
+      var waiting =
+          client.locks().acquireAsync("batch", AcquireOptions.standard().holder("second"));
+      browser.await("#staircase", "Token %d was granted".formatted(held.token().token()));
+      browser.await("[aria-label=Queue]", "second");
+      browser.await("[aria-label=Leases]", Long.toString(held.lease()));
+      waiting.cancel(false);
+    }
+  }
+
+  @Test
+  void aKeyShowsItsHistoryAndItsValueAsOfARevision() throws Exception {
+    long before = client.put("season", "winter").revision();
+    client.put("season", "spring");
+    browser.evaluate("location.hash = 'keys'");
+    browser.await("[aria-label=Keys]", "spring");
+    browser.evaluate(
+        "[...document.querySelectorAll('td button')].find(it => it.innerText == 'season').click()");
+    browser.await("#history", "winter");
+    browser.type("#keys-as-of", Long.toString(before));
+    browser.await("[aria-label=Keys]", "winter");
+  }
+
+  @Test
+  void theFiguresOfTheHeatMapAndTheEffectOfARemovalAreText() throws Exception {
+    browser.evaluate("location.hash = 'members'");
+    browser.await("main", "2 of 2 needed: none may fail");
+    browser.evaluate("location.hash = 'overview'");
+    Awaitility.await("the duration of writes")
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              client.put("load", "x");
+              assertThat(browser.textOf("[aria-label^=Duration]")).contains("median ");
+            });
+  }
+
   @Test
   void theKeyboardIsEnough() throws Exception {
     browser.evaluate("location.hash = 'overview'");
@@ -150,6 +200,5 @@ class ConsoleIT {
         }
       }
     }
-    assertThat(browser.errors()).isEmpty();
   }
 }

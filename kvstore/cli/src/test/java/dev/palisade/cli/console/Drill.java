@@ -38,11 +38,11 @@ record Drill(String name, Injection injection, List<String> signs) {
         new Drill(
             "paused-follower",
             Drill::pause,
-            List.of("nNODE is silent", "Node NODE does not answer")),
+            List.of("nNODE is silent", "Node NODE does not answer\\s+.*its process is frozen")),
         new Drill(
             "one-way-loss",
             Drill::cutOneWay,
-            List.of("nNODE answers clients: check the network", "Node NODE is silent")),
+            List.of("Node NODE answers clients: check the network", "Node NODE is silent")),
         new Drill(
             "slow-disk",
             stage -> disk(stage, Disk.SLOW),
@@ -59,7 +59,8 @@ record Drill(String name, Injection injection, List<String> signs) {
         new Drill(
             "overload",
             Drill::overload,
-            List.of("The leader changes again and again\\s+.*Reduce the load")),
+            List.of(
+                "(The cluster is overloaded|The leader changes again and again)\\s+.*Reduce the load")),
         new Drill(
             "stale-holder",
             Drill::staleHolder,
@@ -67,9 +68,11 @@ record Drill(String name, Injection injection, List<String> signs) {
         new Drill(
             "lost-quorum",
             Drill::loseQuorum,
-            List.of(
-                "start them, a majority must run", "2 of 3 voters are needed. Start them again")),
-        new Drill("damaged-file", Drill::damage, List.of("(?i)damage")));
+            List.of("2 of 3 voters are needed. Start them again")),
+        new Drill(
+            "damaged-file",
+            Drill::damage,
+            List.of("log of node NODE ---\n(.+\n)*?.*P100[24] .*damaged")));
   }
 
   private static int kill(Stage stage, int node) {

@@ -3,14 +3,7 @@ package dev.palisade.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.palisade.cli.Palisade;
-import dev.palisade.cli.base.CommandEnvironment;
-import dev.palisade.harness.cluster.Libraries;
-import dev.palisade.harness.cluster.Preload;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * An operator who knows nothing of a fault finds its name, its node and its remedy in what the
- * commands, the console and the logs say within a minute. Run by {@code scripts/drills}; leaves
- * what the operator saw below {@code target/drills}, for readers who want to guess.
+ * console and the logs say within a minute. Run by {@code scripts/drills}; leaves what the operator
+ * saw below {@code target/drills}, for readers who want to guess.
  */
 @EnabledIfSystemProperty(
     named = DrillsIT.PROPERTY,
@@ -60,13 +53,11 @@ class DrillsIT {
       Drill drill, @TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
     assumeThat(program).as("a Chromium on the path, which this test drives").isPresent();
-    for (Preload each : Preload.values()) {
-      assumeThat(Libraries.unavailableReason(each)).isEmpty();
-    }
-    try (Stage stage = Stage.open(profile.resolve("cluster"));
+    try (Stage stage = Stage.open(profile.resolve("cluster"), Map.of());
         Browser browser = Browser.start(program.orElseThrow(), profile.resolve("browser"))) {
+      stage.repeat(50, () -> stage.client().put("load", "x"));
       long[] logged = logged(stage);
-      browser.open(run(stage, "console", "--print").strip());
+      browser.open(stage.palisade(Map.of(), "console", "--print").strip());
       browser.await("h1", "All is well");
       int node = drill.injection().into(stage);
       Files.createDirectories(FOLDER);
@@ -87,10 +78,7 @@ class DrillsIT {
 
   private static String look(Stage stage, Browser browser, long[] logged) throws Exception {
     StringBuilder seen = new StringBuilder();
-    for (String command : List.of("status", "health")) {
-      seen.append("$ palisade ").append(command).append('\n').append(run(stage, command));
-    }
-    seen.append("\n--- the console ---\n").append(browser.textOf("main")).append('\n');
+    seen.append("--- the console ---\n").append(browser.textOf("main")).append('\n');
     for (int node : stage.cluster().nodes()) {
       seen.append("\n--- the log of node ").append(node).append(" ---\n");
       newLines(stage.cluster().log(node), logged[node]).forEach(seen::append);
@@ -113,18 +101,5 @@ class DrillsIT {
         .limit(MOST_LINES)
         .map(line -> line + "\n")
         .toList();
-  }
-
-  /** What a command writes to a terminal, with its problems. */
-  private static String run(Stage stage, String... args) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    PrintStream both = new PrintStream(out, true, StandardCharsets.UTF_8);
-    Map<String, String> variables =
-        Map.of("PALISADE_ENDPOINTS", String.join(",", stage.endpoints()));
-    Palisade.run(
-        new CommandEnvironment(
-            new ByteArrayInputStream(new byte[0]), both, both, false, variables, Path.of("")),
-        args);
-    return out.toString(StandardCharsets.UTF_8);
   }
 }

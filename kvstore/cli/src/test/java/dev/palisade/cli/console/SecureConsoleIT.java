@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,9 @@ class SecureConsoleIT {
 
   @AfterEach
   void stop() {
-    palisade("cluster", "down", "--wipe");
+    if (Files.exists(folder.resolve(".palisade"))) { // Not if the test was skipped.
+      palisade("cluster", "down", "--wipe");
+    }
   }
 
   @Test

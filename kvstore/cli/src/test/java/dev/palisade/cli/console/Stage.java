@@ -1,23 +1,33 @@
 package dev.palisade.cli.console;
 
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import dev.palisade.cli.Palisade;
+import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterShape;
+import dev.palisade.harness.cluster.Libraries;
 import dev.palisade.harness.cluster.Preload;
 import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.palisade.PalisadeSystem;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A cluster of three real nodes with a little load, on which drills inject their faults. */
+/** A cluster of three real nodes on which tests inject their faults. */
 final class Stage implements AutoCloseable {
   private static final Duration START = Duration.ofSeconds(90);
   private static final long CLUSTER_ID = 4711;
@@ -33,10 +43,13 @@ final class Stage implements AutoCloseable {
     client = PalisadeClient.builder().endpoints(endpoints()).timeout(START).build();
   }
 
-  static Stage open(Path folder) throws Exception {
+  static Stage open(Path folder, Map<String, String> settings) throws Exception {
+    for (Preload each : Preload.values()) {
+      assumeThat(Libraries.unavailableReason(each)).isEmpty();
+    }
     List<String> server = new ArrayList<>(ServerProgram.command());
     server.add("--until-stdin-closes");
-    PalisadeSystem system = new PalisadeSystem(server, CLUSTER_ID, Map.of());
+    PalisadeSystem system = new PalisadeSystem(server, CLUSTER_ID, settings);
     Stage stage =
         new Stage(
             system,
@@ -47,7 +60,6 @@ final class Stage implements AutoCloseable {
       stage.close();
       throw new IllegalStateException("the cluster in " + folder + " is not ready after " + START);
     }
-    stage.repeat(50, () -> stage.client.put("load", "x"));
     return stage;
   }
 
@@ -66,6 +78,19 @@ final class Stage implements AutoCloseable {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
                   }
                 }));
+  }
+
+  /** What a command writes to a terminal, with its problems. */
+  String palisade(Map<String, String> environment, String... args) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    PrintStream both = new PrintStream(out, true, StandardCharsets.UTF_8);
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.put("PALISADE_ENDPOINTS", String.join(",", endpoints()));
+    Palisade.run(
+        new CommandEnvironment(
+            new ByteArrayInputStream(new byte[0]), both, both, false, variables, Path.of("")),
+        args);
+    return out.toString(StandardCharsets.UTF_8);
   }
 
   Cluster cluster() {

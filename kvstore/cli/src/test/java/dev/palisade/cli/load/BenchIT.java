@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,6 +31,7 @@ class BenchIT {
   }
 
   @Test
+  @Tag("slow")
   void getsAreMeasuredThroughUnaryCalls() {
     int exitCode =
         bench("get", "--unary", "--in-flight=8", "--seconds=1", "--warm-up=0", "--keys=50");
@@ -38,6 +40,7 @@ class BenchIT {
   }
 
   @Test
+  @Tag("slow")
   void theOverheadOfEachFeatureIsARatioWithItsError() {
     int exitCode =
         bench("overhead", "--of=traces,metrics", "--rounds=2", "--seconds=1", "--warm-up=1");

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ class NamesLostWithThePowerIT {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWhoseLogDoesNotSyncItsDirectoryHasNot() throws Exception {
     String synced = "    sync(directory);\n";
     String source = Files.readString(FILE_DISK);

@@ -57,6 +57,13 @@ public final class LeaseBenchCommand implements Callable<Integer> {
       description = "How long each steady load is measured (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
+  @Option(
+      names = "--warm-up",
+      paramLabel = "S",
+      defaultValue = "45",
+      description = "Seconds of the same loads before the first run (default: ${DEFAULT-VALUE}).")
+  private int warmUpSeconds;
+
   /** With the options of all commands. */
   public LeaseBenchCommand(GlobalOptions options) {
     this.options = options;
@@ -77,7 +84,9 @@ public final class LeaseBenchCommand implements Callable<Integer> {
               .timeout(START)
               .build()) {
         LeaseLoad load = new LeaseLoad(client);
-        load.handOvers(Math.min(waiters, 200)); // The first ones only warm up.
+        options.progress("warming up …");
+        load.warmUp(waiters, warmUpSeconds);
+        options.progress("measuring …");
         Histogram handOvers = load.handOvers(waiters);
         LeaseLoad.Share core = load.renewals(renewed, seconds, throwAway.cluster(), leader);
         show(handOvers, core, load.ending(ending, seconds));
@@ -102,13 +111,14 @@ public final class LeaseBenchCommand implements Callable<Integer> {
                 .put("leader_core_share_idle", Math.round(core.idle() * 1_000) / 1_000.0)
                 .put("ending", ending)
                 .put("gone_after_ms", ended.goneNanos() / 1_000_000)
+                .put("put_p50_ms_before", millis(ended.before(), 50))
                 .put("put_p99_ms_before", millis(ended.before(), 99))
                 .put("put_p99_ms_meanwhile", millis(ended.meanwhile(), 99)),
         () ->
             String.format(
                 Locale.ROOT,
                 """
-                hand-over of a lock with %,d waiters: p50 %.2f ms, p99 %.2f ms, max %.2f ms
+                hand-over of a lock with %,d waiters: p50 %.2f ms, p99 %.2f ms, max %.2f ms; a single put: p50 %.2f ms
                 %,d leases renewed by one client: the leader uses %.1f %% of a core, idle %.1f %%
                 %,d leases ended at once: gone after %.2f s; p99 of puts %.2f ms before and %.2f ms during that time
                 """,
@@ -116,6 +126,7 @@ public final class LeaseBenchCommand implements Callable<Integer> {
                 millis(handOvers, 50),
                 millis(handOvers, 99),
                 millis(handOvers, 100),
+                millis(ended.before(), 50),
                 renewed,
                 core.busy() * 100,
                 core.idle() * 100,

@@ -4,6 +4,7 @@ import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.Lease;
+import dev.palisade.client.LeaseList;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class LeaseLoad {
   private static final Duration USUAL = Duration.ofSeconds(10);
   private static final int GRANTS_AT_ONCE = 500;
   private static final int MEASURED_GRANTS = 2_000;
+  private static final int WARM_UP_GRANTS = 5_000;
   private static final long PUT_EVERY_NANOS = 5_000_000;
   private static final long LOOK_EVERY_NANOS = 20_000_000;
 
@@ -39,6 +41,29 @@ final class LeaseLoad {
 
   private static Histogram histogram() {
     return new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(10), 3);
+  }
+
+  /** Lets the JVMs compile hand-overs, puts and expiries. Leaves no lease. */
+  void warmUp(int waiters, int seconds) throws InterruptedException {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> puts = CompletableFuture.runAsync(() -> put(histogram(), isOver));
+    while (endNanos - System.nanoTime() > 0) {
+      grantUntil(WARM_UP_GRANTS, System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+      handOvers(waiters);
+    }
+    awaitNoLeases();
+    isOver.set(true);
+    puts.join();
+  }
+
+  /** Looks seldom while many are left, because long lists slow the leader down. */
+  private void awaitNoLeases() {
+    for (LeaseList left = client.leases().page(0);
+        !left.leases().isEmpty();
+        left = client.leases().page(0)) {
+      LockSupport.parkNanos(left.more() ? 10 * LOOK_EVERY_NANOS : LOOK_EVERY_NANOS);
+    }
   }
 
   /** Measures the time from each release of a lock until the next client in the queue has it. */
@@ -144,9 +169,7 @@ final class LeaseLoad {
     isOver.set(false);
     Histogram meanwhile = histogram();
     puts = CompletableFuture.runAsync(() -> put(meanwhile, isOver));
-    while (!client.leases().page(0).leases().isEmpty()) {
-      LockSupport.parkNanos(LOOK_EVERY_NANOS);
-    }
+    awaitNoLeases();
     long gone = System.nanoTime() - end;
     isOver.set(true);
     puts.join();
@@ -154,6 +177,7 @@ final class LeaseLoad {
   }
 
   private void grantUntil(int count, long endNanos) throws InterruptedException {
+    AtomicLong granted = new AtomicLong();
     Semaphore room = new Semaphore(GRANTS_AT_ONCE);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < count; i++) {
@@ -161,10 +185,18 @@ final class LeaseLoad {
         threads.execute(
             () -> {
               long left = Math.max(1_000_000, endNanos - System.nanoTime());
-              client.leases().grantUnrenewed(Duration.ofNanos(left));
-              room.release();
+              try {
+                client.leases().grantUnrenewed(Duration.ofNanos(left));
+                granted.incrementAndGet();
+              } finally {
+                room.release();
+              }
             });
       }
+    }
+    if (granted.get() < count) {
+      throw new IllegalStateException(
+          "the store granted only " + granted + " of " + count + " leases");
     }
   }
 

@@ -22,14 +22,13 @@ import picocli.CommandLine.Option;
       "Measure how much throughput metrics, traces and TLS cost.",
       "",
       "Starts a temporary cluster of three processes on this machine, and a second one for TLS."
-          + " Keeps 256 puts in flight, and switches the feature on and off several times a second,"
+          + " Keeps 256 puts in flight, and switches the feature on and off again and again,"
           + " so that other work on the machine affects both sides alike. RATIO is the throughput"
           + " with the feature divided by that without it: the mean of the rounds, and its standard"
           + " error."
     })
 public final class OverheadCommand implements Callable<Integer> {
-  private static final int SLICES_A_SECOND = 4;
-  private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1) / SLICES_A_SECOND;
+  private static final int SLICES_OF_A_CYCLE = 4;
 
   private final GlobalOptions options;
 
@@ -130,19 +129,22 @@ public final class OverheadCommand implements Callable<Integer> {
       throws IOException, InterruptedException, TimeoutException {
     options.progress(feature + ": warming up …");
     load.warmUp(feature, TimeUnit.SECONDS.toNanos(warmUpSeconds));
+    // Nodes send their traces up to a second later, which short slices would count for both sides.
+    int cycles = feature == OverheadLoad.Feature.traces ? 1 : seconds;
+    long sliceNanos = TimeUnit.SECONDS.toNanos(seconds) / cycles / SLICES_OF_A_CYCLE;
     List<Round> measured = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
       options.progress("%s: round %d of %d …".formatted(feature, round, rounds));
       double without = 0;
       double with = 0;
-      for (int second = 0; second < seconds; second++) {
+      for (int cycle = 0; cycle < cycles; cycle++) {
         // In this order, a steady trend favours neither side.
-        without += load.putsPerSecond(OverheadLoad.Feature.nothing, SLICE_NANOS);
-        with += load.putsPerSecond(feature, SLICE_NANOS);
-        with += load.putsPerSecond(feature, SLICE_NANOS);
-        without += load.putsPerSecond(OverheadLoad.Feature.nothing, SLICE_NANOS);
+        without += load.putsPerSecond(OverheadLoad.Feature.nothing, sliceNanos);
+        with += load.putsPerSecond(feature, sliceNanos);
+        with += load.putsPerSecond(feature, sliceNanos);
+        without += load.putsPerSecond(OverheadLoad.Feature.nothing, sliceNanos);
       }
-      measured.add(new Round(without / (2 * seconds), with / (2 * seconds)));
+      measured.add(new Round(without / (2 * cycles), with / (2 * cycles)));
     }
     load.requireEvidenceOf(feature);
     return new Result(feature, measured);

@@ -83,7 +83,10 @@ final class CallTimes {
     ProposalStages proposed = proposal;
     if (proposed != null) {
       add(stages, Stage.PROPOSED, self, proposed.proposedNanos());
-      add(stages, Stage.DURABLE_HERE, self, proposed.durableNanos());
+      if (proposed.durableNanos() != NEVER) {
+        add(stages, Stage.APPENDED, self, proposed.appendedNanos());
+        add(stages, Stage.DURABLE_HERE, self, proposed.durableNanos());
+      }
       long committed = proposed.committedNanos();
       NodeId last = proposed.decidedBy();
       add(stages, Stage.DURABLE_AT_MAJORITY, last == null ? self : last, committed);

@@ -93,6 +93,7 @@ abstract class InFlight {
     isInPipeline = true;
     parts.inFlight().add(this);
     times.begun(begunNanos);
+    parts.counts().admitted(begunNanos - times.arrivedNanos);
     start(proposals);
   }
 

@@ -38,6 +38,7 @@ public final class OperationCounts {
   }
 
   private final Map<RequestCase, OfKind> kinds = new EnumMap<>(RequestCase.class);
+  private final DurationCounts untilAdmitted = new DurationCounts();
   private final DurationCounts untilProposed = new DurationCounts();
   private final DurationCounts untilConfirmed = new DurationCounts();
   private final DurationCounts untilRead = new DurationCounts();
@@ -68,6 +69,11 @@ public final class OperationCounts {
       of(kind).succeeded.incrementAndGet();
     }
     of(kind).times.record(nanos);
+  }
+
+  /** The replica got an operation this long after its arrival. */
+  void admitted(long nanos) {
+    untilAdmitted.record(nanos);
   }
 
   /** A mutation was proposed this long after its arrival. */
@@ -108,6 +114,11 @@ public final class OperationCounts {
   /** How long admitted operations of this kind took, whatever their result. */
   public DurationCounts timesOf(RequestCase kind) {
     return of(kind).times;
+  }
+
+  /** How long operations waited from their arrival until the replica got them. */
+  public DurationCounts untilAdmitted() {
+    return untilAdmitted;
   }
 
   /** How long mutations waited from their arrival until they were proposed. */

@@ -56,7 +56,12 @@ class CallObserverTest {
             call ->
                 assertThat(call.stages())
                     .extracting(StageTime::getStage)
-                    .startsWith(Stage.ARRIVED, Stage.ADMITTED, Stage.PROPOSED, Stage.DURABLE_HERE)
+                    .startsWith(
+                        Stage.ARRIVED,
+                        Stage.ADMITTED,
+                        Stage.PROPOSED,
+                        Stage.APPENDED,
+                        Stage.DURABLE_HERE)
                     .endsWith(Stage.APPLIED, Stage.ANSWERED));
   }
 

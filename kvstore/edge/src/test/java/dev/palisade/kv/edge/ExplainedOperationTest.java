@@ -27,6 +27,7 @@ class ExplainedOperationTest {
             Stage.ARRIVED,
             Stage.ADMITTED,
             Stage.PROPOSED,
+            Stage.APPENDED,
             Stage.DURABLE_HERE,
             Stage.DURABLE_AT_MAJORITY,
             Stage.APPLIED,

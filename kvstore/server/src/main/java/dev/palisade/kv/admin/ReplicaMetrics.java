@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 final class ReplicaMetrics {
   private static final String STAGE = "palisade_stage_duration_seconds";
   private static final String STAGE_HELP =
-      "Duration of a stage. propose: a mutation from its arrival until the leader gives it a place"
+      "Duration of a stage. admit: an operation from its arrival until the replica gets it."
+          + " propose: a mutation from its arrival until the leader gives it a place"
           + " in the log. durable, commit: from then until the leader's disk, or the disks of a"
           + " majority, have it. apply: one batch in the state machine."
           + " confirm: a read from its arrival until a majority confirms the leader. read: from then"
@@ -89,6 +90,7 @@ final class ReplicaMetrics {
         "palisade_log_sync_duration_seconds",
         "How long the disk takes to make writes to the log durable.",
         node.node().logSyncs());
+    into.histogram(STAGE, STAGE_HELP, node.operations().untilAdmitted(), "stage", "admit");
     into.histogram(STAGE, STAGE_HELP, node.operations().untilProposed(), "stage", "propose");
     into.histogram(STAGE, STAGE_HELP, node.replica().toDurable(), "stage", "durable");
     into.histogram(STAGE, STAGE_HELP, node.replica().toCommitted(), "stage", "commit");

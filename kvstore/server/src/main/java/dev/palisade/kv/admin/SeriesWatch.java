@@ -1,12 +1,12 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.edge.EdgeFigures;
 import dev.palisade.kv.edge.OperationCounts;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation.RequestCase;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.detect.Series;
 import dev.palisade.raft.detect.Series.Anomaly;
-import dev.palisade.raft.replica.ReplicaFigures.Queue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class SeriesWatch {
 
   private final Durations syncs = new Durations(new Series("log sync", "ms", 10));
   private final Durations applies = new Durations(new Series("apply", "ms", 30));
-  private final Series queue = new Series("queue of calls", "% of its limit", 25);
+  private final Series queue = new Series("queue of calls", "% of its limit", 10);
   private final Series refusals = new Series("refusals", "per second", 5);
   private final Series elections = new Series("elections", "in five minutes", 2);
 
@@ -42,8 +42,8 @@ public final class SeriesWatch {
     List<Anomaly> found = new ArrayList<>();
     add(syncs.next(node.node().logSyncs()), found);
     add(applies.next(node.replica().applied()), found);
-    Queue calls = node.replica().waitingCalls();
-    add(queue.next(100.0 * calls.bytes() / calls.limitBytes()), found);
+    EdgeFigures edge = node.edge();
+    add(queue.next(Math.max(percent(edge.operations()), percent(edge.operationBytes()))), found);
     long refused = refused(node.operations());
     if (refusedBefore >= 0) {
       add(refusals.next((refused - refusedBefore) / WINDOW_SECONDS), found);
@@ -56,6 +56,10 @@ public final class SeriesWatch {
     }
     add(elections.next(elected - electionsBefore.getFirst()), found);
     return found;
+  }
+
+  private static double percent(EdgeFigures.Share share) {
+    return 100.0 * share.used() / share.limit();
   }
 
   private static void add(@Nullable Anomaly anomaly, List<Anomaly> found) {

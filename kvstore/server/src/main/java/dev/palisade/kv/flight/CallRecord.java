@@ -46,6 +46,10 @@ final class CallRecord extends Event {
   @Timespan(Timespan.NANOSECONDS)
   long proposed;
 
+  @Label("Until appended")
+  @Timespan(Timespan.NANOSECONDS)
+  long appended;
+
   @Label("Until durable here")
   @Timespan(Timespan.NANOSECONDS)
   long durableHere;
@@ -81,6 +85,7 @@ final class CallRecord extends Event {
     switch (stage.getStage()) {
       case ADMITTED -> admitted = nanos;
       case PROPOSED -> proposed = nanos;
+      case APPENDED -> appended = nanos;
       case DURABLE_HERE -> durableHere = nanos;
       case DURABLE_AT_MAJORITY -> {
         durableAtMajority = nanos;

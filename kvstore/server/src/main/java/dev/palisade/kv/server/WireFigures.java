@@ -36,8 +36,10 @@ final class WireFigures {
             .setConnections(node.traffic().connections().used());
     long operations = 0;
     long failures = 0;
+    long overloaded = 0;
     for (RequestCase kind : OperationCounts.KINDS) {
       operations += counts.arrivedOf(kind);
+      overloaded += counts.failedOf(kind, ErrorCode.OVERLOADED);
       for (ErrorCode error : OperationCounts.ERRORS) {
         failures += counts.failedOf(kind, error);
       }
@@ -45,6 +47,7 @@ final class WireFigures {
     return figures
         .setOperations(operations)
         .setFailures(failures)
+        .setOverloaded(overloaded)
         .addQueues(queue("operations in flight", node.edge().operations()))
         .addQueues(queue("calls that wait for locks", node.edge().waitingCalls()))
         .addQueues(queue("bytes of operations", node.edge().operationBytes()))

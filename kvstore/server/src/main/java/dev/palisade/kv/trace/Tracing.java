@@ -1,19 +1,23 @@
 package dev.palisade.kv.trace;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.EndedCall;
-import dev.palisade.kv.trace.Spans.Ended;
+import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.ProposalStages;
 import dev.palisade.raft.replica.TracedEntry;
-import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.SpanContext;
-import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.sdk.trace.IdGenerator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   put (of the client)
  *   └─ palisade put               the leader, from arrival to answer
- *      ├─ admitted, proposed, durable here, durable at majority, applied, answered
- *      │                └─ link ──▶ log sync: one for all calls that it made durable
+ *      ├─ admitted, proposed, appended, durable here, durable at majority, applied, answered
+ *      │                          └─ link ──▶ log sync: one for all calls that it made durable
  *      └─ durable on follower     each follower, from hearing of the entry
  * </pre>
  *
@@ -31,12 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tracing implements AutoCloseable {
   private static final int MOST_SYNCS = 64;
+  private static final IdGenerator IDS = IdGenerator.random();
+  private static final List<String> STAGE_NAMES =
+      Stream.of(Stage.values()).map(Tracing::words).toList();
 
   private final NodeId self;
   private final @Nullable Spans spans;
   private final double share;
 
-  /** The spans of the newest syncs, by number. Guarded by itself. */
+  /** The spans of the newest syncs, by number. Only for the thread of the spans. */
   private final Map<Long, SpanContext> syncs = new LinkedHashMap<>();
 
   /**
@@ -57,8 +64,7 @@ public final class Tracing implements AutoCloseable {
    * @param clientSpan as the client sent it; empty for none
    */
   public String begin(String clientSpan) {
-    Spans to = spans;
-    if (to == null || TraceParent.isUnsampled(clientSpan)) {
+    if (spans == null || TraceParent.isUnsampled(clientSpan)) {
       return "";
     }
     SpanContext client = TraceParent.parse(clientSpan);
@@ -66,99 +72,122 @@ public final class Tracing implements AutoCloseable {
         client.isValid()
             ? client.isSampled()
             : share > 0 && ThreadLocalRandom.current().nextDouble() < share;
-    return isTraced ? to.newSpan(client) : "";
+    return isTraced ? TraceParent.format(traceOf(client), IDS.generateSpanId()) : "";
   }
 
   /** A traced call has ended. */
   public void ended(EndedCall call) {
     Spans to = spans;
-    if (to == null) {
-      return;
-    }
-    SpanContext own = TraceParent.parse(call.span());
-    String name = "palisade " + call.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    to.send(
-        new Ended(
-            name,
-            SpanKind.SERVER,
-            call.arrivedNanos(),
-            call.arrivedNanos() + call.tookNanos(),
-            about(self.value())),
-        own,
-        TraceParent.parse(call.clientSpan()),
-        null,
-        call.error() == null ? null : call.error().getCode().name());
-    long before = 0;
-    long proposed = 0;
-    for (StageTime stage : call.stages()) {
-      // The disks of the leader and of the followers begin at the same time.
-      boolean isParallel = stage.getStage() == Stage.DURABLE_AT_MAJORITY;
-      long began = call.arrivedNanos() + (isParallel ? proposed : before);
-      if (stage.getStage() != Stage.ARRIVED) {
-        to.send(
-            new Ended(
-                stage.getStage().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                SpanKind.INTERNAL,
-                began,
-                call.arrivedNanos() + stage.getAfterNanos(),
-                about(stage.getNode())),
-            SpanContext.getInvalid(),
-            own,
-            stage.getStage() == Stage.DURABLE_HERE ? sync(to, call.proposal()) : null,
-            null);
-      }
-      before = stage.getAfterNanos();
-      proposed = stage.getStage() == Stage.PROPOSED ? before : proposed;
+    if (to != null) {
+      EndedCall kept = withoutData(call);
+      to.later(() -> addCall(to, kept));
     }
   }
 
-  /** The span of the sync that made a proposal durable; the first call that needs it sends it. */
-  private @Nullable SpanContext sync(Spans to, @Nullable ProposalStages proposal) {
-    if (proposal == null) {
-      return null;
-    }
-    synchronized (syncs) {
-      SpanContext known = syncs.get(proposal.sync());
-      if (known == null) {
-        known =
-            to.send(
-                new Ended(
-                    "log sync",
-                    SpanKind.INTERNAL,
-                    proposal.syncBeganNanos(),
-                    proposal.durableNanos(),
-                    about(self.value())),
-                SpanContext.getInvalid(),
-                SpanContext.getInvalid(),
-                null,
-                null);
-        syncs.put(proposal.sync(), known);
-        if (syncs.size() > MOST_SYNCS) {
-          syncs.remove(syncs.keySet().iterator().next());
-        }
+  private void addCall(Spans to, EndedCall call) {
+    SpanContext own = TraceParent.parse(call.span());
+    EndedSpan.Ids ids = new EndedSpan.Ids(own, TraceParent.parse(call.clientSpan()));
+    long arrivedNanos = call.arrivedNanos();
+    to.add("palisade " + words(call.kind()), ids, arrivedNanos, arrivedNanos + call.tookNanos())
+        .by(self.value())
+        .served(call.error() == null ? null : call.error().getCode().name());
+    for (StageTime stage : call.stages()) {
+      if (stage.getStage() == Stage.ARRIVED) {
+        continue;
       }
+      String name = STAGE_NAMES.get(stage.getStage().ordinal());
+      long beganNanos = arrivedNanos + beginOf(stage, call.stages());
+      EndedSpan span = to.add(name, childOf(own), beganNanos, arrivedNanos + stage.getAfterNanos());
+      span.by(stage.getNode());
+      if (stage.getStage() == Stage.DURABLE_HERE && call.proposal() != null) {
+        span.linkTo(sync(to, call.proposal()));
+      }
+    }
+  }
+
+  private static String words(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /** The trace of a span; a new one if the span is invalid. */
+  private static String traceOf(SpanContext span) {
+    return span.isValid() ? span.getTraceId() : IDS.generateTraceId();
+  }
+
+  private static EndedSpan.Ids childOf(SpanContext parent) {
+    return new EndedSpan.Ids(
+        SpanContext.create(
+            traceOf(parent),
+            IDS.generateSpanId(),
+            TraceFlags.getSampled(),
+            TraceState.getDefault()),
+        parent);
+  }
+
+  /** Leaves out what a client can make large, since the call now waits in memory. */
+  private static EndedCall withoutData(EndedCall call) {
+    return new EndedCall(
+        call.kind(),
+        ByteString.EMPTY,
+        call.clientSpan().length() == TracedEntry.TRACE_PARENT_LENGTH ? call.clientSpan() : "",
+        call.span(),
+        false,
+        call.arrivedNanos(),
+        call.tookNanos(),
+        call.stages(),
+        call.proposal(),
+        call.error() == null ? null : Error.newBuilder().setCode(call.error().getCode()).build());
+  }
+
+  /** Nanoseconds from the arrival until a stage began. The disks of all nodes work in parallel. */
+  static long beginOf(StageTime stage, List<StageTime> stages) {
+    Stage after =
+        switch (stage.getStage()) {
+          case APPENDED, DURABLE_AT_MAJORITY -> Stage.PROPOSED;
+          case DURABLE_HERE -> Stage.APPENDED;
+          default -> null;
+        };
+    long beganNanos = 0;
+    for (StageTime earlier : stages) {
+      if (earlier.getStage() == stage.getStage()) {
+        break;
+      }
+      if (after == null || earlier.getStage() == after) {
+        beganNanos = earlier.getAfterNanos();
+      }
+    }
+    return beganNanos;
+  }
+
+  /** The span of the sync that made a proposal durable; the first call that needs it sends it. */
+  private SpanContext sync(Spans to, ProposalStages proposal) {
+    SpanContext known = syncs.get(proposal.sync());
+    if (known != null) {
       return known;
     }
+    EndedSpan.Ids ids = childOf(SpanContext.getInvalid());
+    to.add("log sync", ids, proposal.appendedNanos(), proposal.durableNanos()).by(self.value());
+    syncs.put(proposal.sync(), ids.own());
+    if (syncs.size() > MOST_SYNCS) {
+      syncs.remove(syncs.keySet().iterator().next());
+    }
+    return ids.own();
   }
 
   /** This follower has on disk what a traced call waits for, this long after it heard of it. */
   public void followed(TracedEntry traced, long tookNanos) {
     Spans to = spans;
-    SpanContext parent = TraceParent.parse(traced.traceParent());
-    if (to != null && parent.isValid()) {
-      long now = System.nanoTime();
-      to.send(
-          new Ended(
-              "durable on follower", SpanKind.INTERNAL, now - tookNanos, now, about(self.value())),
-          SpanContext.getInvalid(),
-          parent,
-          null,
-          null);
+    if (to == null) {
+      return;
     }
-  }
-
-  private static Attributes about(int node) {
-    return Attributes.of(Spans.NODE, (long) node);
+    long now = System.nanoTime();
+    to.later(
+        () -> {
+          SpanContext parent = TraceParent.parse(traced.traceParent());
+          if (parent.isValid()) {
+            to.add("durable on follower", childOf(parent), now - tookNanos, now).by(self.value());
+          }
+        });
   }
 
   /** Sends what is left, with a limit of time. */

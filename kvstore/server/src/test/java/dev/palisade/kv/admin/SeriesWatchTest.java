@@ -3,6 +3,7 @@ package dev.palisade.kv.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.BusyClients;
+import dev.palisade.kv.edge.EdgeFigures;
 import dev.palisade.kv.edge.OperationCounts;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.core.Effect.RoleChanged;
@@ -59,7 +60,12 @@ class SeriesWatchTest {
     }
     assertThat(found).isEmpty();
 
-    queuedBytes = QUEUE_BYTES;
+    queuedBytes = QUEUE_BYTES / 2;
+    for (int term = 3; term < 13; term++) {
+      events.roleChanged(new RoleChanged(RoleName.FOLLOWER, term, null));
+      events.roleChanged(new RoleChanged(RoleName.PRE_CANDIDATE, term, null));
+      events.roleChanged(new RoleChanged(RoleName.CANDIDATE, term + 1, null));
+    }
     for (int i = 0; i < 6; i++) {
       BusyClients.refuse(operations, 10_000);
       applies.record(900_000_000, 1_000);
@@ -67,12 +73,13 @@ class SeriesWatchTest {
     }
     assertThat(found)
         .extracting(Anomaly::series)
-        .containsExactlyInAnyOrder("apply", "queue of calls", "refusals");
+        .containsExactlyInAnyOrder("apply", "queue of calls", "refusals", "elections");
   }
 
   private NodeReadings readings() {
     NodeFigures node = sample.node();
     ReplicaFigures replica = sample.replica();
+    EdgeFigures edge = sample.edge();
     return new NodeReadings(
         sample.status(),
         sample.appliedIndex(),
@@ -88,9 +95,16 @@ class SeriesWatchTest {
             replica.toDurable(),
             replica.toCommitted(),
             applies,
-            new ReplicaFigures.Queue(queuedBytes, QUEUE_BYTES),
+            replica.waitingCalls(),
             replica.waitingMessages()),
-        sample.edge(),
+        new EdgeFigures(
+            edge.operations(),
+            new EdgeFigures.Share(queuedBytes, QUEUE_BYTES),
+            edge.waitingCalls(),
+            edge.answerBytes(),
+            edge.pipeline(),
+            edge.waiting(),
+            edge.watching()),
         operations,
         events,
         sample.clientLoops(),

@@ -3,9 +3,12 @@ package dev.palisade.kv.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import dev.palisade.proto.kv.Stage;
+import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
 import java.lang.management.ManagementFactory;
-import java.util.stream.IntStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,14 +48,31 @@ class TracingTest {
 
   @Test
   void stagesKeepTheirLengthHoweverShortTheyAre() {
+    CompletableFuture<EndedSpan> made = new CompletableFuture<>();
+    EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
     try (Spans spans = new Spans("http://127.0.0.1:9", "n1")) {
-      long now = System.nanoTime();
-      assertThat(
-              IntStream.range(0, 100)
-                  .filter(_ -> spans.epochNanos(now + 20_000) - spans.epochNanos(now) == 20_000))
-          .as("stages of 20 µs; the clocks may be compared in between once")
-          .hasSizeGreaterThan(98);
+      spans.later(() -> made.complete(spans.add("applied", ids, 5, 20_005)));
+      assertThat(made.join().getEndEpochNanos() - made.join().getStartEpochNanos())
+          .isEqualTo(20_000);
     }
+  }
+
+  @Test
+  void theSpanOfTheLeadersDiskIsWholeEvenIfTheFollowersAreFaster() {
+    List<StageTime> stages =
+        List.of(
+            at(Stage.PROPOSED, 1),
+            at(Stage.APPENDED, 2),
+            at(Stage.DURABLE_AT_MAJORITY, 250),
+            at(Stage.DURABLE_HERE, 300),
+            at(Stage.APPLIED, 301));
+    assertThat(stages)
+        .map(stage -> Tracing.beginOf(stage, stages))
+        .containsExactly(0L, 1L, 1L, 2L, 300L);
+  }
+
+  private static StageTime at(Stage stage, long nanos) {
+    return StageTime.newBuilder().setStage(stage).setAfterNanos(nanos).build();
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,7 +174,16 @@ public final class Wal implements AutoCloseable {
    * @throws LogFailedException if the disk failed, now or before: the process must stop
    */
   public long flush() {
-    return writer.flush();
+    return flush(_ -> {});
+  }
+
+  /**
+   * As {@link #flush()}.
+   *
+   * @param appended gets the index of the last entry between the write and the sync
+   */
+  public long flush(LongConsumer appended) {
+    return writer.flush(appended);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.palisade.raft.MembershipEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,7 @@ final class WalWriter {
     return members.latest();
   }
 
-  long flush() {
+  long flush(LongConsumer appended) {
     synchronized (writing) {
       checkUsable();
       List<LogMemory.Staged> taken = memory.takeWaiting();
@@ -69,7 +70,10 @@ final class WalWriter {
       boolean written = false;
       try {
         List<long[]> places = write(taken);
-        noteMembers(lastIndexOf(taken));
+        long lastIndex = lastIndexOf(taken);
+        appended.accept(lastIndex);
+        writer.sync();
+        noteMembers(lastIndex);
         memory.confirm(taken, places);
         if (memory.nothingWaits()) {
           // Confirms the batch on disk, so that later damage to it is recognized as damage. This
@@ -116,7 +120,7 @@ final class WalWriter {
         .reduce(-1, (before, last) -> last);
   }
 
-  /** Writes and syncs; returns the positions of the entries of each. */
+  /** Writes without a sync; returns the positions of the entries of each. */
   private List<long[]> write(List<LogMemory.Staged> taken) throws IOException {
     List<long[]> places = new ArrayList<>(taken.size());
     writer.appendMark();
@@ -132,7 +136,7 @@ final class WalWriter {
       }
       places.add(writer.appendEntries(each.entries()));
     }
-    writer.sync();
+    writer.write();
     Invariant.check(
         places.size() == taken.size(),
         "each staged write has its places: %d of %d",
@@ -179,7 +183,7 @@ final class WalWriter {
 
   long reset(EntryId base) {
     synchronized (writing) {
-      long flushed = flush();
+      long flushed = flush(_ -> {});
       HardState raised = memory.reset(base);
       try {
         if (raised != null) {
@@ -199,7 +203,7 @@ final class WalWriter {
 
   void giveUp(EntryId after) {
     synchronized (writing) {
-      flush();
+      flush(_ -> {});
       LossRecord lost = memory.giveUp(after);
       HardState raised = memory.raisedTo(after.term());
       try {
@@ -250,7 +254,7 @@ final class WalWriter {
       }
       try {
         if (failure == null) {
-          flush();
+          flush(_ -> {});
           writer.appendMark();
           writer.sync();
         }

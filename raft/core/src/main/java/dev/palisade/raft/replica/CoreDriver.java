@@ -94,7 +94,8 @@ final class CoreDriver<R> {
     entries = new EntryMaker(wal, clock);
     audit = new StateComparer(self, parts.compareEveryNanos(), this::proposeOwn, listener);
     levels = new FeatureLevels(self, parts.featureLevel());
-    stages = new StageTimes(self, time, new TracedEntries(self, transport, listener));
+    stages =
+        new StageTimes(self, time, logWriter.times(), new TracedEntries(self, transport, listener));
     appliedTold = applier.appliedIndex();
     status = core.status();
     lostUpTo = status.lostUpTo();

@@ -2,6 +2,7 @@ package dev.palisade.raft.replica;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.log.Wal;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,6 +20,7 @@ public final class LogWriter {
   private final LongConsumer persisted;
   private final LongConsumer compacted;
   private final Runnable signal;
+  private final AppendTimes times;
   private final AtomicReference<@Nullable Reset> reset = new AtomicReference<>();
 
   /** The highest sequence that was reported as durable. */
@@ -31,11 +33,17 @@ public final class LogWriter {
    * @param persisted gets the highest sequence that is durable
    * @param compacted gets the index of the last entry that the log dropped
    */
-  LogWriter(Wal wal, LongConsumer persisted, LongConsumer compacted, Runnable signal) {
+  LogWriter(
+      Wal wal, TimeSource time, LongConsumer persisted, LongConsumer compacted, Runnable signal) {
     this.wal = wal;
     this.persisted = persisted;
     this.compacted = compacted;
     this.signal = signal;
+    times = new AppendTimes(time);
+  }
+
+  AppendTimes times() {
+    return times;
   }
 
   /**
@@ -47,7 +55,7 @@ public final class LogWriter {
    */
   public boolean runOnce() {
     Reset wanted = reset.getAndSet(null);
-    long sequence = wanted == null ? wal.flush() : wal.reset(wanted.base());
+    long sequence = wanted == null ? wal.flush(times::appended) : wal.reset(wanted.base());
     if (sequence > 0) {
       Invariant.check(
           sequence > lastSequence,

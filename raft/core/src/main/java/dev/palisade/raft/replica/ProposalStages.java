@@ -17,7 +17,7 @@ public final class ProposalStages {
   private final int commands;
   private final long proposedNanos;
   private long sync;
-  private long syncBeganNanos;
+  private long appendedNanos;
   private volatile long durableNanos = NEVER;
   private @Nullable NodeId decidedBy;
   private volatile long committedNanos = NEVER;
@@ -56,9 +56,9 @@ public final class ProposalStages {
     return sync;
   }
 
-  /** When that sync began, as far as the replica can tell; valid like {@link #sync}. */
-  public long syncBeganNanos() {
-    return syncBeganNanos;
+  /** When they were written to the log's file, and that sync began; valid like {@link #sync}. */
+  public long appendedNanos() {
+    return appendedNanos;
   }
 
   /** They are durable at a majority; {@link #NEVER} if not, or not yet. */
@@ -80,7 +80,7 @@ public final class ProposalStages {
 
   void durable(long syncNumber, long beganNanos, long nowNanos) {
     sync = syncNumber;
-    syncBeganNanos = beganNanos;
+    appendedNanos = beganNanos;
     durableNanos = nowNanos;
   }
 

@@ -76,6 +76,7 @@ public final class Replica<R> {
     logWriter =
         new LogWriter(
             wal,
+            parts.time(),
             inbox::persisted,
             index -> inbox.snapshot(new Event.Compacted(index)),
             signals.logWriter());

@@ -16,6 +16,7 @@ import java.util.List;
 final class StageTimes {
   private final NodeId self;
   private final TimeSource time;
+  private final AppendTimes appends;
   private final TracedEntries traced;
   private final DurationCounts toDurable = new DurationCounts();
   private final DurationCounts toCommitted = new DurationCounts();
@@ -26,11 +27,11 @@ final class StageTimes {
 
   private final WorkTimes work = new WorkTimes();
   private long syncs;
-  private long lastSyncNanos = Long.MIN_VALUE;
 
-  StageTimes(NodeId self, TimeSource time, TracedEntries traced) {
+  StageTimes(NodeId self, TimeSource time, AppendTimes appends, TracedEntries traced) {
     this.self = self;
     this.time = time;
+    this.appends = appends;
     this.traced = traced;
   }
 
@@ -90,12 +91,9 @@ final class StageTimes {
     if (isReached(notDurable, durableIndex)) {
       long now = time.monotonicNanos();
       syncs++;
-      // The log writer syncs without a pause while there is something to write.
-      long began = Math.max(lastSyncNanos, notDurable.getFirst().proposedNanos());
-      lastSyncNanos = now;
       while (isReached(notDurable, durableIndex)) {
         ProposalStages each = notDurable.remove();
-        each.durable(syncs, began, now);
+        each.durable(syncs, appends.of(each), now);
         toDurable.record(now - each.proposedNanos(), each.commands());
       }
     }

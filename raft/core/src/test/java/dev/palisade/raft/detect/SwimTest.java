@@ -7,6 +7,7 @@ import dev.palisade.raft.detect.SwimMessage.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SwimTest {
@@ -21,6 +22,7 @@ class SwimTest {
   private long now;
 
   @Test
+  @Tag("slow")
   void aThousandMembersLearnOfADeadOneWithALoadThatDoesNotDependOnTheirNumber() {
     start(20, true);
     run(20);

@@ -16,8 +16,10 @@ class StageTimesTest implements TimeSource {
   private static final Event SYNCED = new Event.Persisted(7);
   private static final Event ANSWERED = new Event.Received(SLOW, new Message.AppendReply(4, 42));
 
+  private final AppendTimes appends = new AppendTimes(this);
   private final StageTimes times =
-      new StageTimes(SELF, this, new TracedEntries(SELF, (_, _) -> {}, new ReplicaListener() {}));
+      new StageTimes(
+          SELF, this, appends, new TracedEntries(SELF, (_, _) -> {}, new ReplicaListener() {}));
   private long now = 10;
 
   @Test
@@ -58,6 +60,19 @@ class StageTimesTest implements TimeSource {
     assertThat(second.sync()).isEqualTo(first.sync());
     assertThat(later.sync()).isNotEqualTo(first.sync());
     assertThat(count(times.toDurable())).as("each command counts").isEqualTo(6);
+  }
+
+  @Test
+  void aProposalIsAppendedByTheFirstLaterBatchThatReachesIt() {
+    appends.appended(9); // Entries of an earlier leader.
+    now = 20;
+    ProposalStages stages = times.proposed(5, 1);
+    for (long lastIndex = 4; lastIndex <= 6; lastIndex++) {
+      now += 10;
+      appends.appended(lastIndex);
+    }
+    times.stepped(SYNCED, 5, 0);
+    assertThat(stages.appendedNanos()).isEqualTo(40);
   }
 
   @Test

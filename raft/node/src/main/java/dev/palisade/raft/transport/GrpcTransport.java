@@ -294,7 +294,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public void trace(NodeId to, TracedEntry entry) {
     PeerLinks peer = peers.get(to);
     if (peer != null) {
-      peer.replicate().send(MessageCodec.encode(entry));
+      peer.replicate().trace(entry);
     }
   }
 

@@ -6,7 +6,6 @@ import dev.palisade.proto.raft.Append;
 import dev.palisade.proto.raft.HeartbeatRequest;
 import dev.palisade.proto.raft.InstallSnapshot;
 import dev.palisade.proto.raft.PeerFrame;
-import dev.palisade.proto.raft.Traced;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
@@ -16,7 +15,6 @@ import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.EntryCodec;
 import dev.palisade.raft.log.MembershipCodec;
 import dev.palisade.raft.replica.StateReport;
-import dev.palisade.raft.replica.TracedEntry;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
@@ -139,7 +137,7 @@ final class MessageCodec {
       case LOST ->
           plain(new Message.Lost(frame.getLost().getTerm(), decode(frame.getLost().getLast())));
       case TIMEOUT_NOW -> plain(new Message.TimeoutNow(frame.getTimeoutNow().getTerm()));
-      case HELLO, STATE_REPORT, TRACED, BEAT, BODY_NOT_SET ->
+      case HELLO, STATE_REPORT, BEAT, BODY_NOT_SET ->
           throw new IllegalArgumentException("a frame without a message: " + frame.getBodyCase());
     };
   }
@@ -167,25 +165,6 @@ final class MessageCodec {
     }
     byte[] hash = frame.getStateReport().getHash().toByteArray();
     return new StateReport(decode(frame.getStateReport().getAt()), HexFormat.of().formatHex(hash));
-  }
-
-  static PeerFrame encode(TracedEntry traced) {
-    return PeerFrame.newBuilder()
-        .setTraced(
-            Traced.newBuilder()
-                .setEntry(encode(traced.entry()))
-                .setTraceParent(traced.traceParent()))
-        .build();
-  }
-
-  /**
-   * The traced entry in a frame that has one.
-   *
-   * @throws IllegalArgumentException if the frame is invalid
-   */
-  static TracedEntry traced(PeerFrame frame) {
-    return new TracedEntry(
-        decode(frame.getTraced().getEntry()), frame.getTraced().getTraceParent());
   }
 
   private static Inbound plain(Message message) {

@@ -7,6 +7,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.replica.TracedEntry;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -76,6 +77,7 @@ final class PeerLink {
   private final ManagedChannel channel;
   private final Shared shared;
   private final ArrayDeque<Message> waiting = new ArrayDeque<>();
+  private final TraceNotes notes = new TraceNotes();
   private final AtomicLong dropped = new AtomicLong();
   private final RoundTrips roundTrips = new RoundTrips();
 
@@ -166,6 +168,13 @@ final class PeerLink {
     return dropped.get();
   }
 
+  /** Tells the peer with the next Append. */
+  synchronized void trace(TracedEntry entry) {
+    if (open != null) {
+      notes.add(entry);
+    }
+  }
+
   /** Sends this at once, or drops it if the stream accepts nothing now. */
   synchronized void send(PeerFrame frame) {
     if (open != null && open.isReady()) {
@@ -179,7 +188,7 @@ final class PeerLink {
    */
   private boolean write(ClientCallStreamObserver<PeerFrame> stream, PeerFrame frame) {
     try {
-      stream.onNext(frame);
+      stream.onNext(frame.hasAppend() ? notes.attachTo(frame) : frame);
       return true;
     } catch (OutOfMemoryError e) {
       Stream failed = current;

@@ -132,10 +132,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
           listener.received(peer, MessageCodec.report(frame));
           return;
         }
-        if (frame.hasTraced()) {
-          listener.received(MessageCodec.traced(frame));
-          return;
-        }
+        TraceNotes.of(frame).forEach(listener::received);
         inbound = MessageCodec.decode(frame);
       } catch (IllegalArgumentException e) {
         malformed.note(

@@ -36,10 +36,18 @@ export function health(isLost) {
       `${capital(names(silent))} ${silent.length > 1 ? "do" : "does"} not answer`,
       `For ${since}. The cluster still works; ${spare > 0
         ? `it can lose ${spare} more.` : "if one more node fails, it accepts no writes."} ` +
-        "Look at the log of the node, and start it again.");
+        (silent.every((each) => each.problem === "no answer in time")
+          ? "It accepts connections, so its process is frozen, or the network loses its answers. " +
+            "Look for a stopped process, a long garbage collection, or swapping."
+          : "Look at the log of the node, and start it again."));
   }
   const failure = failures()[0];
   if (failure) return observed(failure, all);
+  if (overloaded() >= 1) {
+    return warn("The cluster is overloaded",
+      `It refuses ${Math.round(overloaded())} calls each second. Reduce the load, or the size of ` +
+        "values, and look at processors, disks and free space.");
+  }
   const troubled = all.find((each) => each.status.checks.some((check) => !check.passed));
   if (troubled) {
     const check = troubled.status.checks.find((each) => !each.passed);
@@ -61,8 +69,12 @@ export function health(isLost) {
   };
 }
 
+const perSecond = (name) => store.seconds.slice(-4, -1).reduce((sum, each) => sum + each[name], 0) / 3;
+
+const overloaded = () => perSecond("overloaded");
+
 function failing() {
-  const failures = store.seconds.slice(-4, -1).reduce((sum, each) => sum + each.failures, 0) / 3;
+  const failures = perSecond("failures");
   return failures >= 1 ? `, and ${Math.round(failures)} calls fail each second` : "";
 }
 

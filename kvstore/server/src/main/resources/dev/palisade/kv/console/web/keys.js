@@ -99,7 +99,7 @@ export class Keys extends Component {
           h("input", { id: "keys-begin", value: prefix, placeholder: "all keys", spellcheck: false,
             onInput: (event) => this.change("prefix", event) })),
         h("label", null, "As of a revision or a time",
-          h("input", { value: asOf, placeholder: "now", spellcheck: false,
+          h("input", { id: "keys-as-of", value: asOf, placeholder: "now", spellcheck: false,
             onInput: (event) => this.change("asOf", event) }))),
       error ? h("p", { class: "empty bad", role: "alert" }, error) : this.list(answer, chosen)),
       chosen && this.detail());

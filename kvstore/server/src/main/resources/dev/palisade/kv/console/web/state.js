@@ -77,13 +77,14 @@ function figures({ endpoint, figures: next }) {
   const second = Math.floor(now() / 1000);
   let all = store.seconds.at(-1);
   if (!all || all.second < second) {
-    all = { second, writes: 0, reads: 0, failures: 0, times: new Map() };
+    all = { second, writes: 0, reads: 0, failures: 0, overloaded: 0, times: new Map() };
     store.seconds.push(all);
     if (store.seconds.length > MOST_SECONDS) store.seconds.shift();
   }
   all.writes += rates.writes;
   all.reads += rates.reads;
   all.failures += rates.failures;
+  all.overloaded += rates.overloaded;
   rates.writeTimes.forEach((times, bucket) =>
     all.times.set(bucket, (all.times.get(bucket) ?? 0) + times));
 }
@@ -107,6 +108,7 @@ function difference(before, next) {
     writes: total(writeTimes) / seconds,
     reads: total(readTimes) / seconds,
     failures: since("failures"),
+    overloaded: since("overloaded"),
     writeTimes,
     readTimes,
     syncTimes: times("logSyncs"),

@@ -1,4 +1,4 @@
-package dev.palisade.cli;
+package dev.palisade.cli.console;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;

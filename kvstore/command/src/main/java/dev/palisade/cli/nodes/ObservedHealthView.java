@@ -1,6 +1,5 @@
-package dev.palisade.cli;
+package dev.palisade.cli.nodes;
 
-import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
@@ -22,8 +21,9 @@ import java.util.stream.Collectors;
  *
  * @param answering the nodes that answered this command
  */
-record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
-  static ObservedHealthView of(List<NodeView> views) {
+public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
+  /** From the answers of all nodes. */
+  public static ObservedHealthView of(List<NodeView> views) {
     return new ObservedHealthView(
         views.stream()
             .flatMap(view -> view.status().stream())
@@ -39,7 +39,7 @@ record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
   }
 
   /** One sentence for each failure. */
-  List<String> failures() {
+  public List<String> failures() {
     return health.failures().stream()
         .map(
             failure ->
@@ -61,7 +61,7 @@ record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
   }
 
   /** One row for each node, with a column for each node that observes it. */
-  Table table() {
+  public Table table() {
     TreeSet<Integer> observers = new TreeSet<>();
     TreeSet<Integer> nodes = new TreeSet<>();
     health.nodes().forEach(node -> observers.add(node.node()));
@@ -113,15 +113,15 @@ record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
     return String.format(Locale.ROOT, "%.0f %%", permille / 10.0);
   }
 
-  List<Json> failuresAsJson() {
+  public List<Json> failuresAsJson() {
     return health.failures().stream().map(ObservedHealthView::json).toList();
   }
 
-  List<Json> linksAsJson() {
+  public List<Json> linksAsJson() {
     return health.links().stream().map(ObservedHealthView::json).toList();
   }
 
-  List<Json> nodesAsJson() {
+  public List<Json> nodesAsJson() {
     return health.nodes().stream().map(ObservedHealthView::json).toList();
   }
 
