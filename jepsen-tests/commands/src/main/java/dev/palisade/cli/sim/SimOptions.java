@@ -22,7 +22,7 @@ final class SimOptions {
               + " clients do during the faults: watches (they watch changes), leases (they take"
               + " leases and locks), holders (they keep leases on machines that pause and sleep),"
               + " applications (they use the Java client's locks and elections on such machines) or"
-              + " endurance (they keep thousands of leases for several minutes) (default:"
+              + " endurance (they keep thousands of leases for about an hour) (default:"
               + " ${DEFAULT-VALUE}).")
   private Profile profile = Profile.EVERYTHING;
 

@@ -27,7 +27,7 @@ public final class SimLeaseKeeper {
   /** How many leases each client keeps, and for how long they live. */
   public enum Load {
     FEW(20, List.of(300L, 1_000L, 2_500L, 6_000L), 3_000),
-    MANY(10_000, List.of(60_000L, 600_000L, 600_000L, 600_000L), 60_000);
+    MANY(10_000, List.of(120_000L, 600_000L, 600_000L, 600_000L), 600_000);
 
     private final int leases;
     private final List<Long> ttlsMillis;

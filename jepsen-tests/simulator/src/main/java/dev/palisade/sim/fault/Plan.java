@@ -30,7 +30,7 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
   private static final double LESSOR_CHANCE = 0.25;
 
   /** Long runs have as many faults as short ones. */
-  private static final long ENDURANCE_FACTOR = 20;
+  private static final long ENDURANCE_FACTOR = 200;
 
   /** The plan of a seed. */
   public static Plan of(long seed, Profile profile) {

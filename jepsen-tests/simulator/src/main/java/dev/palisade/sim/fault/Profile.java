@@ -25,7 +25,7 @@ public enum Profile {
    * Links, processes and clocks, while clients keep leases on machines that drift, pause and sleep.
    */
   HOLDERS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.CLOCK, Family.OPERATION)),
-  /** The same with thousands of leases, for three to ten minutes, with few faults. */
+  /** The same with thousands of leases, for about an hour, with few faults. */
   ENDURANCE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.CLOCK, Family.OPERATION)),
   /** All but membership changes, while applications use the client's locks and elections. */
   APPLICATIONS(EnumSet.complementOf(EnumSet.of(Family.MEMBERSHIP))),

@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,12 +194,10 @@ public final class AppliedLog {
     Request request = RequestCodec.decode(payload);
     long revisionBefore = outcomes.revision();
     boolean isExpiry = request.command() instanceof Command.ExpireLeases;
-    boolean endsLeases = isExpiry || request.command() instanceof Command.RevokeLease;
-    List<Long> leases = endsLeases ? outcomes.leases() : List.of();
+    List<Long> leases = mayEnd(request.command()).filter(outcomes::hasLease).toList();
     outcomes.compare(entry, request, outcome);
-    if (endsLeases) {
-      TreeSet<Long> left = new TreeSet<>(outcomes.leases());
-      List<Long> ended = leases.stream().filter(lease -> !left.contains(lease)).toList();
+    if (!leases.isEmpty()) {
+      List<Long> ended = leases.stream().filter(lease -> !outcomes.hasLease(lease)).toList();
       changes.leasesEnded(revisionBefore + 1, entry.hlc(), ended);
       if (isExpiry) {
         holders.expired(ended);
@@ -213,6 +211,15 @@ public final class AppliedLog {
       changes.applied(outcomes.revision(), request.command(), outcome);
     }
     entries.add(new Applied(applied.id, applied.payloadHash, applied.outcomeHash, request, node));
+  }
+
+  /** The leases that a command may end. */
+  private static Stream<Long> mayEnd(Command command) {
+    return switch (command) {
+      case Command.ExpireLeases(_, var expiring) -> expiring.stream().map(Command.Expiring::lease);
+      case Command.RevokeLease(var lease) -> Stream.of(lease);
+      default -> Stream.empty();
+    };
   }
 
   /** The timestamps of one proposer rise, even across its restarts. */

@@ -43,9 +43,8 @@ final class Outcomes {
     return model.tokens(lock);
   }
 
-  /** The ids of all leases. */
-  List<Long> leases() {
-    return model.leases();
+  boolean hasLease(long lease) {
+    return model.hasLease(lease);
   }
 
   /** An entry without a command is applied. */

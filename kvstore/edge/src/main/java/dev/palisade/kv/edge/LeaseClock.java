@@ -130,6 +130,17 @@ final class LeaseClock {
     return true;
   }
 
+  /** A renewal in the log was applied: its time begins now, not at the next look at the lease. */
+  void renewedInLog(Ownership state, Iterable<Long> leases, long nowNanos) {
+    for (long id : leases) {
+      Timer timer = timers.get(id);
+      LeaseView lease = state.lease(id);
+      if (timer != null && lease != null) {
+        follow(timer, lease, nowNanos);
+      }
+    }
+  }
+
   /** Ends at once the leases of principals that may no longer have any. */
   void endRevoked(Ownership state, Predicate<String> mayHave, long leadingTerm, long nowNanos) {
     if (leadingTerm > term) {

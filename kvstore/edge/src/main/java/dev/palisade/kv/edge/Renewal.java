@@ -85,9 +85,15 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   @Override
   public void done(Outcome outcome) {
     if (outcome instanceof Outcome.LeasesRenewed(var ended)) {
+      parts().leases().renewedInLog(parts().ownership(), leases, parts().nowNanos());
       response.addAllEnded(ended);
+      answer();
+    } else if (claim()) {
+      // The roles changed meanwhile, and the entry renewed nothing.
+      Result.Builder refusal = Result.newBuilder();
+      WireOutcomes.write(outcome, refusal);
+      acknowledge(refusal);
     }
-    answer();
   }
 
   /** The client can send a renewal again, so it need not know whether this one took effect. */

@@ -163,6 +163,18 @@ class LeasesAndLocksTest {
   }
 
   @Test
+  void aRenewalThroughTheLogGivesALeaseItsTimeAndNoMore() throws Exception {
+    long lease = grant(10_000);
+    node.pass(5_100); // Half of its time is over and noted.
+    assertThat(renew(lease)).isTrue();
+
+    node.pass(9_900);
+    assertThat(isAlive(lease)).isTrue();
+    node.pass(200);
+    assertThat(isAlive(lease)).isFalse();
+  }
+
+  @Test
   void theNextInTheQueueIsToldWhenTheHolderReleasesTheLock() throws Exception {
     long lease = grant(60_000);
     AcquireResponse first = acquire("job", lease, "A");

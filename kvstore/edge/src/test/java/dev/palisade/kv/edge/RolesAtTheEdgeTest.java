@@ -13,10 +13,12 @@ import dev.palisade.proto.kv.AccessRule;
 import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.ListAccessRequest;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PrincipalCredential;
+import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,6 +111,30 @@ class RolesAtTheEdgeTest {
 
     assertThat(eve.of(1)).last().isEqualTo("ended NOT_ALLOWED");
     assertThat(eve.of(1)).noneMatch(each -> each.contains("a=2")).anyMatch(e -> e.contains("a=1"));
+  }
+
+  @Test
+  void aRenewalThatTheLogDeniesIsNotAnsweredAsASuccess() throws IOException {
+    add("bob", "root");
+    TestClient bob = new TestClient(node, new Proof.Certificate("bob"));
+    long lease =
+        run(
+                bob,
+                Operation.newBuilder()
+                    .setGrantLease(GrantLeaseRequest.newBuilder().setTtlMillis(10_000)))
+            .getGrantLease()
+            .getLease();
+    node.pass(5_100); // Half of its time is over and noted, so a renewal goes through the log.
+
+    root.send(change(ChangeAccessRequest.newBuilder().setDropPrincipal("bob")).setId(++lastId));
+    bob.send(
+        Operation.newBuilder()
+            .setRenewLeases(RenewLeasesRequest.newBuilder().addLeases(lease))
+            .setId(++lastId));
+    node.confirmAndPropose();
+    node.settle();
+
+    assertThat(bob.results.getLast().getOutcomeCase()).isEqualTo(Result.OutcomeCase.ERROR);
   }
 
   /** The list can be long, and the applier has writes to apply. */

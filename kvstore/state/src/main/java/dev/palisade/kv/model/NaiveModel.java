@@ -134,6 +134,10 @@ public final class NaiveModel {
     return List.copyOf(ownership.leases.keySet());
   }
 
+  public boolean hasLease(long lease) {
+    return ownership.leases.containsKey(lease);
+  }
+
   /** The tickets of all places in this lock, ascending. */
   public List<Long> tickets(String lock) {
     return Stream.concat(fences.locks.holders(lock).stream(), fences.locks.waiters(lock).stream())
