@@ -82,8 +82,7 @@
     <!-- Error Prone's errors fail the build. Its advice doubles the time to compile: -Padvice. -->
     <lint.warnings>-XepDisableAllWarnings</lint.warnings>
     <lint.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.warnings}</lint.plugin>
-    <!-- The profile full also checks the sources of tests, and runs those with this tag. -->
-    <excludedGroups>slow</excludedGroups>
+    <!-- The profile full also checks the sources of tests. -->
     <lint.tests>-nowarn</lint.tests>
     <!-- The java on the path may be an older one. -->
     <java.command>${java.home}/bin/java</java.command>
@@ -693,8 +692,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- Most tests end before the optimizing compiler pays off. Benchmarks and long runs are
-         selected with -Dtest, and get the JVM's defaults. -->
+    <!-- A build leaves out slow tests, and the others end before the optimizing compiler pays off.
+         What you select with -Dtest, such as a benchmark, always runs, with the JVM's defaults. -->
     <profile>
       <id>short-lived</id>
       <activation>
@@ -704,6 +703,7 @@
       </activation>
       <properties>
         <jvm.flags.tests>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</jvm.flags.tests>
+        <excludedGroups>slow</excludedGroups>
       </properties>
     </profile>
     <!-- Also what does not fit into a quarter of an hour on two cores; see CONTRIBUTING.md. -->

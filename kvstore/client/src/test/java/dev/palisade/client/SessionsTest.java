@@ -85,6 +85,7 @@ final class SessionsTest {
     assertThatThrownBy(() -> put.get(30, TimeUnit.SECONDS))
         .cause()
         .isInstanceOf(UnknownOutcomeException.class)
+        .hasMessageContaining("its session expired")
         .hasCauseInstanceOf(SessionExpiredException.class);
     client.put("k", "3");
     assertThat(store.applied()).as("puts that took effect").isEqualTo(2);

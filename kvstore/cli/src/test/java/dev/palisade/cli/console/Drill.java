@@ -5,12 +5,13 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.Preloaded.Disk;
-import dev.palisade.harness.fault.Fault;
-import dev.palisade.harness.fault.Faults;
 import dev.palisade.harness.net.Impairment;
 import dev.palisade.harness.net.Link;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * A fault that an operator must recognize within a minute.
@@ -26,6 +27,7 @@ record Drill(String name, Injection injection, List<String> signs) {
     int into(Stage stage) throws Exception;
   }
 
+  private static final String MARKER = "a value to damage";
   private static final int LARGE_BYTES = 200_000;
   private static final int MOST_IN_FLIGHT = 200;
 
@@ -50,7 +52,10 @@ record Drill(String name, Injection injection, List<String> signs) {
         new Drill(
             "full-disk",
             stage -> disk(stage, Disk.FULL),
-            List.of("nNODE is silent.*what its log says", "the disk is full.*free some space")),
+            List.of(
+                "Node NODE does not answer",
+                "nNODE is silent.*what its log says",
+                "the disk is full.*free some space")),
         new Drill(
             "wrong-clock",
             Drill::wrongClock,
@@ -129,12 +134,18 @@ record Drill(String name, Injection injection, List<String> signs) {
     return kill(stage, leader);
   }
 
-  private static int damage(Stage stage) {
-    Fault flip =
-        Faults.all().stream()
-            .filter(fault -> fault.name().equals("disk-flip-log"))
-            .findFirst()
-            .orElseThrow();
-    return flip.begin(stage.cluster(), new SplittableRandom(1)).nodes().getFirst();
+  /** Flips a bit inside an entry: many other bits of a short log are unused. */
+  private static int damage(Stage stage) throws IOException {
+    int node = stage.leader();
+    Cluster cluster = stage.cluster();
+    stage.client().put("damaged", MARKER);
+    stage.client().put("later", "so that it is not the tail");
+    cluster.kill(node);
+    Path log = cluster.system().logDirectory(cluster.plan(node)).resolve("0000000000000001.log");
+    byte[] bytes = Files.readAllBytes(log);
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(MARKER)] ^= 1;
+    Files.write(log, bytes);
+    cluster.start(node);
+    return node;
   }
 }

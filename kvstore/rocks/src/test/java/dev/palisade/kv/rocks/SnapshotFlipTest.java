@@ -48,6 +48,24 @@ class SnapshotFlipTest {
     }
   }
 
+  /** The manifest is so small that random flips in a whole snapshot seldom hit it. */
+  @Test
+  void everyFlipInTheManifestIsFound() throws Exception {
+    try (Replica replica = new Replica(temporary)) {
+      Entries.put(replica.state, 100);
+      replica.kept.take(Entries.INITIAL);
+    }
+    Path manifest = temporary.resolve("snapshots/100-3").resolve(SnapshotManifest.NAME);
+    byte[] whole = Files.readAllBytes(manifest);
+    assertThat(SnapshotManifest.decode(ByteBuffer.wrap(whole)).totalBytes()).isPositive();
+    for (int place = 0; place < whole.length; place++) {
+      byte[] flipped = whole.clone();
+      flipped[place] ^= 1;
+      assertThatThrownBy(() -> SnapshotManifest.decode(ByteBuffer.wrap(flipped)), "byte %d", place)
+          .isInstanceOf(IOException.class);
+    }
+  }
+
   @Test
   void aDamagedOneIsNotRestored() throws Exception {
     Path whole = temporary.resolve("whole");

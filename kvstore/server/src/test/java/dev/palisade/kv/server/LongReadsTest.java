@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,9 +54,7 @@ class LongReadsTest {
         done.take();
       }
       // The read ends a moment before its place is free.
-      while (connection.addLongReads(0) > 0) {
-        Thread.onSpinWait();
-      }
+      Awaitility.await("its places are free").until(() -> connection.addLongReads(0) == 0);
       reads.run(connection, machine.view(), new Read());
       done.take();
       assertThat(failures).hasSize(1);
