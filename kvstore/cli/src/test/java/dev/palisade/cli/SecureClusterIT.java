@@ -46,7 +46,7 @@ class SecureClusterIT {
         .atMost(Duration.ofSeconds(30))
         .until(() -> Run.in(folder).palisade("health").exitCode() == ExitCode.OK);
     ok("top", "--times=1", "--interval=100ms");
-    ok("bench", "watch", "--seconds=1", "--watchers=10", "--rate=50");
+    ok("bench", "watch", "--seconds=1", "--warm-up=0", "--watchers=10", "--rate=50");
     ok("member", "list");
     ok("snapshot", "now", "--timeout=60s");
     ok("snapshot", "save", "state.backup");

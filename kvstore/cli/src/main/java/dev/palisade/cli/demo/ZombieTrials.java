@@ -107,9 +107,10 @@ final class ZombieTrials implements AutoCloseable {
     narration.accept("worker-a holds the lock with token " + first + ", and writes");
     identity.signal(Signal.STOP);
     narration.accept("SIGSTOP freezes worker-a; its lease ends after " + TTL.toMillis() + " ms");
-    services.endIdleTransactions();
     List<LockHandle> held = takeOver(chosen);
     try {
+      // Not earlier: the last statements of worker-a may still be on their way, and lock rows.
+      services.endIdleTransactions();
       narration.accept(
           "worker-b gets the lock with token " + taken.get(chosen.get(0)) + ", and writes");
       for (LockHandle each : held) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
@@ -22,13 +23,14 @@ import picocli.CommandLine.Option;
       "Measure how much throughput metrics, traces and TLS cost.",
       "",
       "Starts a temporary cluster of three processes on this machine, and a second one for TLS."
-          + " Keeps 256 puts in flight, and switches the feature on and off again and again,"
+          + " Keeps 256 puts in flight, and switches the feature on and off several times a second,"
           + " so that other work on the machine affects both sides alike. RATIO is the throughput"
           + " with the feature divided by that without it: the mean of the rounds, and its standard"
-          + " error."
+          + " error. It does not include the counting for metrics, which is always on, or the"
+          + " thread that sends traces seconds later."
     })
 public final class OverheadCommand implements Callable<Integer> {
-  private static final int SLICES_OF_A_CYCLE = 4;
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
   private final GlobalOptions options;
 
@@ -129,22 +131,20 @@ public final class OverheadCommand implements Callable<Integer> {
       throws IOException, InterruptedException, TimeoutException {
     options.progress(feature + ": warming up …");
     load.warmUp(feature, TimeUnit.SECONDS.toNanos(warmUpSeconds));
-    // Nodes send their traces up to a second later, which short slices would count for both sides.
-    int cycles = feature == OverheadLoad.Feature.traces ? 1 : seconds;
-    long sliceNanos = TimeUnit.SECONDS.toNanos(seconds) / cycles / SLICES_OF_A_CYCLE;
     List<Round> measured = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
       options.progress("%s: round %d of %d …".formatted(feature, round, rounds));
       double without = 0;
       double with = 0;
-      for (int cycle = 0; cycle < cycles; cycle++) {
-        // In this order, a steady trend favours neither side.
-        without += load.putsPerSecond(OverheadLoad.Feature.nothing, sliceNanos);
-        with += load.putsPerSecond(feature, sliceNanos);
-        with += load.putsPerSecond(feature, sliceNanos);
-        without += load.putsPerSecond(OverheadLoad.Feature.nothing, sliceNanos);
+      int pairs = (int) (TimeUnit.SECONDS.toNanos(seconds) / SLICE_NANOS / 2);
+      for (int pair = 0; pair < pairs; pair++) {
+        // In a fixed order, periodic work such as a snapshot could always hit the same side.
+        boolean isFirst = ThreadLocalRandom.current().nextBoolean();
+        with += isFirst ? load.putsPerSecond(feature, SLICE_NANOS) : 0;
+        without += load.putsPerSecond(OverheadLoad.Feature.nothing, SLICE_NANOS);
+        with += isFirst ? 0 : load.putsPerSecond(feature, SLICE_NANOS);
       }
-      measured.add(new Round(without / (2 * cycles), with / (2 * cycles)));
+      measured.add(new Round(without / pairs, with / pairs));
     }
     load.requireEvidenceOf(feature);
     return new Result(feature, measured);

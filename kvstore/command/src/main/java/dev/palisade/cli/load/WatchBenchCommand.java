@@ -61,6 +61,15 @@ public final class WatchBenchCommand implements Callable<Integer> {
       description = "How long (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
+  @Option(
+      names = "--warm-up",
+      paramLabel = "S",
+      defaultValue = "10",
+      description =
+          "Seconds of the same load before that, while the watches start (default: ${DEFAULT-VALUE}).")
+  private int warmUpSeconds;
+
+  private volatile long measuredFromNanos;
   private final Histogram lags = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(10), 3);
   private final AtomicLong arrived = new AtomicLong();
   private final AtomicLong wrong = new AtomicLong();
@@ -75,8 +84,9 @@ public final class WatchBenchCommand implements Callable<Integer> {
     if (watchers < 1 || rate < 1 || seconds < 1) {
       throw new IllegalArgumentException("--watchers, --rate and --seconds must be at least 1");
     }
+    BenchCommand.check("--warm-up", warmUpSeconds, 0, 86_400);
     List<PalisadeClient> clients = new ArrayList<>();
-    long puts = (long) rate * seconds;
+    long puts = (long) rate * (warmUpSeconds + seconds);
     try (PalisadeClient writer = newClient()) {
       long before = writer.put("bench/watch/start", "").revision();
       for (int i = 0; i < watchers; i++) {
@@ -117,6 +127,7 @@ public final class WatchBenchCommand implements Callable<Integer> {
   /** Starts each put when it is due, whether or not earlier ones were answered. */
   private void write(PalisadeClient writer, long puts) {
     long start = System.nanoTime();
+    measuredFromNanos = start + TimeUnit.SECONDS.toNanos(warmUpSeconds);
     for (long i = 0; i < puts; i++) {
       long due = start + i * TimeUnit.SECONDS.toNanos(1) / rate;
       for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
@@ -167,8 +178,9 @@ public final class WatchBenchCommand implements Callable<Integer> {
       for (Changes.Change change : changes.changes()) {
         change
             .now()
-            .ifPresent(
-                kv -> lags.recordValue(Math.max(0, now - Long.parseLong(kv.value().asText()))));
+            .map(kv -> Long.parseLong(kv.value().asText()))
+            .filter(due -> due - measuredFromNanos >= 0)
+            .ifPresent(due -> lags.recordValue(Math.max(0, now - due)));
       }
       if (changes.revision() <= last) {
         wrong.incrementAndGet();

@@ -42,6 +42,9 @@ final class LeaseClock {
   /** When a leader first notes how long an inherited lease lives. */
   private static final long FIRST_NOTE_MILLIS = 1_000;
 
+  /** After a full entry, this leaves time for other writes: at most 51,200 leases end a second. */
+  private static final long PAUSE_NANOS = 20_000_000;
+
   /** When nothing is planned; a new lease changes this. */
   private static final long IDLE_NANOS = 3_600_000_000_000L;
 
@@ -80,6 +83,7 @@ final class LeaseClock {
   private final TreeMap<Long, Timer> timers = new TreeMap<>();
   private final PriorityQueue<Timer> queue = new PriorityQueue<>(BY_TIME);
   private final List<Timer> decided = new ArrayList<>();
+  private long decidedNanos;
   private long newestLease;
   private boolean knowsAll = true;
 
@@ -216,6 +220,7 @@ final class LeaseClock {
         plan(timer, nextLook(state, lease, timer));
       }
     }
+    decidedNanos = nowNanos;
     planNext(nowNanos);
     return commands(expiring, remaining, state.hasLocksToPassOn());
   }
@@ -333,6 +338,10 @@ final class LeaseClock {
   }
 
   private void planNext(long nowNanos) {
+    if (decided.size() == Limits.LEASES_AT_ONCE) {
+      nextNanos = decidedNanos + PAUSE_NANOS;
+      return;
+    }
     Timer next = queue.peek();
     boolean hasMore = !decided.isEmpty() || !knowsAll;
     nextNanos = hasMore ? nowNanos : next == null ? nowNanos + IDLE_NANOS : next.wakeNanos;

@@ -390,7 +390,11 @@ class LeasesAndLocksTest {
     }
     assertThat(client.results.getLast().hasGrantLease()).isTrue();
 
-    node.pass(5_000 + 3_000);
+    long last = client.results.getLast().getGrantLease().getLease();
+
+    node.pass(5_000 + 1_500);
+    assertThat(isAlive(last)).as("pauses between the batches leave time for other writes").isTrue();
+    node.pass(1_500);
 
     var left = ask(operation().setListLeases(ListLeasesRequest.getDefaultInstance()));
     assertThat(left.getListLeases().getLeasesCount()).isZero();

@@ -15,8 +15,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A thread that makes spans and sends them to a collector once a second, so that no call waits for
- * its trace. While the collector does not answer, traces beyond a limit are dropped. Thread-safe.
+ * A thread that makes spans and sends them to a collector in batches, so that no call waits for its
+ * trace. While the collector does not answer, traces beyond a limit are dropped. Thread-safe.
  */
 final class Spans implements AutoCloseable {
   private static final int MOST_WAITING = 1_024;
@@ -24,7 +24,10 @@ final class Spans implements AutoCloseable {
   /** About a quarter of a MiB in one request. */
   private static final int MOST_SPANS_AT_ONCE = 2_048;
 
-  private static final long EVERY_MILLIS = 1_000;
+  /** A request costs more than many spans, so they wait this long unless they are many. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long EVERY_MILLIS = 250;
   private static final long LAST_MILLIS = 2_000;
 
   /** Longer than the exporter's own timeout. */
@@ -38,6 +41,7 @@ final class Spans implements AutoCloseable {
           Thread.ofPlatform().daemon().name("traces").factory());
 
   private final List<SpanData> batch = new ArrayList<>();
+  private long sentNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** The same for a whole batch, so that the stages of a call keep their order and length. */
   private long epochOffsetNanos;
@@ -58,8 +62,8 @@ final class Spans implements AutoCloseable {
             .setEndpoint(collector.replaceFirst("/$", "") + "/v1/traces")
             .build();
     var unused =
-        thread.scheduleAtFixedRate(
-            this::sendAll, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(
+            this::sendIfDue, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Runs a task that calls {@link #add}, on this thread; drops it if too many wait. */
@@ -74,6 +78,14 @@ final class Spans implements AutoCloseable {
             resource, name, ids, beganNanos + epochOffsetNanos, endedNanos + epochOffsetNanos);
     batch.add(span);
     return span;
+  }
+
+  private void sendIfDue() {
+    int enough = System.nanoTime() - sentNanos < PAUSE_NANOS ? MOST_WAITING / 2 : 1;
+    if (waiting.size() >= enough) {
+      sentNanos = System.nanoTime();
+      sendAll();
+    }
   }
 
   private void sendAll() {
