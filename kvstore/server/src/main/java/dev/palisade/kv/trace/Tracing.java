@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class Tracing implements AutoCloseable {
   private static final int MOST_SYNCS = 64;
   private static final IdGenerator IDS = IdGenerator.random();
-  private static final List<String> STAGE_NAMES =
-      Stream.of(Stage.values()).map(Tracing::words).toList();
 
   private final NodeId self;
   private final @Nullable Spans spans;
@@ -95,7 +92,7 @@ public final class Tracing implements AutoCloseable {
       if (stage.getStage() == Stage.ARRIVED) {
         continue;
       }
-      String name = STAGE_NAMES.get(stage.getStage().ordinal());
+      String name = words(stage.getStage());
       long beganNanos = arrivedNanos + beginOf(stage, call.stages());
       EndedSpan span = to.add(name, childOf(own), beganNanos, arrivedNanos + stage.getAfterNanos());
       span.by(stage.getNode());
