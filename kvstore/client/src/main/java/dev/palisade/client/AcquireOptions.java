@@ -27,21 +27,21 @@ public final class AcquireOptions {
           null,
           "process " + ProcessHandle.current().pid(),
           new Share(Mode.EXCLUSIVE, 0, 0),
-          () -> true);
+          Probes.NONE);
 
   private final Duration ttl;
   private final @Nullable Duration wait;
   private final String holder;
   private final Share share;
-  private final LeaseProbe probe;
+  private final Probes probes;
 
   private AcquireOptions(
-      Duration ttl, @Nullable Duration wait, String holder, Share share, LeaseProbe probe) {
+      Duration ttl, @Nullable Duration wait, String holder, Share share, Probes probes) {
     this.ttl = ttl;
     this.wait = wait;
     this.holder = holder;
     this.share = share;
-    this.probe = probe;
+    this.probes = probes;
   }
 
   /** One holder at a time, a TTL of 10 s, and no limit for the wait. */
@@ -59,7 +59,7 @@ public final class AcquireOptions {
 
   /** Replaces the time to live, see {@link #ttl}, and keeps the other options. */
   public AcquireOptions withTtl(Duration ttl) {
-    return new AcquireOptions(LeaseRequests.requireTtl(ttl), wait, holder, share, probe);
+    return new AcquireOptions(LeaseRequests.requireTtl(ttl), wait, holder, share, probes);
   }
 
   /**
@@ -74,24 +74,24 @@ public final class AcquireOptions {
     if (wait.isNegative()) {
       throw new IllegalArgumentException("the time to wait must not be negative, was " + wait);
     }
-    return new AcquireOptions(ttl, wait, holder, share, probe);
+    return new AcquireOptions(ttl, wait, holder, share, probes);
   }
 
   /** Waits without a limit. */
   AcquireOptions patiently() {
-    return new AcquireOptions(ttl, null, holder, share, probe);
+    return new AcquireOptions(ttl, null, holder, share, probes);
   }
 
   /** Free text of up to 256 bytes that refusals, lists and observers show. */
   public AcquireOptions holder(String holder) {
-    return new AcquireOptions(ttl, wait, Utf8.checked("holder", holder), share, probe);
+    return new AcquireOptions(ttl, wait, Utf8.checked("holder", holder), share, probes);
   }
 
   /**
    * Shares the lock with other holders that use this option: the read lock of a read-write lock.
    */
   public AcquireOptions shared() {
-    return new AcquireOptions(ttl, wait, holder, new Share(Mode.SHARED, 0, 0), probe);
+    return new AcquireOptions(ttl, wait, holder, new Share(Mode.SHARED, 0, 0), probes);
   }
 
   /**
@@ -105,17 +105,21 @@ public final class AcquireOptions {
       throw new IllegalArgumentException(
           "permits must be 1 to the limit of " + limit + ", was " + permits);
     }
-    return new AcquireOptions(ttl, wait, holder, new Share(Mode.PERMITS, permits, limit), probe);
+    return new AcquireOptions(ttl, wait, holder, new Share(Mode.PERMITS, permits, limit), probes);
   }
 
   /**
    * Renews the lock, and the place in its queue, only while a probe reports that the holder makes
-   * progress; with several probes, while all of them do. Default: renews always.
+   * progress; with several probes, while all of them do. A {@link ProgressProbe} counts from the
+   * moment when the lock is granted. Default: renews always.
    */
   public AcquireOptions renewWhile(LeaseProbe another) {
-    LeaseProbe before = probe;
-    return new AcquireOptions(
-        ttl, wait, holder, share, () -> before.isHealthy() && another.isHealthy());
+    return new AcquireOptions(ttl, wait, holder, share, probes.and(another));
+  }
+
+  /** Only the time to live, the holder and the probes: what a candidate of an election uses. */
+  AcquireOptions ofCandidate() {
+    return new AcquireOptions(ttl, null, holder, STANDARD.share, probes);
   }
 
   Duration ttl() {
@@ -147,7 +151,7 @@ public final class AcquireOptions {
     return share.limit();
   }
 
-  LeaseProbe probe() {
-    return probe;
+  Probes probes() {
+    return probes;
   }
 }

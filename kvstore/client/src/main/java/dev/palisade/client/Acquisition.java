@@ -100,7 +100,8 @@ final class Acquisition {
       failOrRepeat(lossOf(lease, late), true, this::askForLease);
       return;
     }
-    lease.renewWhile(options.probe());
+    Probes probes = options.probes();
+    lease.renewWhile(() -> result.isDone() ? probes.isHealthy() : probes.isHealthyWhileWaiting());
     // Keeps A2, also when the caller cancels.
     result.whenComplete(
         (handle, why) -> {
@@ -213,6 +214,7 @@ final class Acquisition {
       lost(lease, reason); // This process was paused, and hears of the lock too late.
       return;
     }
+    options.probes().granted();
     lease.afterRenewal(() -> checkNotTaken(lease, ticket));
     if (!result.complete(new LockHandle(new FenceToken(lock, token), lease, calls))) {
       lease.release();

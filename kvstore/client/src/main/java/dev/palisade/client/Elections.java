@@ -35,11 +35,11 @@ public final class Elections {
    * Joins an election as a candidate.
    *
    * @param options the TTL, the candidate's name and its probes; the others do not apply. While a
-   *     probe fails, the candidate does not stand for election
+   *     probe fails, the candidate does not stand for election; a {@link ProgressProbe} counts only
+   *     while it leads
    */
   public Leadership join(String election, AcquireOptions options, ElectionListener listener) {
-    AcquireOptions campaign =
-        AcquireOptions.ttl(options.ttl()).holder(options.holder()).renewWhile(options.probe());
+    AcquireOptions campaign = options.ofCandidate();
     Leadership leadership =
         new Leadership(
             locks, calls, leases, Utf8.checked("election name", election), campaign, listener);

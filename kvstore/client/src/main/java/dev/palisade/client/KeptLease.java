@@ -18,7 +18,7 @@ final class KeptLease implements LeaseKeeper.Holder {
   private final CompletableFuture<LossReason> loss = new CompletableFuture<>();
 
   private volatile LeaseWindow window;
-  private volatile LeaseProbe probe = () -> true;
+  private volatile Probes probes = Probes.NONE;
   private volatile Runnable afterRenewal = () -> {};
   private volatile @Nullable CompletableFuture<Boolean> revoked;
 
@@ -45,8 +45,7 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   /** Asks this probe, too, before each renewal, on the keeper's thread. */
   synchronized void renewWhile(LeaseProbe another) {
-    LeaseProbe before = probe;
-    probe = () -> before.isHealthy() && another.isHealthy();
+    probes = probes.and(another);
   }
 
   /** Runs after each renewal, on the keeper's thread. */
@@ -155,16 +154,7 @@ final class KeptLease implements LeaseKeeper.Holder {
 
   @Override
   public boolean wantsRenewal() {
-    return isHealthy(probe);
-  }
-
-  /** A probe that throws must not end the renewals of other leases. */
-  static boolean isHealthy(LeaseProbe probe) {
-    try {
-      return probe.isHealthy();
-    } catch (RuntimeException failed) {
-      return false;
-    }
+    return probes.isHealthy();
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class Leadership implements AutoCloseable {
 
   /** Takes a place in the queue; each campaign has a lease of its own, and ends with it. */
   synchronized void campaign() {
-    if (!closed && !KeptLease.isHealthy(options.probe())) {
+    if (!closed && !options.probes().isHealthyWhileWaiting()) {
       campaignAfter(PAUSE_MILLIS);
     } else if (!closed) {
       campaign = locks.acquireAsync(election, options);

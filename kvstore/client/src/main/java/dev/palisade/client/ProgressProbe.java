@@ -2,7 +2,11 @@ package dev.palisade.client;
 
 import java.time.Duration;
 
-/** Healthy as long as the application reports progress often enough. Safe for many threads. */
+/**
+ * Healthy as long as the application reports progress often enough. In {@link AcquireOptions}, it
+ * does not apply while the client waits for the lock, and the grant counts as progress. Safe for
+ * many threads.
+ */
 public final class ProgressProbe implements LeaseProbe {
   private final long limitNanos;
   private volatile long lastProgressNanos = System.nanoTime();

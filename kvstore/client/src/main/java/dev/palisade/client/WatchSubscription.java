@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,10 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
   private final Flow.Subscriber<? super Changes> subscriber;
   private final Executor callbacks;
   private final ArrayDeque<Item> items = new ArrayDeque<>();
+
+  /** Set by any thread: the subscriber gets nothing more, not even what waits in the executor. */
+  private final AtomicBoolean isSilent = new AtomicBoolean();
+
   private long demand;
   private boolean delivering;
   private boolean over;
@@ -60,7 +65,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
 
   @Override
   public void request(long count) {
-    boolean unused =
+    boolean isOpen =
         dispatcher.run(
             engine -> {
               if (count < 1) {
@@ -73,10 +78,14 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
               demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
               deliver();
             });
+    if (!isOpen) { // The watch may have ended before the client did, with items left.
+      callbacks.execute(() -> fail(clientClosed()));
+    }
   }
 
   @Override
   public void cancel() {
+    isSilent.set(true);
     boolean unused =
         dispatcher.run(
             engine -> {
@@ -118,7 +127,12 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
 
   @Override
   protected void closed() {
-    endWith(new ClientClosedException("watch of " + range + ": the client was closed"));
+    items.clear(); // No thread is left that could deliver them.
+    endWith(clientClosed());
+  }
+
+  private ClientClosedException clientClosed() {
+    return new ClientClosedException("watch of " + range + ": the client was closed");
   }
 
   private void endWith(Throwable why) {
@@ -141,7 +155,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
     Throwable why = end;
     if (!over && why != null && items.isEmpty()) {
       over = true;
-      callbacks.execute(() -> subscriber.onError(why));
+      callbacks.execute(() -> fail(why));
     }
   }
 
@@ -150,12 +164,24 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
    * nothing more.
    */
   private void pass(Item item) {
+    if (isSilent.get()) {
+      return;
+    }
     try {
       subscriber.onNext(item.changes);
       boolean unused = dispatcher.run(engine -> engine.consumed(this, item.bytes));
     } catch (RuntimeException thrown) {
-      cancel();
-      subscriber.onError(thrown);
+      try {
+        fail(thrown);
+      } finally {
+        cancel();
+      }
+    }
+  }
+
+  private void fail(Throwable why) {
+    if (isSilent.compareAndSet(false, true)) {
+      subscriber.onError(why);
     }
   }
 

@@ -203,6 +203,22 @@ final class ElectionsTest {
   }
 
   @Test
+  void aStandbyNeedsNoProgressToStayInTheElectionAndHasItsFullTimeOnceItLeads() {
+    ProgressProbe work = new ProgressProbe(Duration.ofSeconds(1));
+    until("the standby has been idle for too long", () -> !work.isHealthy());
+    AcquireOptions options = AcquireOptions.ttl(Duration.ofSeconds(1)).renewWhile(work);
+    List<String> heard = new CopyOnWriteArrayList<>();
+    LockHandle leader = client.locks().acquire("job", BRIEF.withTtl(Duration.ofMinutes(10)));
+    try (Leadership standby = client.elections().join("job", options, new Diary(heard))) {
+      until("its place outlives its time to live", () -> node.received(RENEW_LEASES).size() > 4);
+      assertThat(node.received(ACQUIRE)).as("one for each of the two").hasSize(2);
+      leader.close();
+      until("it leads, and may begin", () -> standby.isLeader() && work.isHealthy());
+      until("it gives way without progress", () -> heard.contains("revoked PROBE_FAILED"));
+    }
+  }
+
+  @Test
   void whatAListenerThrowsIsReportedAndItHearsTheNextEvent() {
     List<String> reported = new CopyOnWriteArrayList<>();
     List<String> heard = new CopyOnWriteArrayList<>();

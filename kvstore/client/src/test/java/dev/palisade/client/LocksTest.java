@@ -347,7 +347,7 @@ final class LocksTest {
     broken
         .renewWhile(
             () -> {
-              throw new IllegalStateException("a defect of the probe");
+              throw new AssertionError("a defect of the probe");
             })
         .renewWhile(() -> true);
     until("the loss is told", () -> reason.get() == LossReason.PROBE_FAILED);
