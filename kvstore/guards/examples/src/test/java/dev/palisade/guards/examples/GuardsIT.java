@@ -254,6 +254,29 @@ class GuardsIT {
   }
 
   @Test
+  void aJobHasItsTokenAgainAfterAnotherJobThatItCalled(PalisadeClient client) {
+    PalisadeLockProvider provider = new PalisadeLockProvider(client);
+    SimpleLock outer = provider.lock(job("outer", Duration.ofMinutes(1), Duration.ZERO)).get();
+    FenceToken token = provider.currentToken().orElseThrow();
+    SimpleLock inner = provider.lock(job("inner", Duration.ofMinutes(1), Duration.ZERO)).get();
+    assertThat(provider.currentToken().orElseThrow()).isNotEqualTo(token);
+    inner.unlock();
+    assertThat(provider.currentToken()).contains(token);
+    outer.unlock();
+  }
+
+  @Test
+  void anExtensionKeepsALeastTimeThatTheLockCanGuarantee(PalisadeClient client) {
+    PalisadeLockProvider provider = new PalisadeLockProvider(client);
+    Duration minute = Duration.ofMinutes(1);
+    LockConfiguration hourly = job("hourly", minute, minute);
+    SimpleLock first = provider.lock(hourly).orElseThrow();
+    assertThat(first.extend(Duration.ofHours(1), Duration.ofHours(1))).isEmpty();
+    first.extend(minute, minute).orElseThrow().unlock();
+    assertThat(provider.lock(hourly)).as("within its least time").isEmpty();
+  }
+
+  @Test
   void aLockOfSpringIntegrationExcludesOtherNodesAndCarriesAToken(PalisadeClient client)
       throws Exception {
     PalisadeLockRegistry registry = new PalisadeLockRegistry(client);

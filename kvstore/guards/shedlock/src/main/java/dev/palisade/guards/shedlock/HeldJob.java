@@ -1,7 +1,9 @@
 package dev.palisade.guards.shedlock;
 
+import dev.palisade.client.LeaseState;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,14 +68,36 @@ final class HeldJob implements SimpleLock {
             });
   }
 
-  /** Works while the lock is held; an extension cannot have a {@code lockAtLeastFor} of its own. */
+  /**
+   * Works while the lock is held, if {@code lockAtLeastFor} is at most the time to live of the
+   * lock: for a longer time, the store would not keep the lock of a node that shuts down.
+   */
   @Override
   public Optional<SimpleLock> extend(Duration lockAtMostFor, Duration lockAtLeastFor) {
     end();
-    if (!handle.isHeld() || !lockAtLeastFor.isZero()) {
+    long until = System.nanoTime() + lockAtLeastFor.toNanos();
+    if (!handle.isHeld() || !lastsFor(lockAtLeastFor)) {
       over.set(false);
       return Optional.empty();
     }
-    return Optional.of(new HeldJob(client, handle, lockAtMostFor, atLeastUntilNanos, atEnd));
+    long later = until - atLeastUntilNanos > 0 ? until : atLeastUntilNanos;
+    return Optional.of(new HeldJob(client, handle, lockAtMostFor, later, atEnd));
+  }
+
+  /** Whether the store keeps the lock for this long, even without another renewal. */
+  private boolean lastsFor(Duration time) {
+    if (time.compareTo(handle.remaining()) <= 0) {
+      return true;
+    }
+    try {
+      return client.leases().renew(handle.lease())
+          && client.leases().state(handle.lease()).filter(it -> isAtLeast(it, time)).isPresent();
+    } catch (PalisadeException unreachable) {
+      return false;
+    }
+  }
+
+  private static boolean isAtLeast(LeaseState lease, Duration time) {
+    return lease.ttl().compareTo(time) >= 0;
   }
 }

@@ -6,7 +6,9 @@ import dev.palisade.client.FencedException;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -23,7 +25,10 @@ public final class PalisadeLockProvider implements LockProvider {
 
   private final PalisadeClient client;
   private final String prefix;
-  private final ThreadLocal<FenceToken> current = new ThreadLocal<>();
+
+  /** The tokens of a thread's jobs, the innermost first: a job may call another one. */
+  private final ThreadLocal<Deque<FenceToken>> running =
+      ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
 
   /** Locks are named {@code shedlock/} and the name of the job. */
   public PalisadeLockProvider(PalisadeClient client) {
@@ -38,7 +43,7 @@ public final class PalisadeLockProvider implements LockProvider {
 
   /** The fencing token of the job that runs on this thread. */
   public Optional<FenceToken> currentToken() {
-    return Optional.ofNullable(current.get());
+    return Optional.ofNullable(running.get().peek());
   }
 
   @Override
@@ -51,8 +56,10 @@ public final class PalisadeLockProvider implements LockProvider {
     long atLeastUntilNanos = System.nanoTime() + atLeast.toNanos();
     try {
       LockHandle handle = client.locks().acquire(prefix + job.getName(), now);
-      current.set(handle.token());
-      return Optional.of(new HeldJob(client, handle, atMost, atLeastUntilNanos, current::remove));
+      Deque<FenceToken> ofThread = running.get();
+      ofThread.push(handle.token());
+      Runnable atEnd = () -> ofThread.remove(handle.token());
+      return Optional.of(new HeldJob(client, handle, atMost, atLeastUntilNanos, atEnd));
     } catch (FencedException heldByAnother) {
       return Optional.empty();
     }
