@@ -20,6 +20,7 @@ class ZombieIT {
         .containsPattern("  store: token \\d+ of fence 'report-1' is stale: token \\d+ is held by")
         .containsPattern("  SQL table: token \\d+ of fence 'report-1' is stale: the database has")
         .containsPattern("  file service: token \\d+ of fence 'report-1' is stale: token \\d+ was")
-        .contains("12 of 12 late holders were refused by the store, the SQL table and the file");
+        .contains("12 of 12 late holders were refused by the store, the SQL table and the file")
+        .containsPattern("each learned of its loss within \\d+ ms after SIGCONT");
   }
 }

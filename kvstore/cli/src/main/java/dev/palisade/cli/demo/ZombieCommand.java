@@ -3,7 +3,7 @@ package dev.palisade.cli.demo;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.demo.ZombieTrials.LateWriteLanded;
+import dev.palisade.cli.demo.ZombieTrials.Violation;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.Json;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
           + " SIGSTOP freezes it until its lease has ended, and another worker takes the lock and"
           + " writes. SIGCONT wakes the first one, which continues to write, and all three must"
           + " refuse it. Runs on a temporary cluster of three processes; exits with 7 if a late"
-          + " write lands."
+          + " write lands, or if the first one is not told of its loss."
     })
 public final class ZombieCommand implements Callable<Integer> {
   private static final Duration START = Duration.ofSeconds(60);
@@ -63,6 +63,8 @@ public final class ZombieCommand implements Callable<Integer> {
             .mapToObj(i -> "report-" + i)
             .toList();
     double seconds;
+    int repeated;
+    long toldMillis;
     try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
       LocalClusterStart.startAll(throwAway.cluster());
       LocalClusterStart.awaitLeader(throwAway.cluster(), START);
@@ -73,9 +75,10 @@ public final class ZombieCommand implements Callable<Integer> {
       long start = System.nanoTime();
       try (ReportServices services = new ReportServices(reports, locks);
           ZombieTrials zombies = new ZombieTrials(endpoints, services, locks)) {
-        run(zombies, locks.size());
-      } catch (LateWriteLanded landed) {
-        throw new CommandFailed(ExitCode.VIOLATION, String.valueOf(landed.getMessage()));
+        repeated = run(zombies, locks.size());
+        toldMillis = zombies.longestUntilTold().toMillis();
+      } catch (Violation violation) {
+        throw new CommandFailed(ExitCode.VIOLATION, String.valueOf(violation.getMessage()));
       }
       seconds = (System.nanoTime() - start) / 1e9;
     }
@@ -85,24 +88,37 @@ public final class ZombieCommand implements Callable<Integer> {
           Json.object()
               .put("trials", trials)
               .put("refused", trials)
+              .put("repeated", repeated)
+              .put("told_within_ms", toldMillis)
               .put("seconds", Math.round(seconds * 10) / 10.0));
     } else {
       out.println(
           "%d of %d late holders were refused by the store, the SQL table and the file service (%.0f s)"
               .formatted(trials, trials, seconds));
+      out.println(
+          "each learned of its loss within %d ms after SIGCONT; its time to live was %d ms"
+              .formatted(toldMillis, ZombieTrials.TTL.toMillis()));
+      if (repeated > 0) {
+        out.println(
+            repeated + " trials were repeated: their holder did not write to all three in time");
+      }
     }
     out.flush();
     return ExitCode.OK;
   }
 
-  private void run(ZombieTrials zombies, int atOnce)
-      throws IOException, SQLException, InterruptedException, LateWriteLanded {
+  /** Returns how many trials had to be repeated. */
+  private int run(ZombieTrials zombies, int atOnce)
+      throws IOException, SQLException, InterruptedException, Violation {
     Consumer<String> narration = this::tell;
     int refused = 0;
+    int repeated = 0;
     int emptyRounds = 0;
     while (refused < trials) {
-      int now = zombies.round(Math.min(atOnce, trials - refused), narration);
+      int wanted = Math.min(atOnce, trials - refused);
+      int now = zombies.round(wanted, narration);
       refused += now;
+      repeated += wanted - now;
       emptyRounds = now == 0 ? emptyRounds + 1 : 0;
       if (emptyRounds == MOST_EMPTY_ROUNDS) {
         throw new CommandFailed(
@@ -114,6 +130,7 @@ public final class ZombieCommand implements Callable<Integer> {
         narration = _ -> {};
       }
     }
+    return repeated;
   }
 
   private void tell(String line) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ final class ZombieTrials implements AutoCloseable {
   /** The process that is stopped holds this many locks; each of them is one trial. */
   static final int MOST_AT_ONCE = 10;
 
-  private static final Duration TTL = Duration.ofMillis(500);
+  static final Duration TTL = Duration.ofMillis(500);
   private static final int START_SECONDS = 60;
 
   /** A worker that was stopped while it had no lock waits for one and prints nothing. */
@@ -53,6 +54,11 @@ final class ZombieTrials implements AutoCloseable {
 
   /** The newest token of worker-b for each lock. */
   private final Map<String, Long> taken = new TreeMap<>();
+
+  /** When worker-a said in this round that it had lost each lock, in monotonic time. */
+  private final Map<String, Long> toldNanos = new ConcurrentHashMap<>();
+
+  private long longestUntilToldNanos;
 
   /**
    * Starts the worker.
@@ -83,7 +89,12 @@ final class ZombieTrials implements AutoCloseable {
   private void listen() {
     try (BufferedReader lines = worker.inputReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        said.add(line);
+        String[] words = line.split(" ", 3);
+        if (words[0].equals(ZombieWorker.LOST)) {
+          toldNanos.put(words[1], System.nanoTime());
+        } else {
+          said.add(line);
+        }
       }
     } catch (IOException ended) {
       // The worker was killed; the thread that waits for its output notices this.
@@ -98,11 +109,12 @@ final class ZombieTrials implements AutoCloseable {
    * @param narration receives a description of what happens to the first of them
    * @return how many late holders were refused everywhere. A holder that had just lost its lock
    *     when it was stopped, as can happen on a busy machine, does not count.
-   * @throws LateWriteLanded if a late write changed a report
+   * @throws Violation if a late write changed a report, or worker-a was not told of its loss
    */
   int round(int count, Consumer<String> narration)
-      throws IOException, SQLException, InterruptedException, LateWriteLanded {
+      throws IOException, SQLException, InterruptedException, Violation {
     List<String> chosen = locks.subList(0, count);
+    toldNanos.clear();
     long first = awaitHeld(chosen);
     narration.accept("worker-a holds the lock with token " + first + ", and writes");
     identity.signal(Signal.STOP);
@@ -121,6 +133,7 @@ final class ZombieTrials implements AutoCloseable {
           }
         }
       }
+      long wokenNanos = System.nanoTime();
       identity.signal(Signal.CONT);
       narration.accept("SIGCONT wakes worker-a, which continues to write:");
       Map<String, Map<Place, String>> refusals = awaitRefusals(chosen);
@@ -130,11 +143,27 @@ final class ZombieTrials implements AutoCloseable {
       for (String lock : chosen) {
         requireUnchanged(lock);
       }
-      return (int)
-          refusals.values().stream().filter(each -> each.size() == Place.values().length).count();
+      refusals.values().removeIf(each -> each.size() < Place.values().length);
+      for (String lock : refusals.keySet()) {
+        requireTold(lock, wokenNanos);
+      }
+      return refusals.size();
     } finally {
       held.stream().map(LockHandle::closeAsync).toList().forEach(CompletableFuture::join);
     }
+  }
+
+  /** The longest time from waking worker-a until its listener had reported a loss. */
+  Duration longestUntilTold() {
+    return Duration.ofNanos(longestUntilToldNanos);
+  }
+
+  private void requireTold(String lock, long wokenNanos) throws Violation {
+    Long told = toldNanos.get(lock);
+    if (told == null) {
+      throw new Violation("worker-a was not told that it had lost '" + lock + "'");
+    }
+    longestUntilToldNanos = Math.max(longestUntilToldNanos, told - wokenNanos);
   }
 
   private List<LockHandle> takeOver(List<String> chosen) {
@@ -190,7 +219,7 @@ final class ZombieTrials implements AutoCloseable {
     return refusals;
   }
 
-  private void requireUnchanged(String lock) throws IOException, SQLException, LateWriteLanded {
+  private void requireUnchanged(String lock) throws IOException, SQLException, Violation {
     for (Place place : Place.values()) {
       String text =
           switch (place) {
@@ -199,17 +228,17 @@ final class ZombieTrials implements AutoCloseable {
             case FILES -> services.textInFile(lock);
           };
       if (!text.equals(TEXT)) {
-        throw new LateWriteLanded(
+        throw new Violation(
             "a late write landed: '%s' in the %s is '%s'".formatted(lock, place.text(), text));
       }
     }
   }
 
-  /** A holder that was replaced has changed a report. */
-  static final class LateWriteLanded extends Exception {
+  /** A holder that was replaced has changed a report, or does not know that it was replaced. */
+  static final class Violation extends Exception {
     private static final long serialVersionUID = 1;
 
-    LateWriteLanded(String message) {
+    Violation(String message) {
       super(message);
     }
   }

@@ -13,21 +13,25 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Workers that trust their locks: each takes one, and then writes without ever checking whether it
  * still holds it. They run in a separate process, so that it can be stopped.
  *
- * <p>It writes lines for the process that started it: its id, {@code held LOCK TOKEN}, and when a
- * write was refused, the result of one more write to each place, {@code late LOCK PLACE TEXT}. Then
- * the worker begins again.
+ * <p>It writes lines for the process that started it: its id, {@code held LOCK TOKEN}, {@code lost
+ * LOCK TOKEN} when its listener is called, and when a write was refused, the result of one more
+ * write to each place, {@code late LOCK PLACE TEXT}. Then the worker begins again.
  */
 public final class ZombieWorker {
   static final String HELD = "held";
+  static final String LOST = "lost";
   static final String LATE = "late";
   static final String WRITTEN = "written";
 
   private static final long PAUSE_MILLIS = 20;
+  private static final long MOST_SECONDS_UNTIL_TOLD = 5;
 
   private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final PalisadeClient client;
@@ -69,7 +73,15 @@ public final class ZombieWorker {
     while (true) {
       try (LockHandle held = client.locks().acquire(lock, options)) {
         out.println(HELD + " " + lock + " " + held.token().token());
+        CountDownLatch told = new CountDownLatch(1);
+        held.onLost(
+            _ -> {
+              out.println(LOST + " " + lock + " " + held.token().token());
+              told.countDown();
+            });
         writeUntilRefused(held.token());
+        // A lock that is closed tells its listener nothing.
+        boolean unused = told.await(MOST_SECONDS_UNTIL_TOLD, TimeUnit.SECONDS);
         for (Place place : Place.values()) {
           String result = reports.write(place, held.token(), "too late").orElse(WRITTEN);
           out.println(LATE + " " + lock + " " + place + " " + result);

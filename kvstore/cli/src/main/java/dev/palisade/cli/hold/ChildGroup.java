@@ -1,5 +1,7 @@
 package dev.palisade.cli.hold;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.Reasons;
 import java.io.IOException;
@@ -16,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * A command and all processes that it starts, which are ended together. If the system has {@code
- * setsid}, the command runs in its own process group; otherwise its descendants are ended one by
- * one.
+ * setsid}, the command runs in its own process group. Descendants outside of that group are ended
+ * one by one.
  */
 final class ChildGroup {
   private static final long GRACE_MILLIS = 2_000;
@@ -84,10 +86,21 @@ final class ChildGroup {
   }
 
   private void signal(String name, List<ProcessHandle> all) {
-    if (isGroup && signalGroup(name)) {
-      return;
+    boolean hasGroupGotIt = isGroup && signalGroup(name);
+    all.stream()
+        .filter(each -> !(hasGroupGotIt && isInGroup(each)))
+        .forEach(each -> endOne(each, name));
+  }
+
+  /** Programs such as {@code timeout} move their children to another group. */
+  private boolean isInGroup(ProcessHandle each) {
+    try {
+      String stat = Files.readString(Path.of("/proc/" + each.pid() + "/stat"), ISO_8859_1);
+      // After the name of the program: state, parent, group.
+      return stat.substring(stat.lastIndexOf(')')).split(" ", 5)[3].equals("" + process.pid());
+    } catch (IOException unknown) {
+      return false;
     }
-    all.forEach(each -> endOne(each, name));
   }
 
   private static void endOne(ProcessHandle each, String name) {
