@@ -3,6 +3,9 @@ package dev.palisade.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.local.ClusterFile;
+import dev.palisade.cli.local.Lifetime;
+import dev.palisade.cli.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +42,7 @@ class RolesIT {
   }
 
   @Test
-  void anAdministratorDividesTheClusterAmongItsPrincipals() throws IOException {
+  void anAdministratorDividesTheClusterAmongItsPrincipals() throws Exception {
     Files.writeString(folder.resolve("password"), PASSWORD + "\n");
     ok("cluster", "up", "--secure");
     ok("auth", "add", "admin", "--roles=root");
@@ -73,6 +76,29 @@ class RolesIT {
           nodes.map(node -> node.resolve("data/audit")).filter(Files::isDirectory).toList();
       assertThat(logs).isNotEmpty();
       logs.forEach(log -> ok("audit", "verify", log.toString()));
+    }
+    aRestoredClusterEnforcesTheSameRoles();
+  }
+
+  private void aRestoredClusterEnforcesTheSameRoles() throws Exception {
+    ok("snapshot", "save", "roles.backup");
+    LocalCluster restored = LocalCluster.create(folder.resolve("new"), 1, Lifetime.TIED);
+    ClusterFile.Node node = restored.file().node(1);
+    ok(
+        "snapshot",
+        "restore",
+        "roles.backup",
+        "--data=new/node-1/data",
+        "--node-id=1",
+        "--cluster-id=" + restored.file().clusterId(),
+        "--members=1=" + node.peerEndpoint() + "," + node.clientEndpoint());
+    restored.start(1);
+    try {
+      assertThat(ok("get", "jobs/1", "--dir=new", "--login=token")).isEqualTo("done");
+      assertThat(palisade("put", "other", "1", "--dir=new", "--login=token").err())
+          .contains("principal 'billing' may not write key 'other'");
+    } finally {
+      restored.killAll();
     }
   }
 

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,8 @@ class SecretsIT {
     ok("snapshot", "verify", "a.backup", "--key-command=cat backup.key");
     fails("snapshot", "verify", "a.backup", "--key-command=cat backup.key; false", "--debug");
     fails("snapshot", "verify", "a.backup", "--key-command=cat password", "--debug");
+    ok("debug", "bundle", "--file", "bundle.zip");
+    assertNoSecretInBundle(folder.resolve("bundle.zip"));
     ok("audit", "show", ".palisade/node-1/data/audit");
     Files.writeString(folder.resolve(".palisade/certs/node-1/tls.key"), "damaged by this test");
     fails("get", "a", "--tls=.palisade/certs/node-1", "--debug");
@@ -108,6 +112,16 @@ class SecretsIT {
               .filter(each -> !each.startsWith(cluster.resolve("certs")))
               .toList()) {
         assertNoSecretIn(file.toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+  }
+
+  private void assertNoSecretInBundle(Path bundle) throws IOException {
+    try (ZipFile zip = new ZipFile(bundle.toFile())) {
+      assertThat(zip.getEntry("n1/flight.jfr")).isNotNull();
+      for (ZipEntry file : zip.stream().toList()) {
+        byte[] content = zip.getInputStream(file).readAllBytes();
+        assertNoSecretIn(file.getName(), new String(content, StandardCharsets.ISO_8859_1));
       }
     }
   }

@@ -145,7 +145,8 @@ public final class PalisadeClientBuilder {
 
   /**
    * Asks the nodes where the time of each call goes. The listener gets the stages of each call that
-   * succeeds, as {@link #onAcknowledgement} does.
+   * succeeds, as {@link #onAcknowledgement} does, and of each attempt that a node admitted and that
+   * then failed. It must not block or throw.
    */
   public PalisadeClientBuilder onStages(Consumer<List<CallStage>> listener) {
     stages = listener;
@@ -185,7 +186,8 @@ public final class PalisadeClientBuilder {
   /**
    * Connects over TLS 1.3, with the identity in this folder: {@code tls.crt} with the client's
    * certificate, {@code tls.key} with its key, {@code ca.crt} with the CAs that sign the nodes'
-   * certificates. The client notices within seconds when the files change.
+   * certificates. The client notices within seconds when the files change. A client with a {@link
+   * #token} or a password needs only {@code ca.crt}, if the nodes do not require certificates.
    */
   public PalisadeClientBuilder tls(Path folder) {
     tls = folder;
@@ -250,7 +252,7 @@ public final class PalisadeClientBuilder {
       return null;
     }
     try {
-      Tls opened = Tls.open(tls);
+      Tls opened = Tls.openForClient(tls);
       opened.watch();
       return opened;
     } catch (IOException e) {

@@ -28,7 +28,7 @@ final class AcceptedConnections {
     this.current = current;
   }
 
-  /** A handshake has succeeded, in which the other side showed this chain. */
+  /** A handshake has succeeded, in which the other side showed this chain, or none. */
   void add(Channel channel, X509Certificate[] chain) {
     open.put(channel, chain);
     channel.closeFuture().addListener(closed -> open.remove(channel));
@@ -66,6 +66,9 @@ final class AcceptedConnections {
   }
 
   private boolean isSigned(X509Certificate[] chain) {
+    if (chain.length == 0) {
+      return true; // A token or a password identifies this client.
+    }
     try {
       current.get().authorities().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       return true;

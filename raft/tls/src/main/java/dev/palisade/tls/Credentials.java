@@ -26,17 +26,19 @@ import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checked contents of a TLS folder: the key belongs to the certificate, and one of the
  * authorities has signed the certificate, which is valid now.
  *
- * @param chain the own certificate first
+ * @param key null for a client without a certificate
+ * @param chain the own certificate first; empty for such a client
  * @param authorities accepts what the authorities have signed; knows nothing of names
  * @param revoked the lists of revoked certificates
  */
 record Credentials(
-    PrivateKey key,
+    @Nullable PrivateKey key,
     List<X509Certificate> chain,
     X509ExtendedTrustManager authorities,
     List<CRL> revoked) {
@@ -63,6 +65,17 @@ record Credentials(
       KeyStore anchors = storeOf(authorities);
       verify(chain, anchors);
       return new Credentials(key, chain, trusting(anchors), revocations(contents, authorities));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** As {@link #of}, for a client that only checks the nodes. */
+  static Credentials anonymous(TlsFolder.Contents contents) throws IOException {
+    List<X509Certificate> authorities = certificates(TlsFolder.AUTHORITIES, contents.authorities());
+    try {
+      return new Credentials(
+          null, List.of(), trusting(storeOf(authorities)), revocations(contents, authorities));
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
     }

@@ -5,20 +5,23 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to a port that have not shown a certificate yet. They are limited in number and
- * in time, so that a stranger cannot take the room of those who belong here. Thread-safe.
+ * The connections to a port that have not shown a certificate or a login yet. They are limited in
+ * number and in time, so that a stranger cannot take the room of those who belong here.
+ * Thread-safe.
  */
 public final class Handshakes extends ServerTransportFilter {
   /** How long a connection may take to show its certificate. */
@@ -28,6 +31,9 @@ public final class Handshakes extends ServerTransportFilter {
 
   /** Beyond the limit, a new connection replaces one that has taken longer than this. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What ends the probation of a connection without a certificate. */
+  private static final AttributeKey<Runnable> ON_LOGIN = AttributeKey.valueOf("palisade.onLogin");
 
   private record Begun(Channel channel, long atNanos) {}
 
@@ -81,20 +87,55 @@ public final class Handshakes extends ServerTransportFilter {
       // From the same port to another address of this machine; the two could be confused.
       AcceptedConnections.abort(twin.channel(), 0);
     }
-    channel.closeFuture().addListener(closed -> ended(remote, channel));
+    channel.closeFuture().addListener(closed -> end(remote, channel));
   }
 
   /** gRPC calls this when the handshake has succeeded. */
   @Override
   public Attributes transportReady(Attributes attributes) {
-    Channel channel = ended(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), null);
+    SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    Channel channel = channelOf(remote);
     if (channel == null || session == null) {
       // gRPC closes it now. Otherwise a revocation could not end it.
       throw new IllegalStateException("a handshake ended after its connection was replaced");
     }
-    accepted.add(channel, chainOf(session));
+    X509Certificate[] chain = chainOf(session);
+    Runnable admit =
+        () -> {
+          end(remote, channel);
+          accepted.add(channel, chain);
+        };
+    if (chain.length > 0) {
+      admit.run();
+    } else {
+      awaitLogin(channel, admit);
+    }
     return attributes;
+  }
+
+  private static void awaitLogin(Channel channel, Runnable admit) {
+    Future<?> timeout =
+        channel
+            .eventLoop()
+            .schedule(
+                () -> AcceptedConnections.abort(channel, 0), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    channel.closeFuture().addListener(closed -> timeout.cancel(false));
+    channel
+        .attr(ON_LOGIN)
+        .set(
+            () -> {
+              timeout.cancel(false);
+              admit.run();
+            });
+  }
+
+  /** A call on this connection had a valid token or password, so the connection may stay. */
+  public static void loggedIn(Channel channel) {
+    Runnable admit = channel.attr(ON_LOGIN).getAndSet(null);
+    if (admit != null) {
+      admit.run();
+    }
   }
 
   private static X509Certificate[] chainOf(SSLSession session) {
@@ -103,22 +144,19 @@ public final class Handshakes extends ServerTransportFilter {
           .map(X509Certificate.class::cast)
           .toArray(X509Certificate[]::new);
     } catch (SSLPeerUnverifiedException e) {
-      throw new IllegalStateException("a handshake succeeded without a certificate", e);
+      return new X509Certificate[0];
     }
   }
 
-  /**
-   * Forgets a handshake, and returns its connection; null if it is not known.
-   *
-   * @param channel only this one; null for any
-   */
-  private synchronized @Nullable Channel ended(
-      @Nullable SocketAddress remote, @Nullable Channel channel) {
-    Begun found = remote == null ? null : begun.get(remote);
-    if (found != null && (channel == null || found.channel() == channel)) {
+  /** The connection from this address that has not shown who it is; null if there is none. */
+  private synchronized @Nullable Channel channelOf(@Nullable SocketAddress remote) {
+    Begun found = begun.get(remote);
+    return found == null ? null : found.channel();
+  }
+
+  private synchronized void end(@Nullable SocketAddress remote, Channel channel) {
+    if (channelOf(remote) == channel) {
       begun.remove(remote);
-      return found.channel();
     }
-    return null;
   }
 }

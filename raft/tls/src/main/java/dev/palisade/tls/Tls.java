@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -96,6 +97,26 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  /**
+   * As {@link #open}, but the folder may have only the CAs. Such a client shows no certificate for
+   * as long as it runs, and needs a token or a password.
+   */
+  public static Tls openForClient(Path folder) throws IOException {
+    if (!TlsFolder.isAnonymous(folder)) {
+      return open(folder);
+    }
+    TlsFolder.Contents contents = TlsFolder.readAuthorities(folder);
+    try {
+      return new Tls(folder, contents, Credentials.anonymous(contents));
+    } catch (IOException e) {
+      throw new IOException(folder + ": " + e.getMessage(), e);
+    }
+  }
+
+  private boolean isAnonymous() {
+    return current.key() == null;
+  }
+
   private static TlsFolder.Contents readAfterAMoment(Path folder) throws IOException {
     try {
       TimeUnit.MILLISECONDS.sleep(REPLACING_MILLIS);
@@ -123,7 +144,7 @@ public final class Tls implements AutoCloseable {
 
   /** For a node's port for peers: accepts the nodes of this cluster. */
   public SslContext acceptingNodes(long clusterId) {
-    return accepting(certificate -> requireNode(certificate, clusterId));
+    return accepting(ClientAuth.REQUIRE, certificate -> requireNode(certificate, clusterId));
   }
 
   /** For a connection to a node of this cluster: accepts no other node in its place. */
@@ -144,7 +165,12 @@ public final class Tls implements AutoCloseable {
    * another cluster.
    */
   public SslContext acceptingClients(long clusterId) {
-    return accepting(ofCluster(clusterId));
+    return accepting(ClientAuth.REQUIRE, ofCluster(clusterId));
+  }
+
+  /** As {@link #acceptingClients}, and also those that show no certificate. */
+  public SslContext acceptingAnonymousClients(long clusterId) {
+    return accepting(ClientAuth.OPTIONAL, ofCluster(clusterId));
   }
 
   /**
@@ -164,7 +190,8 @@ public final class Tls implements AutoCloseable {
     Trust trust = new Trust(() -> current, Trust.ServerNames.HOST, certificate -> {});
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+      KeyManager[] own = isAnonymous() ? new KeyManager[0] : new KeyManager[] {keys};
+      context.init(own, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw cannotSpeak(e);
@@ -176,7 +203,7 @@ public final class Tls implements AutoCloseable {
     return connecting(Trust.ServerNames.HOST, certificate -> {});
   }
 
-  /** The last moment at which this program's certificate is valid. */
+  /** The last moment at which this program's certificate is valid; it must have one. */
   public Instant expiresAt() {
     return current.own().getNotAfter().toInstant();
   }
@@ -208,16 +235,18 @@ public final class Tls implements AutoCloseable {
     return name;
   }
 
-  private SslContext accepting(Trust.Rule rule) {
+  private SslContext accepting(ClientAuth certificate, Trust.Rule rule) {
     return build(
         GrpcSslContexts.configure(
-            SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE), SslProvider.JDK),
+            SslContextBuilder.forServer(keys).clientAuth(certificate), SslProvider.JDK),
         new Trust(() -> current, Trust.ServerNames.RULE, rule));
   }
 
   private SslContext connecting(Trust.ServerNames names, Trust.Rule rule) {
+    SslContextBuilder client = SslContextBuilder.forClient();
     return build(
-        GrpcSslContexts.configure(SslContextBuilder.forClient().keyManager(keys), SslProvider.JDK),
+        GrpcSslContexts.configure(
+            isAnonymous() ? client : client.keyManager(keys), SslProvider.JDK),
         new Trust(() -> current, names, rule));
   }
 
@@ -240,8 +269,10 @@ public final class Tls implements AutoCloseable {
 
   private void use(Credentials credentials) {
     current = credentials; // Before the key: others may already have a new authority's certificate.
-    keys.updateIdentityCredentials(
-        credentials.chain().toArray(X509Certificate[]::new), credentials.key());
+    PrivateKey key = credentials.key();
+    if (key != null) {
+      keys.updateIdentityCredentials(credentials.chain().toArray(X509Certificate[]::new), key);
+    }
   }
 
   private void lookUntilInterrupted() {
@@ -257,12 +288,12 @@ public final class Tls implements AutoCloseable {
 
   /** Uses changed files once they have stayed the same between two looks. */
   void look(Instant now) {
-    if (expiry.isDue(current.own(), now)) {
+    if (!isAnonymous() && expiry.isDue(current.own(), now)) {
       warnOfExpiry(now);
     }
     TlsFolder.Contents contents;
     try {
-      contents = TlsFolder.read(folder);
+      contents = isAnonymous() ? TlsFolder.readAuthorities(folder) : TlsFolder.read(folder);
     } catch (IOException changing) {
       seen = null; // They may be replaced one by one. If they stay away, the old ones still work.
       return;
@@ -273,7 +304,7 @@ public final class Tls implements AutoCloseable {
       return;
     }
     try {
-      use(Credentials.of(contents));
+      use(isAnonymous() ? Credentials.anonymous(contents) : Credentials.of(contents));
       used = contents;
       refused = null;
       accepted.drain();

@@ -42,6 +42,17 @@ public final class TlsFolder {
         optional(folder.resolve(REVOKED)));
   }
 
+  /** Only what is needed to check others. */
+  static Contents readAuthorities(Path folder) throws IOException {
+    return new Contents(
+        required(folder.resolve(AUTHORITIES)), "", "", optional(folder.resolve(REVOKED)));
+  }
+
+  /** Whether the folder has neither a certificate nor a key, as for a client with a token. */
+  public static boolean isAnonymous(Path folder) {
+    return Files.notExists(folder.resolve(CERTIFICATE)) && Files.notExists(folder.resolve(KEY));
+  }
+
   private static String required(Path file) throws IOException {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);

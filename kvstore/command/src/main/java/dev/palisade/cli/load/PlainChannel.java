@@ -50,12 +50,12 @@ final class PlainChannel {
 
   private static ChannelCredentials credentials(Path folder) {
     try {
-      return TlsChannelCredentials.newBuilder()
-          .keyManager(
-              folder.resolve(TlsFolder.CERTIFICATE).toFile(),
-              folder.resolve(TlsFolder.KEY).toFile())
-          .trustManager(folder.resolve(TlsFolder.AUTHORITIES).toFile())
-          .build();
+      TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
+      if (!TlsFolder.isAnonymous(folder)) {
+        tls.keyManager(
+            folder.resolve(TlsFolder.CERTIFICATE).toFile(), folder.resolve(TlsFolder.KEY).toFile());
+      }
+      return tls.trustManager(folder.resolve(TlsFolder.AUTHORITIES).toFile()).build();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the certificates in " + folder, e);
     }

@@ -38,7 +38,7 @@ public final class AdminPages implements AutoCloseable {
     HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(options.timeout());
     Optional<Path> folder = options.tls();
     if (folder.isPresent()) {
-      try (Tls tls = Tls.open(folder.get())) {
+      try (Tls tls = Tls.openForClient(folder.get())) {
         builder.sslContext(tls.toPages());
       } catch (IOException e) {
         throw new CommandFailed(ExitCode.USAGE, Reasons.of(e));

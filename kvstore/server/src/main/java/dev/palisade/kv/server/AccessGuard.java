@@ -40,8 +40,12 @@ final class AccessGuard implements ServerInterceptor {
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final String BEARER = "Bearer ";
   private static final String BASIC = "Basic ";
+  private static final String NEEDS_LOGIN =
+      "a client without a certificate needs the token or the password of a principal, and the"
+          + " cluster must enforce roles";
 
-  private record Running(ClientConnection connection, Proof proof, MethodRule rule) {}
+  private record Running(
+      ClientConnection connection, Proof proof, MethodRule rule, boolean isAnonymous) {}
 
   private final Supplier<Policy> policy;
   private final Passwords passwords;
@@ -136,6 +140,15 @@ final class AccessGuard implements ServerInterceptor {
 
   private <Q, R> ServerCall.Listener<Q> begin(Beginning<Q, R> of, Proof proof) {
     Policy now = policy.get();
+    ClientConnection connection = ClientConnection.current();
+    boolean isAnonymous =
+        connection.isAnonymous(of.call().getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+    if (isAnonymous) {
+      if (!isLogin(now, proof)) {
+        return refuse(of.call(), Status.UNAUTHENTICATED, NEEDS_LOGIN);
+      }
+      connection.loggedIn();
+    }
     String refusal = refusalOf(now, proof, of.rule());
     ServerCall<Q, R> call = of.rule().isAdministration() ? audited(of.call(), proof) : of.call();
     if (refusal != null) {
@@ -149,11 +162,16 @@ final class AccessGuard implements ServerInterceptor {
       return handling;
     }
     Stream<Q> stream =
-        new Stream<>(handling, new Running(ClientConnection.current(), proof, of.rule()));
+        new Stream<>(handling, new Running(connection, proof, of.rule(), isAnonymous));
     if (policy.get() != now) {
       judged = Policy.OPEN; // Roles changed meanwhile, and the check may have missed this stream.
     }
     return stream;
+  }
+
+  /** Without roles, everybody who is let in may do everything, so a login is not enough then. */
+  private static boolean isLogin(Policy policy, Proof proof) {
+    return policy.isEnforced() && policy.isKnown(policy.callerOf(proof));
   }
 
   private static @Nullable String refusalOf(Policy policy, Proof proof, MethodRule rule) {
@@ -188,7 +206,8 @@ final class AccessGuard implements ServerInterceptor {
     for (Running each : running.values()) {
       boolean isStranger =
           each.rule() == MethodRule.BY_OPERATION && !now.isKnown(now.callerOf(each.proof()));
-      if (now.isEnforced() && (isStranger || refusalOf(now, each.proof(), each.rule()) != null)) {
+      boolean isRefused = isStranger || refusalOf(now, each.proof(), each.rule()) != null;
+      if ((now.isEnforced() && isRefused) || (each.isAnonymous() && !isLogin(now, each.proof()))) {
         each.connection().close("its caller lost the right to it");
       }
     }

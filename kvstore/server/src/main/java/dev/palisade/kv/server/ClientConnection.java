@@ -2,6 +2,7 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.Connection;
+import dev.palisade.tls.Handshakes;
 import io.grpc.Context;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -54,6 +55,18 @@ final class ClientConnection extends Connection {
       certificate = known;
     }
     return known;
+  }
+
+  /** Whether it uses TLS, and the client has shown no certificate. */
+  boolean isAnonymous(@Nullable SSLSession session) {
+    return session != null && certificate(session) instanceof Proof.Nothing;
+  }
+
+  /** A call had a valid token or password. */
+  void loggedIn() {
+    if (channel != null) {
+      Handshakes.loggedIn(channel);
+    }
   }
 
   @Override

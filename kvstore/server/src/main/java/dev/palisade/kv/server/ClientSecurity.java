@@ -12,26 +12,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientSecurity {
   /** Everybody may connect. */
-  static final ClientSecurity NONE = new ClientSecurity(null, 0);
+  static final ClientSecurity NONE =
+      new ClientSecurity(null, 0, SecurityConfig.Clients.CERTIFICATE);
 
   private final @Nullable Tls tls;
   private final long clusterId;
+  private final SecurityConfig.Clients clients;
   private final @Nullable Handshakes handshakes;
 
   /**
    * @param tls the identity of this node; null for none
    */
-  ClientSecurity(@Nullable Tls tls, long clusterId) {
+  private ClientSecurity(@Nullable Tls tls, long clusterId, SecurityConfig.Clients clients) {
     this.tls = tls;
     this.clusterId = clusterId;
+    this.clients = clients;
     handshakes = tls == null ? null : new Handshakes(tls);
+  }
+
+  static ClientSecurity of(@Nullable Tls tls, ServerConfig config) {
+    return new ClientSecurity(tls, config.clusterId(), config.security().clients());
   }
 
   /** For the port for clients. */
   void listening(NettyServerBuilder builder) {
     if (tls != null && handshakes != null) {
       handshakes.limit(builder);
-      builder.sslContext(tls.acceptingClients(clusterId));
+      builder.sslContext(
+          switch (clients) {
+            case CERTIFICATE -> tls.acceptingClients(clusterId);
+            case CERTIFICATE_OR_LOGIN -> tls.acceptingAnonymousClients(clusterId);
+          });
     }
   }
 

@@ -138,6 +138,11 @@ public enum ConfigKey {
       "",
       "folder with the certificate of this node (tls.crt), its key (tls.key) and the CAs that it"
           + " trusts (ca.crt); the node reads them again when they change; empty for no TLS"),
+  REQUIRE_CLIENT_CERTIFICATE(
+      "require-client-certificate",
+      "true",
+      "false also accepts clients that have no certificate, if roles are enforced and each call has"
+          + " a token or a password; true or false"),
   INSECURE(
       "insecure",
       "false",

@@ -40,7 +40,7 @@ public record ServerConfig(
     Path data,
     List<MemberEndpoints> members,
     Listen listen,
-    Security security,
+    SecurityConfig security,
     boolean joins,
     Timeouts timeouts,
     DetectorSettings detectors,
@@ -62,14 +62,6 @@ public record ServerConfig(
    */
   public record Listen(
       InetSocketAddress peers, InetSocketAddress clients, @Nullable InetSocketAddress admin) {}
-
-  /**
-   * Who may connect.
-   *
-   * @param tls the folder with this node's certificate; empty for no TLS
-   * @param isOpen whether other machines may connect if there is no TLS
-   */
-  public record Security(Optional<Path> tls, boolean isOpen, Audit audit) {}
 
   /**
    * What the audit log records.
@@ -192,7 +184,11 @@ public record ServerConfig(
           path(ConfigKey.DATA),
           members,
           listen(members, self),
-          new Security(tls(), isTrue(ConfigKey.INSECURE), audit()),
+          new SecurityConfig(
+              tls(),
+              isTrue(ConfigKey.INSECURE),
+              SecurityConfig.Clients.of(isTrue(ConfigKey.REQUIRE_CLIENT_CERTIFICATE)),
+              audit()),
           joins(members),
           timeouts(),
           new DetectorSettings(

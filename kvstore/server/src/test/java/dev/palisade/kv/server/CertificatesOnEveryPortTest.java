@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.MemoryStore;
 import dev.palisade.kv.state.StoreWithoutSnapshots;
+import dev.palisade.proto.kv.AccessGrpc;
+import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.FencesGrpc;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.LeasesGrpc;
 import dev.palisade.proto.kv.LocksGrpc;
 import dev.palisade.proto.kv.NodeGrpc;
+import dev.palisade.proto.kv.QuotasGrpc;
 import dev.palisade.proto.kv.SessionsGrpc;
 import dev.palisade.proto.kv.SnapshotsGrpc;
 import dev.palisade.proto.kv.WatchesGrpc;
@@ -74,6 +77,9 @@ class CertificatesOnEveryPortTest {
           WatchesGrpc.getServiceDescriptor(),
           LeasesGrpc.getServiceDescriptor(),
           LocksGrpc.getServiceDescriptor(),
+          AccessGrpc.getServiceDescriptor(),
+          QuotasGrpc.getServiceDescriptor(),
+          DiagnosticsGrpc.getServiceDescriptor(),
           NodeGrpc.getServiceDescriptor(),
           SnapshotsGrpc.getServiceDescriptor(),
           HealthGrpc.getServiceDescriptor(),
@@ -160,6 +166,16 @@ class CertificatesOnEveryPortTest {
     SnapshotFrame question = SnapshotFrame.newBuilder().setHello(hello(3)).build();
     assertThatThrownBy(() -> PeerGrpc.newBlockingStub(channel).snapshot(question))
         .hasMessageContaining("the certificate of n2 cannot speak for n3");
+  }
+
+  @Test
+  void aNodeThatIsNotAMemberGetsNoSnapshotAlthoughItsCertificateIsValid() throws Exception {
+    Tls removed = Tls.open(certificates.issueNode(4, HOSTS));
+    var stub = PeerGrpc.newBlockingStub(channel(peers, removed.toNode(CLUSTER, 1)));
+    SnapshotFrame.Builder question = SnapshotFrame.newBuilder().setHello(hello(4));
+    question.getAskPartsBuilder();
+    assertThatThrownBy(() -> stub.snapshot(question.build()))
+        .hasMessageContaining("n4 is not a member of this cluster");
   }
 
   @Test

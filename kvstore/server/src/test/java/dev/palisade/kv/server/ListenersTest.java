@@ -1,6 +1,7 @@
 package dev.palisade.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.state.MemoryStore;
@@ -36,8 +37,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -108,6 +112,25 @@ class ListenersTest {
       assertThat(answers(port, node, "TLSv1.3")).as("port %d with TLS 1.3", port).isTrue();
       assertThat(answers(port, node, "TLSv1.2")).as("port %d with TLS 1.2", port).isFalse();
       assertThat(answersPlainText(port)).as("port %d without TLS", port).isFalse();
+    }
+  }
+
+  @Test
+  void noListenerAcceptsACipherOfAnEarlierProtocol() throws Exception {
+    SSLContext node = Tls.open(certificates.issueNode(2, HOSTS)).toPages();
+    String[] earlier =
+        Stream.of(node.getSupportedSSLParameters().getCipherSuites())
+            .filter(suite -> suite.contains("_WITH_"))
+            .toArray(String[]::new);
+    assertThat(earlier).isNotEmpty();
+    for (int port : List.of(peers, clients, admin)) {
+      try (SSLSocket socket = (SSLSocket) node.getSocketFactory().createSocket("127.0.0.1", port)) {
+        socket.setSoTimeout(30_000);
+        socket.setEnabledCipherSuites(earlier);
+        assertThatThrownBy(socket::startHandshake)
+            .as("port %d", port)
+            .isInstanceOf(SSLException.class);
+      }
     }
   }
 

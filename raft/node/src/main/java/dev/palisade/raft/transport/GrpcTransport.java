@@ -210,11 +210,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** The service for the peers of this node; the listener gets their messages. */
   public ServerServiceDefinition service(PeerListener listener) {
     gone = listener::gone;
-    PeerService service =
-        new PeerService(
-            identity,
-            new PeerService.StreamHooks(this::greeted, this::heard, this::received, inbound),
-            listener);
+    PeerService.StreamHooks hooks =
+        new PeerService.StreamHooks(
+            this::greeted, this::heard, this::received, inbound, this::isWanted);
+    PeerService service = new PeerService(identity, hooks, listener);
     return ServerInterceptors.intercept(
         ServerInterceptors.useInputStreamMessages(service.bindService()),
         new PeerGuard(),

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,12 +44,14 @@ final class PeerService extends PeerGrpc.PeerImplBase {
    * @param heard is called for each message before the listener
    * @param received is called with the size of each message
    * @param streams limits their number
+   * @param isMember whether a node is in the newest configuration that this one knows
    */
   record StreamHooks(
       GreetingListener newcomers,
       BiConsumer<NodeId, Message> heard,
       ObjLongConsumer<NodeId> received,
-      InboundStreams streams) {}
+      InboundStreams streams,
+      Predicate<NodeId> isMember) {}
 
   PeerService(LinkIdentity identity, StreamHooks door, PeerListener listener) {
     this.identity = identity;
@@ -68,7 +71,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
   @Override
   public void snapshot(SnapshotFrame frame, StreamObserver<SnapshotReceipt> receipt) {
-    String defect = defectOf(frame.getHello());
+    String defect = defectOf(frame);
     if (defect != null) {
       refused.note(
           times ->
@@ -90,6 +93,19 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     }
     receipt.onNext(SnapshotReceipt.getDefaultInstance());
     receipt.onCompleted();
+  }
+
+  /**
+   * A snapshot has all data, so a removed node gets none, even with a valid certificate. Answers
+   * may come from a leader that this node does not know as a member yet.
+   */
+  private @Nullable String defectOf(SnapshotFrame frame) {
+    String defect = defectOf(frame.getHello());
+    if (defect != null || !(frame.hasAskParts() || frame.hasAskBytes())) {
+      return defect;
+    }
+    NodeId peer = new NodeId(frame.getHello().getFrom());
+    return door.isMember().test(peer) ? null : peer + " is not a member of this cluster";
   }
 
   private @Nullable String defectOf(Hello hello) {
