@@ -7,9 +7,9 @@ tests:
   - name: a cluster without a leader
     interval: 15s
     input_series:
-      - series: 'palisade_raft_has_leader{job="palisade",instance="n1"}'
+      - series: 'palisade_raft_has_leader{job="palisade-etcd",instance="n1"}'
         values: '1x4 0x20'
-      - series: 'palisade_raft_has_leader{job="palisade",instance="n2"}'
+      - series: 'palisade_raft_has_leader{job="palisade-etcd",instance="n2"}'
         values: '1x24'
     alert_rule_test:
       - eval_time: 1m
@@ -20,7 +20,7 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
-              job: palisade
+              job: palisade-etcd
               instance: n1
             exp_annotations:
               summary: "n1 knows no leader"
@@ -29,17 +29,17 @@ tests:
   - name: one slow disk of two
     interval: 15s
     input_series:
-      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade",instance="n1",le="0.0128"}'
+      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade-etcd",instance="n1",le="0.0128"}'
         values: '0+100x60'
-      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade",instance="n1",le="0.2048"}'
+      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade-etcd",instance="n1",le="0.2048"}'
         values: '0+100x60'
-      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade",instance="n1",le="+Inf"}'
+      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade-etcd",instance="n1",le="+Inf"}'
         values: '0+100x60'
-      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade",instance="n2",le="0.0128"}'
+      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade-etcd",instance="n2",le="0.0128"}'
         values: '0+50x60'
-      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade",instance="n2",le="0.2048"}'
+      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade-etcd",instance="n2",le="0.2048"}'
         values: '0+100x60'
-      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade",instance="n2",le="+Inf"}'
+      - series: 'palisade_log_sync_duration_seconds_bucket{job="palisade-etcd",instance="n2",le="+Inf"}'
         values: '0+100x60'
     promql_expr_test:
       - expr: count(ALERTS{alertname="PalisadeLogDiskSlow",alertstate="firing"}) by (instance)
@@ -51,9 +51,9 @@ tests:
   - name: a node that is overloaded, while refusals of stale tokens are normal
     interval: 15s
     input_series:
-      - series: 'palisade_refusals_total{job="palisade",instance="n1",reason="overloaded"}'
+      - series: 'palisade_refusals_total{job="palisade-etcd",instance="n1",reason="overloaded"}'
         values: '0+150x60'
-      - series: 'palisade_refusals_total{job="palisade",instance="n1",reason="fenced"}'
+      - series: 'palisade_refusals_total{job="palisade-etcd",instance="n1",reason="fenced"}'
         values: '0+150x60'
     promql_expr_test:
       - expr: count(ALERTS{alertname="PalisadeRefusesClients",alertstate="firing"}) by (reason)
@@ -65,15 +65,15 @@ tests:
   - name: a node that falls behind, a full disk, and states that differ
     interval: 15s
     input_series:
-      - series: 'palisade_raft_commit_index{job="palisade",instance="n3"}'
+      - series: 'palisade_raft_commit_index{job="palisade-etcd",instance="n3"}'
         values: '0+2000x60'
-      - series: 'palisade_raft_applied_index{job="palisade",instance="n3"}'
+      - series: 'palisade_raft_applied_index{job="palisade-etcd",instance="n3"}'
         values: '0+500x60'
-      - series: 'palisade_disk_free_bytes{job="palisade",instance="n3"}'
+      - series: 'palisade_disk_free_bytes{job="palisade-etcd",instance="n3"}'
         values: '5x60'
-      - series: 'palisade_disk_size_bytes{job="palisade",instance="n3"}'
+      - series: 'palisade_disk_size_bytes{job="palisade-etcd",instance="n3"}'
         values: '100x60'
-      - series: 'palisade_state_differences_total{job="palisade",instance="n3"}'
+      - series: 'palisade_state_differences_total{job="palisade-etcd",instance="n3"}'
         values: '0x40 1x20'
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) by (alertname)
@@ -89,9 +89,9 @@ tests:
   - name: a certificate that expires in six days, and one that does in eight
     interval: 15s
     input_series:
-      - series: 'palisade_certificate_expiry_timestamp_seconds{job="palisade",instance="n1"}'
+      - series: 'palisade_certificate_expiry_timestamp_seconds{job="palisade-etcd",instance="n1"}'
         values: '518400x60'
-      - series: 'palisade_certificate_expiry_timestamp_seconds{job="palisade",instance="n2"}'
+      - series: 'palisade_certificate_expiry_timestamp_seconds{job="palisade-etcd",instance="n2"}'
         values: '691200x60'
     promql_expr_test:
       - expr: count(ALERTS{alertname="PalisadeCertificateExpires",alertstate="firing"}) by (instance)
@@ -103,21 +103,21 @@ tests:
   - name: a node that is down, and one that has many problems at once
     interval: 15s
     input_series:
-      - series: 'up{job="palisade",instance="n1"}'
+      - series: 'up{job="palisade-etcd",instance="n1"}'
         values: '0x60'
-      - series: 'up{job="palisade",instance="n2"}'
+      - series: 'up{job="palisade-etcd",instance="n2"}'
         values: '1x60'
-      - series: 'palisade_raft_leader_changes_total{job="palisade",instance="n2"}'
+      - series: 'palisade_raft_leader_changes_total{job="palisade-etcd",instance="n2"}'
         values: '0+1x60'
-      - series: 'palisade_store_write_stopped{job="palisade",instance="n2"}'
+      - series: 'palisade_store_write_stopped{job="palisade-etcd",instance="n2"}'
         values: '1x60'
-      - series: 'palisade_log_losses_total{job="palisade",instance="n2"}'
+      - series: 'palisade_log_losses_total{job="palisade-etcd",instance="n2"}'
         values: '0x40 1x20'
-      - series: 'palisade_clock_refusals_total{job="palisade",instance="n2"}'
+      - series: 'palisade_clock_refusals_total{job="palisade-etcd",instance="n2"}'
         values: '0+1x60'
-      - series: 'process_open_fds{job="palisade",instance="n2"}'
+      - series: 'process_open_fds{job="palisade-etcd",instance="n2"}'
         values: '90x60'
-      - series: 'process_max_fds{job="palisade",instance="n2"}'
+      - series: 'process_max_fds{job="palisade-etcd",instance="n2"}'
         values: '100x60'
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) by (alertname, instance)

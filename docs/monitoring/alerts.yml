@@ -1,10 +1,10 @@
-# Alerts for a cluster that Prometheus scrapes as job "palisade". alerts-test.yml tests them:
+# Alerts for a cluster that Prometheus scrapes as a job "palisade…". alerts-test.yml tests them:
 #   promtool test rules alerts-test.yml
 groups:
   - name: palisade
     rules:
       - alert: PalisadeNodeDown
-        expr: up{job="palisade"} == 0
+        expr: up{job=~"palisade.*"} == 0
         for: 1m
         labels:
           severity: warning
@@ -109,7 +109,7 @@ groups:
           description: "Check the time synchronisation of all nodes."
 
       - alert: PalisadeFileDescriptorsRunOut
-        expr: process_open_fds{job="palisade"} / process_max_fds{job="palisade"} > 0.8
+        expr: process_open_fds{job=~"palisade.*"} / process_max_fds{job=~"palisade.*"} > 0.8
         for: 5m
         labels:
           severity: warning

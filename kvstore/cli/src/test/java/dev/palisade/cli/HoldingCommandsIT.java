@@ -83,8 +83,10 @@ class HoldingCommandsIT {
 
   @Test
   void aCommandRunsWithTheTokenOfTheLockAndItsExitCodeIsPassedOn() throws IOException {
-    Run run = run("lock", "l1", "--", "sh", "-c", "echo \"$PALISADE_FENCE\" > fence; exit 7");
+    String script = "echo $PALISADE_FENCE > fence; echo $PALISADE_ENDPOINTS > nodes; exit 7";
+    Run run = run("lock", "l1", "--", "sh", "-c", script);
     assertThat(run.exitCode()).as(run.err()).isEqualTo(7);
+    assertThat(text("nodes")).isEqualTo(endpoints);
     String fence = Files.readString(folder.resolve("fence")).strip();
     assertThat(fence).matches("l1:[0-9]+");
     Run late = run("put", "x", "late", "--fence", fence);
@@ -109,6 +111,8 @@ class HoldingCommandsIT {
     run("put", "x", "late", "--fence", "t1:" + stale);
     assertThat(ok("top", "--times=1", "--interval=100ms").out())
         .containsPattern("NODE +ROLE +TERM")
+        .containsPattern("leases \\d+, locks held \\d+, clients waiting 0, watches 0")
+        .containsPattern("TIME +NODE +EVENT\n\\S+Z +\\d +\\w")
         .containsPattern(
             "t1 +worker-b +%s +token %s of worker-a at \\S+ \\(1x\\)".formatted(live, stale));
   }
@@ -135,7 +139,7 @@ class HoldingCommandsIT {
                     "--",
                     "sh",
                     "-c",
-                    "sh ./slow-to-end & wait"));
+                    "timeout 600 sh ./slow-to-end & wait"));
     await("the command runs")
         .atMost(Duration.ofSeconds(30))
         .until(() -> Files.exists(folder.resolve("child")) && !text("child").isEmpty());

@@ -25,7 +25,7 @@ final class Calls {
   private final @Nullable Executor callbacks;
   private final Consumer<Acknowledgement> acknowledgements;
 
-  /** Gets the stages of each call that succeeds; null if nobody asked for them. */
+  /** Gets the stages of each admitted attempt; null if nobody asked for them. */
   private volatile @Nullable Consumer<List<CallStage>> explained;
 
   /** Says which span a call belongs to; asked on the thread that makes the call. */
@@ -258,8 +258,17 @@ final class Calls {
       if (result.getTerm() != 0) {
         acknowledgements.accept(new Acknowledgement(result.getNode(), result.getTerm()));
       }
+      tellStages(result);
+    }
+
+    @Override
+    protected void attemptFailed(Result result) {
+      tellStages(result);
+    }
+
+    private void tellStages(Result result) {
       Consumer<List<CallStage>> listener = explained;
-      if (listener != null) {
+      if (listener != null && result.getStagesCount() > 0) {
         listener.accept(CallStage.of(result));
       }
     }

@@ -8,6 +8,9 @@ import dev.palisade.client.transport.Channels;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.CollectRequest;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
+import dev.palisade.proto.kv.FollowRequest;
+import dev.palisade.proto.kv.FollowResponse;
+import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.OpenConsoleRequest;
 import dev.palisade.proto.kv.OpenConsoleResponse;
@@ -21,6 +24,7 @@ import dev.palisade.proto.kv.TakeSnapshotRequest;
 import dev.palisade.proto.kv.TakeSnapshotResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
@@ -222,6 +226,26 @@ public final class Nodes {
         .withDeadlineAfter(DEBUG_SECONDS, TimeUnit.SECONDS)
         .collect(CollectRequest.getDefaultInstance(), answer);
     return calls.await(answer.future, "debug files", REPEATABLE);
+  }
+
+  /**
+   * The next page of the events that a node remembers: refused and slow calls, changes of its role,
+   * failures and log lines.
+   *
+   * @param after the number of the last event that the caller has; 0 for none
+   * @return the oldest first; empty if there is none after it
+   */
+  public List<NodeEvent> events(String endpoint, long after) {
+    Answer<FollowResponse, List<NodeEvent>> answer =
+        new Answer<>("events", endpoint, REPEATABLE, FollowResponse::getEventsList);
+    try (Context.CancellableContext call = Context.current().withCancellation()) {
+      call.run(
+          () ->
+              DiagnosticsGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+                  .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                  .follow(FollowRequest.newBuilder().setAfter(after).build(), answer));
+      return calls.await(answer.future, "events", REPEATABLE);
+    }
   }
 
   /** A node uses TLS on all of its ports or on none. */

@@ -6,8 +6,10 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.CallStage;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /** The option that shows where the time of a call went. */
@@ -21,11 +23,19 @@ final class Explain {
 
   private volatile List<CallStage> stages = List.of();
 
-  /** A client that asks for the stages if the user does. */
-  PalisadeClient open(GlobalOptions options) {
-    return explain
-        ? Connection.builder(options).onStages(reached -> stages = reached).build()
-        : Connection.open(options);
+  /** Makes a call, and asks for its stages if the user does. Shows them if the call fails. */
+  <T> T run(GlobalOptions options, Function<PalisadeClient, T> call) {
+    try (PalisadeClient client =
+        explain
+            ? Connection.builder(options).onStages(reached -> stages = reached).build()
+            : Connection.open(options)) {
+      return call.apply(client);
+    } catch (PalisadeException failure) {
+      if (!stages.isEmpty()) {
+        note(options);
+      }
+      throw failure;
+    }
   }
 
   /** Adds the stages of the last call to its result. */

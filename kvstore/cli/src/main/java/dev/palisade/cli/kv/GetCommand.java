@@ -5,7 +5,6 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.client.GetResult;
 import dev.palisade.client.KeyValue;
-import dev.palisade.client.PalisadeClient;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -52,12 +51,14 @@ public final class GetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    GetResult result;
-    try (PalisadeClient client = explain.open(options)) {
-      result = client.get(bytes.parse(key), fences.guard(reads.readOptions()));
+    GetResult result =
+        explain.run(
+            options, client -> client.get(bytes.parse(key), fences.guard(reads.readOptions())));
+    try {
+      show(result);
+    } finally {
+      explain.note(options); // Also if there is no such key.
     }
-    show(result);
-    explain.note(options);
     return ExitCode.OK;
   }
 

@@ -5,7 +5,6 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
-import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PutResult;
 import dev.palisade.client.WriteOptions;
 import java.io.IOException;
@@ -45,12 +44,10 @@ public final class PutCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Bytes content = pair.readValue(options, bytes);
     WriteOptions write = fences.writeOptions().attachedTo(lease);
-    try (PalisadeClient client = explain.open(options)) {
-      PutResult result =
-          client.put(pair.key(bytes), content, previous ? write.returningPrevious() : write);
-      options.show(() -> explain.addTo(json(result)), () -> text(result));
-      explain.note(options);
-    }
+    WriteOptions asked = previous ? write.returningPrevious() : write;
+    PutResult result = explain.run(options, client -> client.put(pair.key(bytes), content, asked));
+    options.show(() -> explain.addTo(json(result)), () -> text(result));
+    explain.note(options);
     return ExitCode.OK;
   }
 

@@ -8,11 +8,13 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.nodes.ObservedHealthView;
+import dev.palisade.cli.nodes.Scrape;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import java.time.Duration;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,13 +31,14 @@ import picocli.CommandLine.Option;
     name = "top",
     mixinStandardHelpOptions = true,
     description = {
-      "Show the load of every node, failures, and fences, until you press Ctrl-C.",
+      "Show the load of every node, failures, fences and events, until you press Ctrl-C.",
       "",
       "BEHIND is the number of entries that the node has not applied yet. PUT/S, GET/S and"
           + " REFUSED/S are operations per second. P99 MS is the 99th percentile of their latency,"
           + " and SYNC MS that of syncs of the log. BUSIEST is the thread with the highest load. If"
           + " a node's admin port is not reachable from here, only its status is shown. Of the"
-          + " first 200 fences, it shows the eight with the newest tokens."
+          + " first 200 fences, it shows the eight with the newest tokens. The events are the newest"
+          + " warnings, new leaders and slow calls."
     })
 public final class TopCommand implements Callable<Integer> {
   private static final String STARTED = "grpc_server_started_total";
@@ -59,6 +62,7 @@ public final class TopCommand implements Callable<Integer> {
   private int times;
 
   private final Map<String, Scrape> before = new HashMap<>();
+  private final NewestEvents events = new NewestEvents();
 
   /** With the options of all commands. */
   public TopCommand(GlobalOptions options) {
@@ -91,13 +95,39 @@ public final class TopCommand implements Callable<Integer> {
     StringBuilder screen = new StringBuilder(options.fit(look(views, pages)).toString());
     NodeView.problem(views).ifPresent(problem -> screen.append(problem).append('\n'));
     ObservedHealthView.of(views).failures().forEach(each -> screen.append(each).append('\n'));
+    screen.append(holdings());
     try {
       NewestFences.of(client.fences())
           .ifPresent(table -> screen.append('\n').append(options.fit(table)));
     } catch (PalisadeException e) {
       screen.append("\ncannot read the fences: ").append(e.getMessage()).append('\n');
     }
+    try {
+      for (NodeView view : views) {
+        view.status().ifPresent(it -> events.read(client.nodes(), view.endpoint(), it.node()));
+      }
+    } catch (PalisadeException e) {
+      screen.append("\ncannot read the events: ").append(e.getMessage()).append('\n');
+    }
+    events.table().ifPresent(table -> screen.append('\n').append(options.fit(table)));
     return screen.toString();
+  }
+
+  /** Every node counts all leases and locks, but only its own watches. */
+  private String holdings() {
+    return before.isEmpty()
+        ? ""
+        : "\nleases %s, locks held %s, clients waiting %s, watches %s (%s behind)\n"
+            .formatted(
+                count(gauge("palisade_leases").getMax()),
+                count(gauge("palisade_locks_held").getMax()),
+                count(gauge("palisade_lock_waiters").getMax()),
+                count(gauge("palisade_watches").getSum()),
+                count(gauge("palisade_watches_lagging").getSum()));
+  }
+
+  private DoubleSummaryStatistics gauge(String name) {
+    return before.values().stream().mapToDouble(scrape -> scrape.sum(name)).summaryStatistics();
   }
 
   private Table look(List<NodeView> views, AdminPages pages) throws InterruptedException {
@@ -121,6 +151,7 @@ public final class TopCommand implements Callable<Integer> {
             "BUSIEST");
     for (NodeView view : views) {
       if (view.status().isEmpty()) {
+        before.remove(view.endpoint());
         table.row(view.endpoint(), view.problem(), "-", "-", "-", "-", "-", "-", "-", "-");
         continue;
       }
@@ -170,8 +201,8 @@ public final class TopCommand implements Callable<Integer> {
     return most == 0 ? "-" : "%s %.0f %%".formatted(name, 100 * Math.min(1, most));
   }
 
-  private static String count(double perSecond) {
-    return String.format(Locale.ROOT, "%,.0f", perSecond);
+  private static String count(double number) {
+    return String.format(Locale.ROOT, "%,.0f", number);
   }
 
   private static String millis(OptionalDouble seconds) {

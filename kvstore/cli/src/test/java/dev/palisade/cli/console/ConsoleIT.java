@@ -89,7 +89,9 @@ class ConsoleIT {
       browser.await(
           "#refusals", "fence job-%d: token %d is held by worker-b".formatted(i, live.token()));
     }
-    assertThat(delays).as("milliseconds until it appeared").anyMatch(millis -> millis < 1_000);
+    assertThat(delays.stream().sorted().toList().get(1))
+        .as("median of %s", delays)
+        .isLessThan(1_000);
   }
 
   @Test

@@ -73,7 +73,7 @@ record Drill(String name, Injection injection, List<String> signs) {
         new Drill(
             "lost-quorum",
             Drill::loseQuorum,
-            List.of("2 of 3 voters are needed. Start them again")),
+            List.of("[Nn]ode NODE.* not answer, and 2 of 3 voters are needed. Start them again")),
         new Drill(
             "damaged-file",
             Drill::damage,

@@ -1,8 +1,9 @@
 package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.palisade.harness.cluster.Libraries;
+import dev.palisade.harness.cluster.Preload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +53,10 @@ class DrillsIT {
   void anOperatorFindsTheFaultItsNodeAndTheRemedy(
       Drill drill, @TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
-    assumeThat(program).as("a Chromium on the path, which this test drives").isPresent();
+    // Somebody asked for the drills, so skipping them must not look like a success.
+    assertThat(program).as("a Chromium on the path, which this test drives").isPresent();
+    assertThat(Preload.values())
+        .allSatisfy(each -> assertThat(Libraries.unavailableReason(each)).isEmpty());
     try (Stage stage = Stage.open(profile.resolve("cluster"), Map.of());
         Browser browser = Browser.start(program.orElseThrow(), profile.resolve("browser"))) {
       stage.repeat(50, () -> stage.client().put("load", "x"));

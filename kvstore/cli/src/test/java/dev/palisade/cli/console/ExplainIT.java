@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.palisade.client.Bytes;
 import dev.palisade.harness.cluster.Preloaded;
 import dev.palisade.harness.cluster.Preloaded.Disk;
 import java.nio.file.Path;
@@ -11,6 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -38,16 +42,27 @@ class ExplainIT {
         Stage stage =
             Stage.open(
                 folder,
-                Map.of("election-timeout-millis", "2000", "trace-to", collector.address()))) {
+                Map.of(
+                    "election-timeout-millis",
+                    "2000",
+                    "trace-to",
+                    collector.address(),
+                    "trace-percent",
+                    "100"))) {
       checkTraceOfThreeProcesses(collector, stage);
       assertThat(stage.palisade(Map.of(), "get", "a", "--explain"))
           .contains("leadership confirmed");
+      assertThat(stage.palisade(Map.of(), "put", "a", "late", "--fence=job:1", "--explain"))
+          .contains("durable at majority", "palisade: ");
+      checkThatCallsShareASync(collector, stage);
       int leader = stage.leader();
       int slow = leader % 3 + 1;
       stage.cluster().kill(slow % 3 + 1); // Otherwise the faster follower completes the majority.
 
       assertThat(putWhileStalled(stage, slow))
           .containsPattern("\\d{3,}\\.\\d+ +durable at majority +" + slow);
+      assertThat(stage.palisade(Map.of(), "top", "--times=1", "--interval=100ms"))
+          .containsPattern(STALLED_KEY + " took .* until durable at majority, by node " + slow);
       checkTrace(collector, "n" + leader, slow);
 
       Optional<Path> program = Browser.program();
@@ -84,6 +99,29 @@ class ExplainIT {
                 .map(name -> named(trace, name).span().getEndTimeUnixNano()))
         .isSorted();
     assertThat(named(trace, "durable here").span().getLinksCount()).as("its sync").isEqualTo(1);
+    assertThat(named(trace, "durable at majority").span().getEndTimeUnixNano())
+        .isLessThanOrEqualTo(named(trace, "applied").span().getEndTimeUnixNano());
+    assertThat(trace)
+        .filteredOn(each -> each.name().equals("durable on follower"))
+        .hasSize(2)
+        .allMatch(each -> each.parent().equals(named(trace, "palisade put").id()));
+  }
+
+  /** These calls name no trace: {@code trace-percent} traces them. */
+  private static void checkThatCallsShareASync(TraceCollector collector, Stage stage) {
+    IntStream.range(0, 50)
+        .mapToObj(i -> stage.client().putAsync(Bytes.of("many/" + i), Bytes.of("1")))
+        .toList()
+        .forEach(CompletableFuture::join);
+    await("two calls that link to one span of a sync")
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                collector.all().stream()
+                    .flatMap(each -> each.span().getLinksList().stream())
+                    .map(link -> link.getSpanId())
+                    .toList(),
+            syncs -> Set.copyOf(syncs).size() < syncs.size());
   }
 
   private static String putWhileStalled(Stage stage, int slow) {

@@ -120,6 +120,16 @@ public abstract class Call {
     return 0;
   }
 
+  /** An attempt ended with this result, which is an error. The call may continue. */
+  protected void attemptFailed(Result result) {}
+
+  /** Remembers the error of an attempt, and returns it. */
+  final Error note(Result failed) {
+    attemptFailed(failed);
+    lastError = failed.getError();
+    return lastError;
+  }
+
   /** The node answered without an error. */
   protected abstract void answered(Result result);
 

@@ -210,8 +210,7 @@ public final class ClientEngine {
       call.answered(result);
       return;
     }
-    Error error = result.getError();
-    call.lastError = error;
+    Error error = call.note(result);
     switch (error.getCode()) {
       case NOT_LEADER, NO_QUORUM, NODE_FAILED -> {
         tracker.onNotLeader(link, error);

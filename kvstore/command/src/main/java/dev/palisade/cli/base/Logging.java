@@ -55,6 +55,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     Level libraries = level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN;
     context.getLogger("io.netty").setLevel(libraries);
     context.getLogger("io.grpc").setLevel(libraries);
+    context.getLogger("io.opentelemetry").setLevel(Level.OFF); // The node reports lost traces.
     context.addTurboFilter(new LibraryLogLimiter());
     LogManager.getLogManager().getLogger("").setLevel(java.util.logging.Level.WARNING);
     CERTIFICATES.setLevel(java.util.logging.Level.INFO);

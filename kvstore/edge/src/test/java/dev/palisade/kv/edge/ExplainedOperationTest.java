@@ -72,12 +72,20 @@ class ExplainedOperationTest {
     assertThat(hashAfter(explained(put(1, "a", "1")))).isEqualTo(hashAfter(put(1, "a", "1")));
   }
 
+  @Test
+  void aTracedCallLeavesTheSameState() throws Exception {
+    String span = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    assertThat(hashAfter(put(1, "a", "1").setTraceParent(span)))
+        .isEqualTo(hashAfter(put(1, "a", "1")));
+  }
+
   private static byte[] hashAfter(Operation.Builder operation) throws Exception {
     OneNode node = OneNode.leading();
     TestClient client = new TestClient(node);
     client.send(operation);
     node.settle();
     assertThat(client.results.getFirst().getStagesCount() > 0).isEqualTo(operation.getExplain());
+    assertThat(node.ended).as("traced calls").hasSize(operation.getTraceParent().isEmpty() ? 0 : 1);
     return node.stateHash();
   }
 

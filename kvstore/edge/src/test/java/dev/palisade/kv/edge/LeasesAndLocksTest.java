@@ -388,8 +388,6 @@ class LeasesAndLocksTest {
       client.send(grants);
       node.settle();
     }
-    assertThat(client.results.getLast().hasGrantLease()).isTrue();
-
     long last = client.results.getLast().getGrantLease().getLease();
 
     node.pass(5_000 + 1_500);

@@ -93,7 +93,7 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
             replica,
             state::machine,
             leadership,
-            new Ports(this, connections, this, this, AuditTrail.NONE, ended::add),
+            new Ports(this, connections, this, this, AuditTrail.NONE, new Observer()),
             settings);
   }
 
@@ -210,5 +210,18 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   @Override
   public long monotonicNanos() {
     return nowNanos;
+  }
+
+  /** Traces the calls that name a span. */
+  private final class Observer implements CallObserver {
+    @Override
+    public String begin(String traceParent) {
+      return traceParent;
+    }
+
+    @Override
+    public void ended(EndedCall call) {
+      ended.add(call);
+    }
   }
 }

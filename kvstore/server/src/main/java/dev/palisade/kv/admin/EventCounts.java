@@ -18,6 +18,7 @@ public final class EventCounts {
   private final DurationCounts canaries = new DurationCounts();
   private final AtomicLong evacuations = new AtomicLong();
   private final AtomicLong differingStates = new AtomicLong();
+  private final AtomicLong droppedTraces = new AtomicLong();
 
   // Only the replica's turn touches them.
   private @Nullable NodeId lastLeader;
@@ -71,6 +72,15 @@ public final class EventCounts {
   /** A comparison of the members' states found differences. */
   public void statesDiffered() {
     differingStates.incrementAndGet();
+  }
+
+  /** This many traces did not reach the collector. */
+  public void tracesDropped(long traces) {
+    droppedTraces.addAndGet(traces);
+  }
+
+  long droppedTraces() {
+    return droppedTraces.get();
   }
 
   long leaderChanges() {

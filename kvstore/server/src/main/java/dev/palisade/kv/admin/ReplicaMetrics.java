@@ -83,6 +83,10 @@ final class ReplicaMetrics {
         "palisade_log_losses_total",
         "How often this node lost entries that it had acknowledged.",
         node.events().losses());
+    into.counter(
+        "palisade_traces_dropped_total",
+        "Traced calls whose spans did not reach the collector.",
+        node.events().droppedTraces());
   }
 
   private static void stages(NodeReadings node, Exposition into) {

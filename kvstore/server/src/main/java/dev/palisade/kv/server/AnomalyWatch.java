@@ -1,7 +1,9 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.SeriesWatch;
 import dev.palisade.raft.detect.Series.Anomaly;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,18 +13,18 @@ final class AnomalyWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
-  private final ServerFigures figures;
+  private final Supplier<NodeReadings> figures;
   private final RecentEvents recent;
   private final SeriesWatch series = new SeriesWatch();
 
-  AnomalyWatch(ServerFigures figures, RecentEvents recent) {
+  AnomalyWatch(Supplier<NodeReadings> figures, RecentEvents recent) {
     this.figures = figures;
     this.recent = recent;
   }
 
   /** Call it every ten seconds. */
   void look() {
-    for (Anomaly anomaly : series.next(figures.readings())) {
+    for (Anomaly anomaly : series.next(figures.get())) {
       recent.add(anomaly);
       if (anomaly.hasEnded()) {
         LOG.atInfo()

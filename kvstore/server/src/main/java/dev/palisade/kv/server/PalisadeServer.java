@@ -97,9 +97,9 @@ public final class PalisadeServer implements AutoCloseable {
             config.initialMembership().addresses(),
             3 * config.timeouts().electionNanos(),
             time.monotonicNanos());
-    tracing =
-        new Tracing(config.self(), config.traces().collector(), config.traces().percent() / 100.0);
     EventCounts events = new EventCounts();
+    double share = config.traces().percent() / 100.0;
+    tracing = new Tracing(config.self(), config.traces().collector(), share, events::tracesDropped);
     Observers observers = new Observers(events, diagnostics.events(), tracing);
     storage = nodeStorage.storage();
     state = new RestorableStateMachine(storage);
@@ -132,8 +132,7 @@ public final class PalisadeServer implements AutoCloseable {
             replica::membership,
             tls);
     ClientConnections accepted =
-        new ClientConnections(
-            MAX_CONNECTIONS, connections, new ClientSecurity(tls, config.clusterId()));
+        new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config));
     figures =
         new ServerFigures(
             node,
@@ -144,7 +143,7 @@ public final class PalisadeServer implements AutoCloseable {
                 new LoopProbe("clients", eventLoops.next()),
                 new LoopProbe("clients-timer", timer.thread())),
             accepted::traffic);
-    anomalies = new AnomalyWatch(figures, diagnostics.events());
+    anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
     port =
         new ClientPort(
             config.listen().clients(),

@@ -2,6 +2,7 @@ package dev.palisade.kv.trace;
 
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
@@ -13,12 +14,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A thread that makes spans and sends them to a collector in batches, so that no call waits for its
- * trace. While the collector does not answer, traces beyond a limit are dropped. Thread-safe.
+ * trace. It drops traces beyond a limit, and those that the collector does not take, and reports
+ * both. Thread-safe.
  */
 final class Spans implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
+
   private static final int MOST_WAITING = 1_024;
 
   /** About a quarter of a MiB in one request. */
@@ -33,6 +41,9 @@ final class Spans implements AutoCloseable {
   /** Longer than the exporter's own timeout. */
   private static final long EXPORT_SECONDS = 60;
 
+  private final String collector;
+  private final LongConsumer dropped;
+  private final AtomicLong overflowed = new AtomicLong();
   private final Resource resource;
   private final SpanExporter exporter;
   private final BlockingQueue<Runnable> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
@@ -49,8 +60,11 @@ final class Spans implements AutoCloseable {
   /**
    * @param collector its address without a path
    * @param instance names this node
+   * @param dropped gets the number of traces that were lost, on the thread of the spans
    */
-  Spans(String collector, String instance) {
+  Spans(String collector, String instance, LongConsumer dropped) {
+    this.collector = collector;
+    this.dropped = dropped;
     resource =
         Resource.create(
             Attributes.builder()
@@ -68,7 +82,9 @@ final class Spans implements AutoCloseable {
 
   /** Runs a task that calls {@link #add}, on this thread; drops it if too many wait. */
   void later(Runnable maker) {
-    boolean unused = waiting.offer(maker);
+    if (!waiting.offer(maker)) {
+      overflowed.incrementAndGet();
+    }
   }
 
   /** Adds a span, with times in monotonic nanoseconds. Only for the tasks of {@link #later}. */
@@ -92,13 +108,33 @@ final class Spans implements AutoCloseable {
     Instant wall = Instant.now();
     epochOffsetNanos =
         TimeUnit.SECONDS.toNanos(wall.getEpochSecond()) + wall.getNano() - System.nanoTime();
+    int traces = 0;
     for (int left = waiting.size(); left > 0; left--) {
       waiting.remove().run();
+      traces++;
       if (!batch.isEmpty() && (left == 1 || batch.size() >= MOST_SPANS_AT_ONCE)) {
-        exporter.export(List.copyOf(batch)).join(EXPORT_SECONDS, TimeUnit.SECONDS);
-        batch.clear();
+        export(traces);
+        traces = 0;
       }
     }
+    long tooMany = overflowed.getAndSet(0);
+    if (tooMany > 0) {
+      drop(tooMany, "more calls are traced than this node can send");
+    }
+  }
+
+  private void export(int traces) {
+    CompletableResultCode result =
+        exporter.export(List.copyOf(batch)).join(EXPORT_SECONDS, TimeUnit.SECONDS);
+    batch.clear();
+    if (!result.isSuccess()) {
+      drop(traces, "the collector at " + collector + " did not take them");
+    }
+  }
+
+  private void drop(long traces, String why) {
+    dropped.accept(traces);
+    LOG.warn("dropped {} traces: {}", traces, why);
   }
 
   /** Sends what is left, for at most two seconds. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +48,12 @@ public final class Tracing implements AutoCloseable {
    * @param collector where it takes OTLP over HTTP, for example {@code http://collector:4318};
    *     empty to trace nothing
    * @param share of the calls to trace whose client does not say whether it traces them; 0 to 1
+   * @param dropped gets the number of traces that did not reach the collector
    */
-  public Tracing(NodeId self, String collector, double share) {
+  public Tracing(NodeId self, String collector, double share, LongConsumer dropped) {
     this.self = self;
     this.share = share;
-    spans = collector.isEmpty() ? null : new Spans(collector, self.toString());
+    spans = collector.isEmpty() ? null : new Spans(collector, self.toString(), dropped);
   }
 
   /**

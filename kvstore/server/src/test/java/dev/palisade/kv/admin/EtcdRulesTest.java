@@ -121,7 +121,10 @@ class EtcdRulesTest {
         int end = line.lastIndexOf(' ');
         String[] name = line.substring(0, end).split("[{}]");
         String value = line.substring(end + 1);
-        series.append("      - series: '").append(name[0]).append("{job=\"etcd\",instance=\"");
+        series
+            .append("      - series: '")
+            .append(name[0])
+            .append("{job=\"palisade-etcd\",instance=\"");
         series.append(instance).append('"').append(name.length > 1 ? "," + name[1] : "");
         series.append("}'\n        values: '");
         series.append(gauges.contains(name[0]) ? value + "+0x60" : "0+" + value + "x60");

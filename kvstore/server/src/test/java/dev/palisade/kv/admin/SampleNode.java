@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The leader of nine nodes, with figures that tests change. */
-final class SampleNode implements ObservedNode {
+public final class SampleNode implements ObservedNode {
   @Nullable NodeId leader = new NodeId(1);
   long appliedIndex = 1_000_000;
   boolean isRepairing;
@@ -35,7 +35,7 @@ final class SampleNode implements ObservedNode {
 
   private final DurationCounts times = new DurationCounts();
 
-  SampleNode() {
+  public SampleNode() {
     times.record(3_000_000);
   }
 

@@ -1,14 +1,20 @@
 package dev.palisade.kv.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.management.ThreadMXBean;
+import com.sun.net.httpserver.HttpServer;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +26,8 @@ class TracingTest {
   /** Practically no call is among them, but each one is a candidate. */
   private static final double HARDLY_ANY = Double.MIN_VALUE;
 
-  private final Tracing tracing = new Tracing(new NodeId(1), "http://127.0.0.1:9", HARDLY_ANY);
+  private final Tracing tracing =
+      new Tracing(new NodeId(1), "http://127.0.0.1:9", HARDLY_ANY, _ -> {});
 
   @AfterEach
   void close() {
@@ -37,7 +44,7 @@ class TracingTest {
 
   @Test
   void aShareOfTheOtherCallsIsTraced() {
-    try (Tracing half = new Tracing(new NodeId(1), "http://127.0.0.1:9", 0.5)) {
+    try (Tracing half = new Tracing(new NodeId(1), "http://127.0.0.1:9", 0.5, _ -> {})) {
       int traced = 0;
       for (int i = 0; i < 1_000; i++) {
         traced += half.begin("").isEmpty() ? 0 : 1;
@@ -50,10 +57,27 @@ class TracingTest {
   void stagesKeepTheirLengthHoweverShortTheyAre() {
     CompletableFuture<EndedSpan> made = new CompletableFuture<>();
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
-    try (Spans spans = new Spans("http://127.0.0.1:9", "n1")) {
+    try (Spans spans = new Spans("http://127.0.0.1:9", "n1", _ -> {})) {
       spans.later(() -> made.complete(spans.add("applied", ids, 5, 20_005)));
       assertThat(made.join().getEndEpochNanos() - made.join().getStartEpochNanos())
           .isEqualTo(20_000);
+    }
+  }
+
+  @Test
+  void tracesBeyondTheLimitAndThoseThatTheCollectorRefusesAreCounted() throws IOException {
+    HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    collector.start(); // It has no pages, so it refuses everything.
+    String address = "http://127.0.0.1:" + collector.getAddress().getPort();
+    EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
+    AtomicLong dropped = new AtomicLong();
+    try (Spans spans = new Spans(address, "n1", dropped::addAndGet)) {
+      for (int i = 0; i < 5_000; i++) {
+        spans.later(() -> spans.add("applied", ids, 0, 1));
+      }
+      await().atMost(Duration.ofSeconds(60)).until(() -> dropped.get() == 5_000);
+    } finally {
+      collector.stop(0);
     }
   }
 

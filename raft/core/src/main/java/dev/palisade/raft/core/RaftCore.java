@@ -1,5 +1,6 @@
 package dev.palisade.raft.core;
 
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -181,6 +182,11 @@ public final class RaftCore {
   /** As in {@link #status}, which costs more. */
   public long durableIndex() {
     return state.durability().durableIndex();
+  }
+
+  /** Whether the log has this entry, and not another one at its index. */
+  public boolean holds(EntryId entry) {
+    return state.log().holds(entry);
   }
 
   /** As in {@link #status}, which costs more. */

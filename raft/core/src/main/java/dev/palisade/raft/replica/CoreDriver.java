@@ -317,7 +317,7 @@ final class CoreDriver<R> {
   private void step(Event event) {
     List<Effect> effects = core.step(event, time.monotonicNanos());
     if (stages.isWaiting()) {
-      stages.stepped(event, core.durableIndex(), core.commitIndex());
+      stages.stepped(event, core.durableIndex(), core.commitIndex(), core::holds);
     }
     effects.forEach(this::carryOut);
   }

@@ -8,6 +8,7 @@ import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Status;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Notes when the proposals of a leader reach their stages, for those who ask where the time of a
@@ -84,9 +85,9 @@ final class StageTimes {
    * After this event, everything up to these indexes is durable here, and at a majority. Call it
    * before the effects of the event, which may end calls.
    */
-  void stepped(Event event, long durableIndex, long commitIndex) {
+  void stepped(Event event, long durableIndex, long commitIndex, Predicate<EntryId> isInLog) {
     if (!traced.isEmpty()) {
-      traced.durable(durableIndex, time.monotonicNanos());
+      traced.durable(durableIndex, isInLog, time.monotonicNanos());
     }
     if (isReached(notDurable, durableIndex)) {
       long now = time.monotonicNanos();

@@ -5,6 +5,7 @@ import dev.palisade.raft.NodeId;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Lets the followers take part in the traces of calls. The leader tells them which of its entries
@@ -58,11 +59,15 @@ final class TracedEntries {
     return waiting.isEmpty();
   }
 
-  /** Everything up to this index is durable here. */
-  void durable(long index, long nowNanos) {
+  /**
+   * Everything up to this index is durable here.
+   *
+   * @param isInLog the log may still have an entry of an earlier leader at the same index
+   */
+  void durable(long index, Predicate<EntryId> isInLog, long nowNanos) {
     for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
       Waiting next = each.next();
-      if (next.traced().entry().index() <= index) {
+      if (next.traced().entry().index() <= index && isInLog.test(next.traced().entry())) {
         each.remove();
         listener.tracedEntryDurable(next.traced(), nowNanos - next.receivedNanos());
       }

@@ -45,9 +45,9 @@ class TracedEntriesTest {
   @Test
   void aFollowerMeasuresUntilItsOwnDiskHasTheEntry() {
     entries.received(new TracedEntry(new EntryId(43, 4), PARENT), 100);
-    entries.durable(42, 200);
+    entries.durable(42, _ -> true, 200);
     assertThat(told).isEmpty();
-    entries.durable(50, 350);
+    entries.durable(50, _ -> true, 350);
     assertThat(told).containsExactly("43@4 took 250");
     assertThat(entries.isEmpty()).isTrue();
   }
@@ -57,7 +57,7 @@ class TracedEntriesTest {
     for (int i = 1; i <= 1_000; i++) {
       entries.received(new TracedEntry(new EntryId(i, 4), PARENT), 0);
     }
-    entries.durable(1_000, 1);
+    entries.durable(1_000, _ -> true, 1);
     assertThat(told).hasSize(64);
   }
 }

@@ -19,11 +19,14 @@ export function health(isLost) {
   const silent = all.filter((each) => !each.answers);
   const leads = leader();
   const leaders = leaderships().filter((each) => each.from > now() - RECENT_MILLIS).length;
-  if (silent.length === 0 && leaders >= MANY_LEADERS) {
-    return bad("The leader changes again and again",
-      `${leaders} new leaders within a minute, and all nodes run: they are too busy to hear each ` +
-        `other in time${failing()}. Reduce the load, or the size of values, and look at processors, ` +
-        "disks and network.");
+  if (silent.length === 0 && leaders >= MANY_LEADERS && failures().length === 0) {
+    const many = `${leaders} new leaders within a minute, and all nodes run`;
+    return failing() ? bad("The leader changes again and again",
+      `${many}${failing()}. They are probably too busy to hear each other in time. Reduce the ` +
+        "load, or the size of values, and look at processors, disks and network.")
+      : warn("The leader changes again and again",
+        `${many}. Unless you moved the leadership yourself, they do not hear each other in time. ` +
+          "Reduce the load, if there is much, and look at processors, disks and network.");
   }
   if (!leads) {
     return withoutLeader(voters, silent);

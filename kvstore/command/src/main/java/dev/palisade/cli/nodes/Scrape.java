@@ -1,4 +1,4 @@
-package dev.palisade.cli.top;
+package dev.palisade.cli.nodes;
 
 import java.util.HashMap;
 import java.util.List;
@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
  * @param seconds the time of the scrape, on any monotonic clock
  * @param series values by name and labels, for example {@code up{job="a"}}
  */
-record Scrape(double seconds, Map<String, Double> series) {
+public record Scrape(double seconds, Map<String, Double> series) {
   private static final Pattern BOUND = Pattern.compile("le=\"([^\"]+)\"");
 
   /** Reads the text format of Prometheus. */
-  static Scrape of(double seconds, String text) {
+  public static Scrape of(double seconds, String text) {
     Map<String, Double> series = new HashMap<>();
     for (String line : text.split("\n")) {
       int space = line.lastIndexOf(' ');
@@ -30,7 +30,7 @@ record Scrape(double seconds, Map<String, Double> series) {
   }
 
   /** The rate per second at which the sum of these counters has risen since the earlier scrape. */
-  double rate(Scrape before, String name, String... labels) {
+  public double rate(Scrape before, String name, String... labels) {
     double rose = sum(name, List.of(labels)) - before.sum(name, List.of(labels));
     return Math.max(0, rose) / (seconds - before.seconds);
   }
@@ -39,7 +39,7 @@ record Scrape(double seconds, Map<String, Double> series) {
    * The 99th percentile of the values that these histograms counted since the earlier scrape; empty
    * if there were none. Assumes that the values within a bucket are evenly spread.
    */
-  OptionalDouble slowest(Scrape before, String name, String... labels) {
+  public OptionalDouble slowest(Scrape before, String name, String... labels) {
     TreeMap<Double, Double> counts = new TreeMap<>();
     series.forEach(
         (key, value) -> {
@@ -70,6 +70,11 @@ record Scrape(double seconds, Map<String, Double> series) {
       below = bucket.getValue();
     }
     return OptionalDouble.of(lowerBound);
+  }
+
+  /** The sum of the series with this name that have all of these labels; 0 if there is none. */
+  public double sum(String name, String... labels) {
+    return sum(name, List.of(labels));
   }
 
   private double sum(String name, List<String> labels) {

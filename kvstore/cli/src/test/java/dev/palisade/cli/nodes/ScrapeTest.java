@@ -1,4 +1,4 @@
-package dev.palisade.cli.top;
+package dev.palisade.cli.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
