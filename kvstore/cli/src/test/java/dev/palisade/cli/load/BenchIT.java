@@ -51,6 +51,17 @@ class BenchIT {
   }
 
   @Test
+  @Tag("slow")
+  void aHandOverTakesAFewCallsHoweverManyWait() {
+    int exitCode =
+        bench(
+            "leases", "--waiters=100", "--renewed=10", "--ending=10", "--seconds=1", "--warm-up=0");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .containsPattern("calls for each hand-over: \\d\\.\\d; with 10 waiters: \\d\\.\\d\n");
+  }
+
+  @Test
   void nonsenseIsRefusedBeforeAnythingIsStarted() {
     assertThat(bench("put", "--seconds=0")).isEqualTo(ExitCode.USAGE);
     assertThat(bench("put", "--in-flight=0")).isEqualTo(ExitCode.USAGE);

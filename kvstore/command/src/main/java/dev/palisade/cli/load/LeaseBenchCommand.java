@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Option;
     })
 public final class LeaseBenchCommand implements Callable<Integer> {
   private static final Duration START = Duration.ofSeconds(60);
+  private static final int FEW_WAITERS = 10;
 
   private final GlobalOptions options;
 
@@ -78,18 +80,25 @@ public final class LeaseBenchCommand implements Callable<Integer> {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
       LocalClusterStart.startAll(throwAway.cluster());
       int leader = LocalClusterStart.awaitLeader(throwAway.cluster(), START);
+      LongAdder calls = new LongAdder();
       try (PalisadeClient client =
           PalisadeClient.builder()
               .endpoints(throwAway.cluster().file().clientEndpoints())
               .timeout(START)
+              .onCalls(
+                  _ -> {
+                    calls.increment();
+                    return (_, _) -> {};
+                  })
               .build()) {
-        LeaseLoad load = new LeaseLoad(client);
+        LeaseLoad load = new LeaseLoad(client, calls::sum);
         options.progress("warming up …");
         load.warmUp(waiters, warmUpSeconds);
         options.progress("measuring …");
-        Histogram handOvers = load.handOvers(waiters);
+        LockRelay.Result few = load.handOvers(FEW_WAITERS);
+        LockRelay.Result many = load.handOvers(waiters);
         LeaseLoad.Share core = load.renewals(renewed, seconds, throwAway.cluster(), leader);
-        show(handOvers, core, load.ending(ending, seconds));
+        show(few, many, core, load.ending(ending, seconds));
       }
     }
     return ExitCode.OK;
@@ -99,13 +108,17 @@ public final class LeaseBenchCommand implements Callable<Integer> {
     return Math.round(latencies.getValueAtPercentile(percentile) / 1e4) / 100.0;
   }
 
-  private void show(Histogram handOvers, LeaseLoad.Share core, LeaseLoad.Ending ended) {
+  private void show(
+      LockRelay.Result few, LockRelay.Result many, LeaseLoad.Share core, LeaseLoad.Ending ended) {
+    Histogram handOvers = many.times();
     options.show(
         () ->
             Json.object()
                 .put("waiters", waiters)
                 .put("hand_over_p50_ms", millis(handOvers, 50))
                 .put("hand_over_p99_ms", millis(handOvers, 99))
+                .put("calls_per_hand_over", many.callsEach())
+                .put("calls_per_hand_over_with_10_waiters", few.callsEach())
                 .put("renewed", renewed)
                 .put("leader_core_share", Math.round(core.busy() * 1_000) / 1_000.0)
                 .put("leader_core_share_idle", Math.round(core.idle() * 1_000) / 1_000.0)
@@ -119,6 +132,7 @@ public final class LeaseBenchCommand implements Callable<Integer> {
                 Locale.ROOT,
                 """
                 hand-over of a lock with %,d waiters: p50 %.2f ms, p99 %.2f ms, max %.2f ms; a single put: p50 %.2f ms
+                calls for each hand-over: %.1f; with %d waiters: %.1f
                 %,d leases renewed by one client: the leader uses %.1f %% of a core, idle %.1f %%
                 %,d leases ended at once: gone after %.2f s; p99 of puts %.2f ms before and %.2f ms during that time
                 """,
@@ -127,6 +141,9 @@ public final class LeaseBenchCommand implements Callable<Integer> {
                 millis(handOvers, 99),
                 millis(handOvers, 100),
                 millis(ended.before(), 50),
+                many.callsEach(),
+                FEW_WAITERS,
+                few.callsEach(),
                 renewed,
                 core.busy() * 100,
                 core.idle() * 100,

@@ -1,11 +1,9 @@
 package dev.palisade.cli.load;
 
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.Lease;
 import dev.palisade.client.LeaseList;
-import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -34,9 +33,14 @@ final class LeaseLoad {
   private static final Bytes KEY = Bytes.of("bench/leases");
 
   private final PalisadeClient client;
+  private final LongSupplier calls;
 
-  LeaseLoad(PalisadeClient client) {
+  /**
+   * @param calls how many calls the client has made
+   */
+  LeaseLoad(PalisadeClient client, LongSupplier calls) {
     this.client = client;
+    this.calls = calls;
   }
 
   private static Histogram histogram() {
@@ -67,32 +71,8 @@ final class LeaseLoad {
   }
 
   /** Measures the time from each release of a lock until the next client in the queue has it. */
-  Histogram handOvers(int waiters) {
-    Histogram times = histogram();
-    AtomicLong released = new AtomicLong();
-    AcquireOptions options = AcquireOptions.ttl(LONG).wait(LONG);
-    LockHandle first = client.locks().acquire("bench/lock", options);
-    List<CompletableFuture<Void>> waiting = new ArrayList<>();
-    for (int i = 0; i < waiters; i++) {
-      waiting.add(
-          client
-              .locks()
-              .acquireAsync("bench/lock", options)
-              .thenCompose(
-                  handle -> {
-                    long now = System.nanoTime();
-                    times.recordValue(now - released.get());
-                    released.set(System.nanoTime());
-                    return handle.closeAsync();
-                  }));
-    }
-    while (client.locks().queue("bench/lock").waiting() < waiters) {
-      LockSupport.parkNanos(LOOK_EVERY_NANOS);
-    }
-    released.set(System.nanoTime());
-    first.close();
-    waiting.forEach(CompletableFuture::join);
-    return times;
+  LockRelay.Result handOvers(int waiters) {
+    return new LockRelay(client, calls).run(waiters);
   }
 
   /**

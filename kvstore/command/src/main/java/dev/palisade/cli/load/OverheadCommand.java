@@ -26,8 +26,9 @@ import picocli.CommandLine.Option;
           + " Keeps 256 puts in flight, and switches the feature on and off several times a second,"
           + " so that other work on the machine affects both sides alike. RATIO is the throughput"
           + " with the feature divided by that without it: the mean of the rounds, and its standard"
-          + " error. It does not include the counting for metrics, which is always on, or the"
-          + " thread that sends traces seconds later."
+          + " error. Nodes send traces seconds after the calls, so the processor time of those"
+          + " threads is subtracted; this needs Linux. Counting for metrics is always on, so RATIO"
+          + " shows only what scraping costs."
     })
 public final class OverheadCommand implements Callable<Integer> {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
@@ -137,6 +138,7 @@ public final class OverheadCommand implements Callable<Integer> {
       double without = 0;
       double with = 0;
       int pairs = (int) (TimeUnit.SECONDS.toNanos(seconds) / SLICE_NANOS / 2);
+      long deferredBefore = load.deferredNanos(feature);
       for (int pair = 0; pair < pairs; pair++) {
         // In a fixed order, periodic work such as a snapshot could always hit the same side.
         boolean isFirst = ThreadLocalRandom.current().nextBoolean();
@@ -144,7 +146,9 @@ public final class OverheadCommand implements Callable<Integer> {
         without += load.putsPerSecond(OverheadLoad.Feature.nothing, SLICE_NANOS);
         with += isFirst ? 0 : load.putsPerSecond(feature, SLICE_NANOS);
       }
-      measured.add(new Round(without / pairs, with / pairs));
+      double available = (double) pairs * SLICE_NANOS * Runtime.getRuntime().availableProcessors();
+      double deferred = (load.deferredNanos(feature) - deferredBefore) / available;
+      measured.add(new Round(without / pairs, with / pairs * (1 - deferred)));
     }
     load.requireEvidenceOf(feature);
     return new Result(feature, measured);

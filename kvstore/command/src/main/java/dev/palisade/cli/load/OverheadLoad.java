@@ -32,6 +32,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /**
  * The clusters, the collector of traces and the puts of {@link OverheadCommand}. Not thread-safe.
@@ -52,7 +53,11 @@ final class OverheadLoad implements AutoCloseable {
   private static final long SCRAPE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private record Target(PalisadeClient client, List<String> adminEndpoints) {}
+  /** The node's own thread, and those of OpenTelemetry's exporter and its HTTP client. */
+  private static final Pattern SENDERS_OF_TRACES =
+      Pattern.compile("traces|HttpClient|jdkhttp|pool-");
+
+  private record Target(PalisadeClient client, List<String> adminEndpoints, ThreadTimes senders) {}
 
   private final BenchKeys content = new BenchKeys(VALUE_BYTES, new Random(1));
   private final Deque<Runnable> closers = new ArrayDeque<>();
@@ -112,6 +117,14 @@ final class OverheadLoad implements AutoCloseable {
     return result.operationsPerSecond();
   }
 
+  /**
+   * The processor time that the nodes have spent on a feature outside of its slices, in
+   * nanoseconds: they make and send spans seconds after the calls.
+   */
+  long deferredNanos(Feature feature) throws IOException, InterruptedException {
+    return feature == Feature.traces ? target(Feature.nothing).senders.totalNanos() : 0;
+  }
+
   /** A feature that did no work would seem to cost nothing. */
   void requireEvidenceOf(Feature feature) {
     if (feature == Feature.traces && traceBytes.get() == 0) {
@@ -168,7 +181,8 @@ final class OverheadLoad implements AutoCloseable {
     closers.push(client::close);
     return new Target(
         client,
-        endpoints.stream().map(each -> client.status(each).adminEndpoint().orElseThrow()).toList());
+        endpoints.stream().map(each -> client.status(each).adminEndpoint().orElseThrow()).toList(),
+        new ThreadTimes(cluster, SENDERS_OF_TRACES));
   }
 
   @Override

@@ -4,13 +4,18 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.nodes.AdminPages;
+import dev.palisade.cli.nodes.NodeView;
+import dev.palisade.cli.nodes.PeakMemory;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.Changes;
 import dev.palisade.client.ClientClosedException;
 import dev.palisade.client.KeyRange;
+import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WatchOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,11 +37,13 @@ import picocli.CommandLine.Option;
       "Measure the time from the start of a put until a watcher has the change.",
       "",
       "Each watcher watches one key that begins with 'bench/watch/'; one client has 2,500 watchers."
+          + " Also shows the most memory that a node used, if its admin port is reachable."
           + " Exits with 1 if a watcher missed a change or got one twice."
     })
 public final class WatchBenchCommand implements Callable<Integer> {
   private static final int WATCHERS_OF_CLIENT = 2_500;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration SAMPLE_EVERY = Duration.ofSeconds(2);
 
   private final GlobalOptions options;
 
@@ -46,6 +53,13 @@ public final class WatchBenchCommand implements Callable<Integer> {
       defaultValue = "10000",
       description = "How many (default: ${DEFAULT-VALUE}).")
   private int watchers;
+
+  @Option(
+      names = "--watchers-per-key",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "How many watchers get each change (default: ${DEFAULT-VALUE}).")
+  private int watchersPerKey;
 
   @Option(
       names = "--rate",
@@ -80,14 +94,23 @@ public final class WatchBenchCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     if (watchers < 1 || rate < 1 || seconds < 1) {
       throw new IllegalArgumentException("--watchers, --rate and --seconds must be at least 1");
     }
     BenchCommand.check("--warm-up", warmUpSeconds, 0, 86_400);
+    if (watchersPerKey < 1 || watchers % watchersPerKey != 0) {
+      throw new IllegalArgumentException(
+          "--watchers-per-key is %d; expected a divisor of --watchers, %d"
+              .formatted(watchersPerKey, watchers));
+    }
     List<PalisadeClient> clients = new ArrayList<>();
     long puts = (long) rate * (warmUpSeconds + seconds);
-    try (PalisadeClient writer = newClient()) {
+    long changes = puts * watchersPerKey;
+    PeakMemory memory;
+    try (PalisadeClient writer = newClient();
+        AdminPages pages = AdminPages.open(options)) {
+      memory = new PeakMemory(pages, adminEndpoints(writer));
       long before = writer.put("bench/watch/start", "").revision();
       for (int i = 0; i < watchers; i++) {
         if (i % WATCHERS_OF_CLIENT == 0) {
@@ -98,20 +121,24 @@ public final class WatchBenchCommand implements Callable<Integer> {
             .watch(KeyRange.key(key(i)), WatchOptions.after(before))
             .subscribe(new Watcher());
       }
-      write(writer, puts);
+      Thread writing = Thread.ofPlatform().daemon().start(() -> write(writer, puts));
+      while (!writing.join(SAMPLE_EVERY)) {
+        memory.sample();
+      }
+      memory.sample();
       long deadline = System.nanoTime() + PATIENCE_NANOS;
-      while (arrived.get() < puts && System.nanoTime() - deadline < 0) {
+      while (arrived.get() < changes && System.nanoTime() - deadline < 0) {
         LockSupport.parkNanos(10_000_000);
       }
     } finally {
       clients.forEach(PalisadeClient::close);
     }
-    show(puts);
-    if (arrived.get() != puts || wrong.get() > 0) {
+    show(puts, memory);
+    if (arrived.get() != changes || wrong.get() > 0) {
       throw new CommandFailed(
           ExitCode.ERROR,
           "%,d of %,d changes arrived, %,d of them twice or out of order"
-              .formatted(arrived.get(), puts, wrong.get()));
+              .formatted(arrived.get(), changes, wrong.get()));
     }
     return ExitCode.OK;
   }
@@ -120,8 +147,14 @@ public final class WatchBenchCommand implements Callable<Integer> {
     return Connection.open(options);
   }
 
-  private static Bytes key(long number) {
-    return Bytes.of("bench/watch/" + number);
+  private List<String> adminEndpoints(PalisadeClient client) {
+    return NodeView.ask(client, options.endpoints()).stream()
+        .flatMap(view -> view.status().flatMap(NodeStatus::adminEndpoint).stream())
+        .toList();
+  }
+
+  private Bytes key(long number) {
+    return Bytes.of("bench/watch/" + number % (watchers / watchersPerKey));
   }
 
   /** Starts each put when it is due, whether or not earlier ones were answered. */
@@ -133,11 +166,11 @@ public final class WatchBenchCommand implements Callable<Integer> {
       for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
         LockSupport.parkNanos(left);
       }
-      var unused = writer.putAsync(key(i % watchers), Bytes.of(Long.toString(due)));
+      var unused = writer.putAsync(key(i), Bytes.of(Long.toString(due)));
     }
   }
 
-  private void show(long puts) {
+  private void show(long puts, PeakMemory memory) {
     double[] millis = {
       lags.getValueAtPercentile(50) / 1e6,
       lags.getValueAtPercentile(99) / 1e6,
@@ -151,16 +184,26 @@ public final class WatchBenchCommand implements Callable<Integer> {
                 .put("arrived", arrived.get())
                 .put("lag_p50_millis", millis[0])
                 .put("lag_p99_millis", millis[1])
-                .put("lag_max_millis", millis[2]),
+                .put("lag_max_millis", millis[2])
+                .put("heap_mib", memory.heapMib())
+                .put("resident_mib", memory.residentMib()),
         () ->
             String.format(
-                Locale.ROOT,
-                "%,d watchers, %,d puts a second: lag p50 %.1f ms, p99 %.1f ms, max %.1f ms%n",
-                watchers,
-                rate,
-                millis[0],
-                millis[1],
-                millis[2]));
+                    Locale.ROOT,
+                    "%,d watchers, %,d puts a second: lag p50 %.1f ms, p99 %.1f ms, max %.1f ms%n",
+                    watchers,
+                    rate,
+                    millis[0],
+                    millis[1],
+                    millis[2])
+                + describe(memory));
+  }
+
+  private static String describe(PeakMemory memory) {
+    return memory.heapMib() == 0
+        ? ""
+        : "a node used at most %d of %d MiB of heap, and %d MiB of resident memory\n"
+            .formatted(memory.heapMib(), memory.heapLimitMib(), memory.residentMib());
   }
 
   /** Accepts all changes, and counts those that arrive twice or out of order. */
