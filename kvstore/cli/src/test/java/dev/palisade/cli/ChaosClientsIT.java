@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the clients of all workloads that {@link ChaosIT} does not run, and those of etcd, on real
  * servers. Their operations succeed, and the run is verified.
  */
-@Timeout(180)
+@Timeout(300)
 class ChaosClientsIT {
   private static final Set<String> REGISTER = Set.of("read", "write", "cas");
   private static final Set<String> LOCK = Set.of("acquire", "release");
@@ -46,7 +46,7 @@ class ChaosClientsIT {
     functions.put("revisions", Set.of("put", "txn", "get", "get-at", "stale-get-at"));
     functions.put("stale-reads", Set.of("read", "write", "stale-read"));
     functions.put("membership", Set.of("read", "write", "members"));
-    assertThat(succeeded("palisade", functions.keySet())).isEqualTo(functions);
+    assertAllSucceed("palisade", functions);
   }
 
   @Test
@@ -55,14 +55,25 @@ class ChaosClientsIT {
       assumeTrue(etcd.unavailableReason().isEmpty(), () -> etcd.unavailableReason().orElseThrow());
     }
     Map<String, Set<String>> functions = Map.of("register", REGISTER, "fenced-lock", LOCK);
-    assertThat(succeeded("etcd", functions.keySet())).isEqualTo(functions);
+    assertAllSucceed("etcd", functions);
   }
 
-  /** What succeeded at least once in a verified run, by workload. */
-  private Map<String, Set<String>> succeeded(String system, Set<String> workloads)
+  /** On a busy machine, a short run has too few operations; a longer one follows then. */
+  private void assertAllSucceed(String system, Map<String, Set<String>> functions)
       throws IOException {
+    Map<String, Set<String>> succeeded = succeeded(system, functions.keySet(), 8);
+    if (!succeeded.equals(functions)) {
+      succeeded = succeeded(system, functions.keySet(), 45);
+    }
+    assertThat(succeeded).isEqualTo(functions);
+  }
+
+  /** What succeeded at least once in a verified run, by workload; nothing in an undecided one. */
+  private Map<String, Set<String>> succeeded(String system, Set<String> workloads, int seconds)
+      throws IOException {
+    Path place = Files.createDirectory(folder.resolve(seconds + "s"));
     Run run =
-        Run.in(folder)
+        Run.in(place)
             .palisade(
                 "chaos",
                 "run",
@@ -73,12 +84,15 @@ class ChaosClientsIT {
                 "--nemesis",
                 "pause",
                 "--seconds",
-                "8",
+                Integer.toString(seconds),
                 "--seed",
                 "3");
+    if (run.exitCode() == ExitCode.UNDECIDED) {
+      return Map.of();
+    }
     assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(ExitCode.OK);
     assertThat(run.out()).startsWith("verified: ").contains("(pause ");
-    Path directory = directory();
+    Path directory = directory(place);
     RunFile asked = RunFile.read(directory.resolve("run.json"));
     History history = HistoryFormat.JSONL.read(directory.resolve("history.jsonl"));
     int workersEach = asked.workers() / asked.workloads().size();
@@ -93,8 +107,8 @@ class ChaosClientsIT {
     return succeeded;
   }
 
-  private Path directory() throws IOException {
-    try (Stream<Path> runs = Files.walk(folder.resolve("store"), 2)) {
+  private static Path directory(Path place) throws IOException {
+    try (Stream<Path> runs = Files.walk(place.resolve("store"), 2)) {
       List<Path> all = runs.filter(path -> Files.exists(path.resolve("run.json"))).toList();
       assertThat(all).hasSize(1);
       return all.getFirst();

@@ -10,9 +10,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,8 +39,10 @@ class HealthIT {
     assertThat(palisade("cluster", "up", "--nodes", "3").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(palisade("put", "a", "1").exitCode()).isEqualTo(ExitCode.OK);
 
-    Run healthy = palisade("health");
-    assertThat(healthy.exitCode()).as(healthy.err()).isEqualTo(ExitCode.OK);
+    Run healthy =
+        Awaitility.await("all nodes are ready")
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> palisade("health"), run -> run.exitCode() == ExitCode.OK);
     Matcher metrics = METRICS.matcher(healthy.out());
     assertThat(metrics.results().count()).isEqualTo(3);
     metrics.reset();
@@ -51,9 +55,14 @@ class HealthIT {
     assertThat(puts).isPositive();
 
     assertThat(palisade("cluster", "kill", "2").exitCode()).isEqualTo(ExitCode.OK);
-    Run hurt = palisade("health");
-    assertThat(hurt.exitCode()).isEqualTo(ExitCode.UNHEALTHY);
-    assertThat(hurt.err()).contains("1 of 3 nodes not ready");
+    Awaitility.await("the others are ready again, even if node 2 led")
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(
+            () -> {
+              Run hurt = palisade("health");
+              assertThat(hurt.exitCode()).isEqualTo(ExitCode.UNHEALTHY);
+              assertThat(hurt.err()).contains("1 of 3 nodes not ready");
+            });
   }
 
   private static double valueOf(String text, String series) {
