@@ -49,7 +49,7 @@ public final class FormatSources {
   private static List<Path> sources(Path root) throws IOException {
     try (Stream<Path> all = Files.walk(root)) {
       return all.filter(path -> path.toString().endsWith(".java"))
-          .filter(path -> !path.toString().contains("/target/"))
+          .filter(path -> !("/" + root.relativize(path)).contains("/target/"))
           .sorted()
           .toList();
     }

@@ -81,7 +81,7 @@ public final class Campaign {
     Path inputs = emptyFolder("inputs");
     Path findings = emptyFolder("findings");
     List<byte[]> begin = new ArrayList<>(target.decoder().examples());
-    begin.addAll(Corpus.of(target).read());
+    begin.addAll(Corpus.allOf(target));
     for (int i = 0; i < begin.size(); i++) {
       Files.write(inputs.resolve("kept-" + i), begin.get(i));
     }
@@ -105,13 +105,13 @@ public final class Campaign {
       keepWhatReachesDifferentCode(inputs);
     }
     for (byte[] input : broken) {
-      Corpus.of(target).add(input);
+      Corpus.findingsOf(target).add(input);
       out.printf("  BROKEN by %s%n", HexFormat.of().formatHex(input));
     }
     if (!broken.isEmpty()) {
       out.printf(
           "  the reason is in %s; the input is in %s, so every build fails until it is repaired%n",
-          log.toAbsolutePath(), Corpus.of(target).file());
+          log.toAbsolutePath(), Corpus.findingsOf(target).file());
     }
     out.printf("  %s%n", lastProgress(log));
     return !broken.isEmpty();

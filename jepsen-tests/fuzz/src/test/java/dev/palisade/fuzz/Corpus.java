@@ -10,14 +10,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * The kept inputs of a target: a line of Base64 for each, the shortest first. They are those that
- * reach different code, and those that once broke a promise.
- */
+/** Kept inputs of a target: a line of Base64 for each, the shortest first. */
 record Corpus(Path file) {
   private static final Path FOLDER = Path.of("corpus");
 
-  /** The file of a target, from the folder of this module. */
+  /** The inputs that once broke a promise. A search only adds to them. */
+  static Corpus findingsOf(Target target) {
+    return new Corpus(FOLDER.resolve(target.key() + "-findings.txt"));
+  }
+
+  /** Both kinds of inputs. */
+  static List<byte[]> allOf(Target target) throws IOException {
+    List<byte[]> all = new ArrayList<>(findingsOf(target).read());
+    all.addAll(of(target).read());
+    return all;
+  }
+
+  /** The inputs that reach different code. A search replaces them. */
   static Corpus of(Target target) {
     return new Corpus(FOLDER.resolve(target.key() + ".txt"));
   }

@@ -38,7 +38,7 @@ class KeptInputsTest {
   @ParameterizedTest
   @EnumSource
   void noKeptInputBreaksAPromise(Target target) throws IOException {
-    for (byte[] input : Corpus.of(target).read()) {
+    for (byte[] input : Corpus.allOf(target)) {
       assertThatCode(() -> accepts(target, input)).doesNotThrowAnyException();
     }
   }
@@ -47,7 +47,7 @@ class KeptInputsTest {
   @EnumSource
   void noChangedInputBreaksAPromise(Target target) throws IOException {
     List<byte[]> inputs = new ArrayList<>(target.decoder().examples());
-    inputs.addAll(Corpus.of(target).read());
+    inputs.addAll(Corpus.allOf(target));
     Mutations mutations = new Mutations(inputs, SEED);
     int accepted = 0;
     for (int i = 0; i < CHANGES; i++) {
@@ -61,7 +61,10 @@ class KeptInputsTest {
     long bytes = 0;
     try (Stream<Path> files = Files.list(Path.of("corpus"))) {
       for (Path file : files.toList()) {
-        assertThat(Arrays.stream(Target.values()).map(target -> Corpus.of(target).file()))
+        assertThat(
+                Arrays.stream(Target.values())
+                    .flatMap(target -> Stream.of(Corpus.of(target), Corpus.findingsOf(target)))
+                    .map(Corpus::file))
             .contains(file);
         bytes += Files.size(file);
       }
