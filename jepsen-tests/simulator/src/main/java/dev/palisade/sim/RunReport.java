@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param comparisons comparisons of all replicas' states
  * @param applied the number of applied log entries
  * @param leaseNanos how long all leases of clients have lived, in total
+ * @param zombies holders of locks that wrote after their lease had expired, and were refused
  * @param faults by kind, in the order of their declaration
  */
 public record RunReport(
@@ -43,6 +44,7 @@ public record RunReport(
     long comparisons,
     long applied,
     long leaseNanos,
+    long zombies,
     Map<Fault.Kind, Integer> faults) {
   /**
    * What an oracle found.

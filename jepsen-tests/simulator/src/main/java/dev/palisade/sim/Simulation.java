@@ -160,6 +160,7 @@ public final class Simulation {
         world.counts().comparisons(),
         world.oracles().applied().lastIndex(),
         world.oracles().holders().leaseNanos(),
+        world.oracles().holders().zombies(),
         chaos.injected());
   }
 

@@ -46,6 +46,7 @@ final class StormReport {
         0,
         world.oracles().applied().lastIndex(),
         0,
+        0,
         Map.of());
   }
 }

@@ -24,6 +24,7 @@ public final class Totals {
   private long comparisons;
   private long applied;
   private double leaseHours;
+  private long zombies;
   private final EnumMap<Fault.Kind, Long> faults = new EnumMap<>(Fault.Kind.class);
 
   synchronized void add(RunReport run) {
@@ -43,6 +44,7 @@ public final class Totals {
     comparisons += run.comparisons();
     applied += run.applied();
     leaseHours += run.leaseNanos() / 3.6e12;
+    zombies += run.zombies();
     run.faults().forEach((kind, count) -> faults.merge(kind, (long) count, Long::sum));
   }
 
@@ -121,6 +123,11 @@ public final class Totals {
   /** How long all leases of clients have lived, in total. */
   public synchronized double leaseHours() {
     return leaseHours;
+  }
+
+  /** Holders of locks that wrote after their lease had expired, and were refused. */
+  public synchronized long zombies() {
+    return zombies;
   }
 
   /** Faults by kind, in the order of their declaration. */

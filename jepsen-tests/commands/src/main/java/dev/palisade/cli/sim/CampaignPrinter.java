@@ -66,6 +66,11 @@ final class CampaignPrinter {
         totals.snapshotsTaken(),
         totals.snapshotsInstalled());
     line(text, "leases", "%,.1f lease-hours", totals.leaseHours());
+    line(
+        text,
+        "zombies",
+        "%,d wrote after their lease had expired, and were refused",
+        totals.zombies());
     line(text, "memberships", "%,d changes done", totals.membershipsChanged());
     line(
         text,
@@ -165,6 +170,7 @@ final class CampaignPrinter {
         .put("entries", totals.applied())
         .put("leaders", totals.leaders())
         .put("leaseHours", totals.leaseHours())
+        .put("zombies", totals.zombies())
         .put("snapshotsTaken", totals.snapshotsTaken())
         .put("snapshotsInstalled", totals.snapshotsInstalled())
         .put("membershipChanges", totals.membershipsChanged())

@@ -2,6 +2,7 @@ package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.Call;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ final class OwnerCall extends Call {
 
   private final Consumer<Operation.Builder> request;
   private final Consumer<@Nullable Result> ended;
+  private Runnable fenced = () -> {};
 
   /**
    * @param ended gets the answer; null if the call failed or its outcome is unknown
@@ -27,6 +29,12 @@ final class OwnerCall extends Call {
     this.ended = ended;
   }
 
+  /** Also runs this if a fence refuses the call. */
+  OwnerCall whenFenced(Runnable action) {
+    fenced = action;
+    return this;
+  }
+
   @Override
   protected void fill(Operation.Builder operation) {
     request.accept(operation);
@@ -39,6 +47,9 @@ final class OwnerCall extends Call {
 
   @Override
   protected void refused(Error error) {
+    if (error.getCode() == ErrorCode.FENCED) {
+      fenced.run();
+    }
     ended.accept(null);
   }
 

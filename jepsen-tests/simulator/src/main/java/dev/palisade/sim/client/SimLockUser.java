@@ -119,18 +119,26 @@ public final class SimLockUser {
 
   private void send(
       Call.Kind kind, Consumer<Operation.Builder> request, Consumer<@Nullable Result> ended) {
+    send(call(kind, request, ended));
+  }
+
+  private void send(OwnerCall call) {
     busy++;
-    engine.add(
-        new OwnerCall(
-            kind,
-            now() + CALL_NANOS,
-            request,
-            result -> {
-              busy--;
-              // Not now: the engine is still ending other calls.
-              later(0, () -> ended.accept(result));
-            }));
+    engine.add(call);
     engine.flush();
+  }
+
+  private OwnerCall call(
+      Call.Kind kind, Consumer<Operation.Builder> request, Consumer<@Nullable Result> ended) {
+    return new OwnerCall(
+        kind,
+        now() + CALL_NANOS,
+        request,
+        result -> {
+          busy--;
+          // Not now: the engine is still ending other calls.
+          later(0, () -> ended.accept(result));
+        });
   }
 
   private void note(String what) {
@@ -318,11 +326,15 @@ public final class SimLockUser {
     }
     later(
         rng.around(tenure.ttlNanos / 6),
-        () ->
-            send(
-                Call.Kind.MUTATION,
-                operation -> operation.setPut(put),
-                _ -> work(tenure, writes - 1)));
+        () -> {
+          OwnerCall write =
+              call(
+                  Call.Kind.MUTATION,
+                  operation -> operation.setPut(put),
+                  _ -> work(tenure, writes - 1));
+          boolean isZombie = holders.hasExpired(tenure.lease);
+          send(isZombie ? write.whenFenced(() -> holders.zombieRefused(tenure.lease)) : write);
+        });
   }
 
   private static Guard.Builder guard(Tenure tenure) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,7 @@ public final class LeaseOracle {
   /** When each lease expired. */
   private final HashMap<Long, Long> expired = new HashMap<>();
 
+  private final TreeSet<Long> zombies = new TreeSet<>();
   private final HashMap<Long, Claim> claims = new HashMap<>();
   private final TreeMap<String, Holder> exclusive = new TreeMap<>();
 
@@ -100,6 +102,21 @@ public final class LeaseOracle {
       throw new Violation(
           Oracle.HOLDERS_KNOW, "lease %d has ended, but its holder %s".formatted(id, fault));
     }
+  }
+
+  /** Whether an entry has ended this lease because it was not renewed. */
+  public boolean hasExpired(long id) {
+    return expired.containsKey(id);
+  }
+
+  /** The holder of an expired lease has written with its token, and the fence has refused it. */
+  public void zombieRefused(long id) {
+    zombies.add(id);
+  }
+
+  /** How many holders wrote after their lease had expired, and were refused. */
+  public long zombies() {
+    return zombies.size();
   }
 
   /** How long all leases of clients have lived, in total. */
