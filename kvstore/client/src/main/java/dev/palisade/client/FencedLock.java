@@ -287,7 +287,8 @@ public final class FencedLock implements Lock {
     if (!lost.owner.isAlive()) {
       abandon(lost);
     } else if (hold == lost) {
-      CompletableFuture.delayedExecutor(OWNER_CHECK_MILLIS, TimeUnit.MILLISECONDS)
+      // Not on the common pool, whose threads may all wait for this lock.
+      CompletableFuture.delayedExecutor(OWNER_CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
           .execute(() -> watchOwnerOf(lost));
     }
   }

@@ -1,22 +1,24 @@
 package dev.palisade.cli.load;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.Lease;
 import dev.palisade.client.LeaseList;
+import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -27,6 +29,7 @@ final class LeaseLoad {
   private static final int GRANTS_AT_ONCE = 500;
   private static final int MEASURED_GRANTS = 2_000;
   private static final int WARM_UP_GRANTS = 5_000;
+  private static final long RETRY_MILLIS = 100;
   private static final long PUT_EVERY_NANOS = 5_000_000;
   private static final long LOOK_EVERY_NANOS = 20_000_000;
 
@@ -95,7 +98,7 @@ final class LeaseLoad {
     double idle = coreShare(process, seconds);
     List<CompletableFuture<Lease>> granted = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      granted.add(client.leases().grantAsync(USUAL));
+      granted.add(untilAdmitted(() -> client.leases().grantAsync(USUAL)));
       if (i % GRANTS_AT_ONCE == 0) {
         granted.getLast().join();
       }
@@ -105,7 +108,7 @@ final class LeaseLoad {
     long lost = leases.stream().filter(lease -> !lease.isHeld()).count();
     leases.stream().map(Lease::closeAsync).toList().forEach(CompletableFuture::join);
     if (lost > 0) {
-      throw new IllegalStateException(lost + " of " + count + " leases were lost");
+      throw new CommandFailed(ExitCode.ERROR, lost + " of " + count + " leases were lost");
     }
     return new Share(idle, busy);
   }
@@ -141,14 +144,18 @@ final class LeaseLoad {
     long each = (System.nanoTime() - start) / MEASURED_GRANTS;
     client.leases().list().forEach(lease -> client.leases().revokeAsync(lease.lease()).join());
     long end = System.nanoTime() + 2 * each * count + TimeUnit.SECONDS.toNanos(5);
-    grantUntil(count, end);
+    long last = grantUntil(count, end);
     if (end - System.nanoTime() < 0) {
-      throw new IllegalStateException("the machine is too busy: the first leases ended too early");
+      throw new CommandFailed(
+          ExitCode.ERROR, "the machine is too busy: the first leases ended too early");
     }
     LockSupport.parkNanos(end - System.nanoTime());
     isOver.set(false);
     Histogram meanwhile = histogram();
     puts = CompletableFuture.runAsync(() -> put(meanwhile, isOver));
+    while (client.leases().state(last).isPresent()) { // Cheaper than a list.
+      LockSupport.parkNanos(LOOK_EVERY_NANOS);
+    }
     awaitNoLeases();
     long gone = System.nanoTime() - end;
     isOver.set(true);
@@ -156,28 +163,36 @@ final class LeaseLoad {
     return new Ending(gone, before, meanwhile);
   }
 
-  private void grantUntil(int count, long endNanos) throws InterruptedException {
-    AtomicLong granted = new AtomicLong();
+  /** Returns the id of the last lease. */
+  private long grantUntil(int count, long endNanos) throws InterruptedException {
     Semaphore room = new Semaphore(GRANTS_AT_ONCE);
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < count; i++) {
-        room.acquire();
-        threads.execute(
-            () -> {
-              long left = Math.max(1_000_000, endNanos - System.nanoTime());
-              try {
-                client.leases().grantUnrenewed(Duration.ofNanos(left));
-                granted.incrementAndGet();
-              } finally {
-                room.release();
-              }
-            });
-      }
+    List<CompletableFuture<Long>> granted = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      room.acquire();
+      granted.add(
+          untilAdmitted(() -> client.leases().grantUnrenewedAsync(timeUntil(endNanos)))
+              .whenComplete((_, _) -> room.release()));
     }
-    if (granted.get() < count) {
-      throw new IllegalStateException(
-          "the store granted only " + granted + " of " + count + " leases");
-    }
+    return granted.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
+  }
+
+  private static Duration timeUntil(long endNanos) {
+    return Duration.ofNanos(Math.max(1_000_000, endNanos - System.nanoTime()));
+  }
+
+  /** A leader refuses a part of a burst, especially before its JVM has compiled the code. */
+  private static <T> CompletableFuture<T> untilAdmitted(Supplier<CompletableFuture<T>> call) {
+    // Not on the common pool: on two cores, the puts take its only thread.
+    Executor later =
+        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+    return call.get()
+        .exceptionallyComposeAsync(
+            failure ->
+                failure instanceof OverloadedException
+                        || failure.getCause() instanceof OverloadedException
+                    ? untilAdmitted(call)
+                    : CompletableFuture.failedFuture(failure),
+            later);
   }
 
   private void put(Histogram latencies, AtomicBoolean isOver) {
@@ -185,8 +200,7 @@ final class LeaseLoad {
     while (!isOver.get()) {
       long start = System.nanoTime();
       all.add(
-          client
-              .putAsync(KEY, KEY)
+          untilAdmitted(() -> client.putAsync(KEY, KEY))
               .thenRun(() -> latencies.recordValue(System.nanoTime() - start)));
       LockSupport.parkNanos(PUT_EVERY_NANOS);
     }

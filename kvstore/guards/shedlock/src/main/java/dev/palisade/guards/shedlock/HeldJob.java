@@ -39,8 +39,9 @@ final class HeldJob implements SimpleLock {
             });
   }
 
+  /** For tasks that do not block. Jobs could keep all threads of the common pool busy. */
   private static Executor after(Duration delay) {
-    return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
+    return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
   }
 
   private void end() {
