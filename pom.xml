@@ -76,6 +76,8 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- See the profile short-lived. -->
     <jvm.flags.tests/>
+    <!-- The profile full gives the random tests more seeds. -->
+    <tests.sizes/>
     <!-- "check" refuses unformatted sources, "write" formats them: scripts/format. -->
     <format.mode>check</format.mode>
     <format.skip>false</format.skip>
@@ -576,7 +578,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${jvm.flags} ${jvm.flags.tests}</argLine>
+            <argLine>${jvm.flags} ${jvm.flags.tests} ${tests.sizes}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -586,7 +588,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${jvm.flags} ${jvm.flags.tests}</argLine>
+            <argLine>${jvm.flags} ${jvm.flags.tests} ${tests.sizes}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -712,6 +714,7 @@
       <properties>
         <lint.tests>${lint.plugin}</lint.tests>
         <excludedGroups/>
+        <tests.sizes>-Dmutants=all -Dsim.seeds=300 -Dsim.repeated.seeds=8 -Dsim.detected.seeds=8 -Dlog.seeds=4 -Draft.runs=8000 -Dpalisade.agreement.histories=50000 -Dpalisade.nil.histories=1500</tests.sizes>
       </properties>
     </profile>
     <!-- Without Error Prone, for builds that only want the program: -Dlint.skip. -->

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the first seed.
  */
 class AgreementTest {
-  private static final int HISTORIES = Integer.getInteger("palisade.agreement.histories", 50_000);
+  private static final int HISTORIES = Integer.getInteger("palisade.agreement.histories", 15_000);
   private static final long SEED = Long.getLong("palisade.agreement.seed", 1);
   private static final List<Algorithm> COMPARED =
       List.of(

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dpalisade.nil.seed} the first seed.
  */
 class NilReadAgreementTest {
-  private static final int HISTORIES = Integer.getInteger("palisade.nil.histories", 1500);
+  private static final int HISTORIES = Integer.getInteger("palisade.nil.histories", 600);
   private static final long SEED = Long.getLong("palisade.nil.seed", 1);
   private static final long MOST_TOKEN = 12;
 

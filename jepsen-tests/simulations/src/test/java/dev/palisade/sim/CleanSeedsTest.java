@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The unchanged product violates no guarantee, whatever goes wrong. */
 class CleanSeedsTest {
   private static final int JOBS = Math.max(1, Runtime.getRuntime().availableProcessors());
-  private static final int SEEDS = Integer.getInteger("sim.seeds", 120);
+  private static final int SEEDS = Integer.getInteger("sim.seeds", 60);
 
   @Test
   void nothingBreaksUnderEverything() throws InterruptedException {
@@ -37,6 +37,9 @@ class CleanSeedsTest {
     campaign.run(1, 1 + SEEDS / 20, JOBS, () -> false);
     assertClean(campaign, profile);
     assertThat(campaign.totals().operations()).isPositive();
+    if (profile == Profile.LEASES) {
+      assertThat(campaign.totals().zombies()).as("holders that wrote too late").isPositive();
+    }
   }
 
   /** Such a run is long, because a new leader does not hand over for a minute. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Detectors only observe: as long as no leader hands over, a run is the same with and without them.
  */
 class DetectorsChangeNothingTest {
-  private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 8);
+  private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 3);
 
   @Test
   void aRunHasTheSameEventsWithAndWithoutDetectors() {

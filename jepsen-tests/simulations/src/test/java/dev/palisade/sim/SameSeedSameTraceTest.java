@@ -6,7 +6,7 @@ import dev.palisade.sim.fault.Profile;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameTraceTest {
-  private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 6);
+  private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 3);
 
   /** One run has a listener and the other has none, which must change nothing. */
   @Test
@@ -20,7 +20,7 @@ class SameSeedSameTraceTest {
 
   @Test
   void theTraceIsTheSameTextByteForByte() {
-    for (long seed = 1; seed <= 3; seed++) {
+    for (long seed = 1; seed <= SEEDS / 2; seed++) {
       assertThat(trace(seed)).as("seed %d", seed).isEqualTo(trace(seed)).isNotEmpty();
     }
   }

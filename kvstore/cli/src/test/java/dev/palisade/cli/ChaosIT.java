@@ -89,6 +89,7 @@ class ChaosIT {
   /** While it starts, and amid faults. */
   @ParameterizedTest
   @CsvSource({"TERM,starting", "INT,disturbed"})
+  @Tag("slow")
   void interruptedItWritesWhatIsKnownAndLeavesNothing(String signal, String moment)
       throws Exception {
     assumeFalse(

@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class DemoIT {
   }
 
   @Test
+  @Tag("slow")
   void ctrlCLeavesNothingBehindEither() throws Exception {
     assumeFalse(
         Interrupts.areIgnored(), "this run was started with SIGINT ignored, as shells do by &");
@@ -56,6 +58,7 @@ class DemoIT {
   }
 
   @Test
+  @Tag("slow")
   void aWatchedDemoServesTheConsoleAndItsNodesEndIfItIsKilled() throws Exception {
     Process demo = start("--watch");
     Matcher address =

@@ -26,6 +26,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ class FencesAcrossFaultsIT {
   private static final String KEY = "guarded/1";
 
   @Test
+  @Tag("slow")
   void deadTokensStayDeadAfterALeaderIsKilledAndAfterAllAreRestarted() throws Exception {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3);
         PalisadeClient client =

@@ -149,6 +149,7 @@ class ProcessBytesIT {
     builder.environment().put("LC_ALL", "C");
     builder.environment().put("PATH", "/usr/bin:/bin");
     builder.environment().put("PALISADE_BUILD", "never");
+    builder.environment().put("PALISADE_JVM", System.getenv().getOrDefault("PALISADE_JVM", ""));
     builder.environment().put("PALISADE_JAVA", System.getProperty("java.home"));
     builder.environment().put("PALISADE_ENDPOINTS", endpoint);
     Process process = builder.start();

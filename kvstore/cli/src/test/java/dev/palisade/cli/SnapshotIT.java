@@ -213,6 +213,7 @@ class SnapshotIT {
   }
 
   @Test
+  @Tag("slow")
   void oneNodesDataBeginsANewClusterOfOne() throws Exception {
     Run.Place place = Run.in(folder);
     FenceToken oldToken;

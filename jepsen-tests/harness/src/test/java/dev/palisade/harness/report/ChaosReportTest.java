@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class ChaosReportTest {
   }
 
   @Test
+  @Tag("slow")
   void manyOperationsAreDrawnZoomedInAndOut() throws Exception {
     Path page = page(new RunDirectories.Shape(9, 440, 45, 5, PER_SECOND, false));
     assertThat(Files.size(page))

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An oracle detects each mutant. A build runs one mutant for each package; {@code -Dmutants=all}
+ * An oracle detects each mutant. A build runs one mutant for each module; {@code -Dmutants=all}
  * runs them all. Each names a seed that reveals it; if that seed no longer does, because the
  * sources have changed, the test tries seeds from 1 on.
  */
@@ -26,25 +26,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MutantsTest {
   private static final long MOST_SEEDS = 3_000;
 
-  /** All of them, or the one with the lowest seed for each package. */
+  /** All of them, or the one with the lowest seed for each module. */
   static Collection<Mutant> chosen() {
     if (System.getProperty("mutants", "").equals("all")) {
       return Mutant.all();
     }
-    TreeMap<String, Mutant> byPackage = new TreeMap<>();
+    TreeMap<String, Mutant> byModule = new TreeMap<>();
     for (Mutant mutant : Mutant.all()) {
       if (mutant.seed() > 0) {
-        byPackage.merge(
-            packageOf(mutant.edits().getFirst().file()),
+        byModule.merge(
+            moduleOf(mutant.edits().getFirst().file()),
             mutant,
             (one, other) -> other.seed() < one.seed() ? other : one);
       }
     }
-    return byPackage.values();
+    return byModule.values();
   }
 
-  private static String packageOf(String file) {
-    return file.substring(0, file.lastIndexOf('/'));
+  /** For example {@code raft} or {@code kv/edge}. */
+  private static String moduleOf(String file) {
+    return file.replaceFirst("dev/palisade/((?:kv/)?\\w+)/.*", "$1");
   }
 
   @ParameterizedTest

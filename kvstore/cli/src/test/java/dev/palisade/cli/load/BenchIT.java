@@ -21,6 +21,7 @@ class BenchIT {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   @Test
+  @Tag("slow")
   void putsAreMeasuredOnAThrowAwayCluster() {
     int exitCode =
         bench("put", "--in-flight=1,32", "--seconds=1", "--warm-up=1", "--keys=100", "--json");

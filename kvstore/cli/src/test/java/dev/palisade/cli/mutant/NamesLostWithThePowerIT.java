@@ -52,6 +52,7 @@ class NamesLostWithThePowerIT {
   }
 
   @Test
+  @Tag("slow")
   void aNodeHasEverythingAgain() throws Exception {
     assertThat(keysAfterPowerLoss(MutantHome.original(), START)).isEqualTo(KEYS);
   }

@@ -29,7 +29,7 @@ class RandomRunsTest {
   @Test
   void safetyHoldsThroughoutAndTheClusterGetsOnOnceTheWorldHeals() {
     long firstSeed = Long.getLong("raft.seed", 1);
-    int runs = Integer.getInteger("raft.runs", 4_000);
+    int runs = Integer.getInteger("raft.runs", 2_000);
     int actions = Integer.getInteger("raft.actions", 500);
     TreeMap<String, Integer> seen = new TreeMap<>();
     for (long seed = firstSeed; seed < firstSeed + runs; seed++) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,10 +21,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CrashPointsTest {
   private static final int STEPS = 40;
 
-  /** Seeds of the runs: 1 to 4, or the one given by {@code -Dseed=}. */
+  /** Seeds of the runs: 1 to {@code -Dlog.seeds=}, or the one given by {@code -Dseed=}. */
   static List<Long> seeds() {
     Long only = Long.getLong("seed");
-    return only != null ? List.of(only) : List.of(1L, 2L, 3L, 4L);
+    return only != null
+        ? List.of(only)
+        : LongStream.rangeClosed(1, Long.getLong("log.seeds", 2)).boxed().toList();
   }
 
   @ParameterizedTest

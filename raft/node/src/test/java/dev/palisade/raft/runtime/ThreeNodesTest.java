@@ -113,7 +113,7 @@ class ThreeNodesTest {
           cluster.running().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
       cluster.stop(behind);
       List<String> expected = new ArrayList<>();
-      for (int i = 0; i < 400; i++) {
+      for (int i = 0; i < 150; i++) { // More than the log keeps in memory.
         String command = i + "-" + "x".repeat(100_000);
         expected.add(command);
         cluster.propose(command);
