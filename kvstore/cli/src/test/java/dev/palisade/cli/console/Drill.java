@@ -65,7 +65,7 @@ record Drill(String name, Injection injection, List<String> signs) {
             "overload",
             Drill::overload,
             List.of(
-                "(The cluster is overloaded|The leader changes again and again)\\s+.*Reduce the load")),
+                "(is overloaded|changes again and again|are overloaded or frozen)\\W+.*Reduce the load")),
         new Drill(
             "stale-holder",
             Drill::staleHolder,

@@ -6,6 +6,7 @@ import { failures, leader, nodes, now, quantile, leaderships, store, total } fro
 const SLOW_DISK_SECONDS = 0.2;
 const RECENT_MILLIS = 60_000;
 const MANY_LEADERS = 4;
+const OF_THE_NETWORK = ["down", "network", "link"];
 
 const names = (all) => all.map((each) => (each.id ? `node ${each.id}` : each.endpoint)).join(", ");
 
@@ -19,14 +20,14 @@ export function health(isLost) {
   const silent = all.filter((each) => !each.answers);
   const leads = leader();
   const leaders = leaderships().filter((each) => each.from > now() - RECENT_MILLIS).length;
-  if (silent.length === 0 && leaders >= MANY_LEADERS && failures().length === 0) {
-    const many = `${leaders} new leaders within a minute, and all nodes run`;
-    return failing() ? bad("The leader changes again and again",
-      `${many}${failing()}. They are probably too busy to hear each other in time. Reduce the ` +
-        "load, or the size of values, and look at processors, disks and network.")
-      : warn("The leader changes again and again",
-        `${many}. Unless you moved the leadership yourself, they do not hear each other in time. ` +
-          "Reduce the load, if there is much, and look at processors, disks and network.");
+  // An overload delays messages, so a failure of the network may only be its symptom.
+  const cause = failures().find((each) => !OF_THE_NETWORK.includes(each.kind));
+  if (silent.length === 0 && leaders >= MANY_LEADERS && !cause) {
+    return (failing() ? bad : warn)("The leader changes again and again",
+      `${leaders} new leaders within a minute, and all nodes run${failing()}. Unless you moved ` +
+        "the leadership yourself, they are too busy to hear each other in time, or the network " +
+        "fails. Reduce the load, or the size of values, and look at processors, disks and network." +
+        failures().slice(0, 1).map((each) => ` The nodes observe: ${each.sentence}.`).join(""));
   }
   if (!leads) {
     return withoutLeader(voters, silent);
@@ -39,12 +40,12 @@ export function health(isLost) {
       `${capital(names(silent))} ${silent.length > 1 ? "do" : "does"} not answer`,
       `For ${since}. The cluster still works; ${spare > 0
         ? `it can lose ${spare} more.` : "if one more node fails, it accepts no writes."} ` +
-        (silent.every((each) => each.problem === "no answer in time")
+        (silent.every(isLate)
           ? "It accepts connections, so its process is frozen, or the network loses its answers. " +
             "Look for a stopped process, a long garbage collection, or swapping."
           : "Look at the log of the node, and start it again."));
   }
-  const failure = failures()[0];
+  const failure = cause ?? (overloaded() >= 1 ? null : failures()[0]);
   if (failure) return observed(failure, all);
   if (overloaded() >= 1) {
     return warn("The cluster is overloaded",
@@ -71,6 +72,8 @@ export function health(isLost) {
       `. All ${all.length} nodes answer; ${spare === 0 ? "none" : spare} of them may fail.`,
   };
 }
+
+const isLate = (node) => node.problem === "no answer in time";
 
 const perSecond = (name) => store.seconds.slice(-4, -1).reduce((sum, each) => sum + each[name], 0) / 3;
 
@@ -99,8 +102,11 @@ function withoutLeader(voters, silent) {
   if (voters.length - missing.length < majority(voters.length)) {
     return bad("No leader: the cluster accepts no writes",
       `${capital(names(missing))} ${missing.length > 1 ? "do" : "does"} not answer, and ` +
-        `${majority(voters.length)} of ${voters.length} voters are needed. Start them again, or ` +
-        "check the network between the nodes.");
+        `${majority(voters.length)} of ${voters.length} voters are needed. ` +
+        (missing.every(isLate)
+          ? "They accept connections, so they are overloaded or frozen, or the network loses their " +
+            "answers. Reduce the load, and look at processors, memory and network."
+          : "Start them again, or check the network between the nodes."));
   }
   return bad("Electing a leader", "Writes wait until a majority agrees. This takes a moment.");
 }
