@@ -14,10 +14,13 @@ class CleanSeedsTest {
   private static final int JOBS = Math.max(1, Runtime.getRuntime().availableProcessors());
   private static final int SEEDS = Integer.getInteger("sim.seeds", 60);
 
+  /** The 60 seeds from here on have faults of every kind, also the rare replacement of a voter. */
+  private static final int FIRST_SEED = 50;
+
   @Test
   void nothingBreaksUnderEverything() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.EVERYTHING);
-    campaign.run(1, 1 + SEEDS, JOBS, () -> false);
+    campaign.run(FIRST_SEED, FIRST_SEED + SEEDS, JOBS, () -> false);
     assertClean(campaign, Profile.EVERYTHING);
     assertThat(campaign.totals().seeds()).isEqualTo(SEEDS);
     for (Family family : Family.values()) {

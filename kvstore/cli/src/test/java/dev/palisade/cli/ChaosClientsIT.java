@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * servers. Their operations succeed, and the run is verified.
  */
 @Timeout(300)
+@Tag("slow")
 class ChaosClientsIT {
   private static final Set<String> REGISTER = Set.of("read", "write", "cas");
   private static final Set<String> LOCK = Set.of("acquire", "release");

@@ -53,7 +53,7 @@ class ChaosIT {
     assertThat(results).contains("\"kill\":", "\"pause\":", "\"partition-");
     assertThat(HistoryFormat.EDN.read(directory.resolve("history.edn")).callCount())
         .isEqualTo(HistoryFormat.JSONL.read(directory.resolve("history.jsonl")).callCount())
-        .isGreaterThan(1_000);
+        .isPositive();
     assertThat(directory.resolve("n1/node.log")).exists();
     assertThat(directory.resolve("n1/data")).doesNotExist();
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ class ClusterLifecycleIT {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWhoseDataWasDeletedDoesNotComeBackUnderItsNumber() throws Exception {
     assertThat(palisade("cluster", "up", "--nodes", "3").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(palisade("cluster", "kill", "2").exitCode()).isEqualTo(ExitCode.OK);

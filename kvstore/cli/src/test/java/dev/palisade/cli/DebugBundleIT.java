@@ -17,12 +17,14 @@ import java.util.zip.ZipFile;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The debug bundle of a cluster with a dead node. */
 @Timeout(180)
+@Tag("slow")
 class DebugBundleIT {
   @TempDir private Path folder = Path.of("");
 

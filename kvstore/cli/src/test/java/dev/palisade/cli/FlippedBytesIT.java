@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.rocksdb.RocksDB;
@@ -45,6 +46,7 @@ import org.rocksdb.RocksDBException;
  * chooses other places.
  */
 @Timeout(1800)
+@Tag("slow")
 class FlippedBytesIT {
   private static final int TRIALS = Integer.getInteger("palisade.flips", 1);
   private static final String MORE = "only with -Dpalisade.flips=20; the simulator flips such bits";

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +98,7 @@ class ProcessBytesIT {
   }
 
   @Test
+  @Tag("slow")
   void namesOfFilesNeedNoUtf8LocaleEither() throws Exception {
     assertThat(shell("printf x > dé; $P put file --file dé && $P get file").out()).endsWith("x");
   }
@@ -120,6 +122,7 @@ class ProcessBytesIT {
   }
 
   @Test
+  @Tag("slow")
   void whatIsStoredIsForItsOwnerAloneWhateverTheUmask() throws Exception {
     assertThat(shell("umask 0; $P put p v && $P snapshot now && $P snapshot save b").exitCode())
         .isZero();

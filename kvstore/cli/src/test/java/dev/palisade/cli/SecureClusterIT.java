@@ -17,12 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with TLS as processes; commands find their certificate in its folder. */
 @Timeout(300)
+@Tag("slow")
 class SecureClusterIT {
   private static final String USED = "using the changed certificates";
 
@@ -90,7 +92,9 @@ class SecureClusterIT {
           .atMost(Duration.ofSeconds(60))
           .until(() -> timesUsed(node.number()) >= times);
     }
-    ok("status"); // A new connection to each node.
+    Awaitility.await("a new connection reaches each node") // A busy machine may have an election.
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> ok("status"));
   }
 
   private static String[] concat(String first, String second, String... more) {

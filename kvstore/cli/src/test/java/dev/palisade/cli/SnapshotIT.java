@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots and backups of real nodes. */
 @Timeout(600)
+@Tag("slow")
 class SnapshotIT {
   private static final Duration START = Duration.ofSeconds(30);
   private static final int KEYS = 10_000;
@@ -52,7 +53,6 @@ class SnapshotIT {
   @TempDir Path folder;
 
   @Test
-  @Tag("slow")
   void aNodeFarBehindIsCaughtUpByASnapshotWhileClientsGoOn() throws Exception {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
@@ -213,7 +213,6 @@ class SnapshotIT {
   }
 
   @Test
-  @Tag("slow")
   void oneNodesDataBeginsANewClusterOfOne() throws Exception {
     Run.Place place = Run.in(folder);
     FenceToken oldToken;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class FolderDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void noFileThatIsCutEndsInAnythingElseEither() throws IOException {
     for (Path file : files()) {
       byte[] content = Files.readAllBytes(whole.resolve(file));
@@ -89,6 +91,7 @@ class FolderDamageTest {
   }
 
   @Test
+  @Tag("slow")
   void noFolderInPlaceOfAFileEndsInAnythingElseEither() throws IOException {
     for (Path file : files()) {
       check(

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * It must not need more heap than docs/operations.md says.
  */
 @Isolated("measures what the whole heap holds")
+@Tag("slow")
 class LimitsFitTheHeapTest {
   /** The share of the state machine in docs/operations.md. */
   private static final long SHARE_BYTES = 53L << 20;

@@ -59,6 +59,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -323,6 +324,7 @@ class RolesOnEveryCallTest {
   }
 
   @Test
+  @Tag("slow")
   void aPasswordIsCheckedOffTheThreadThatServesClients() throws Exception {
     byte[] salt = new byte[16];
     byte[] hash =

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +50,7 @@ class ByteFlipTest {
   }
 
   @Test
+  @Tag("slow")
   void everyFlipInALogThatLostPowerIsMendedOrLosesAtMostTheLastFlush() throws IOException {
     LogModel confirmedByMarks = model.copy();
     run.stage(null, List.of(Records.entry(9, 4, "f"), Records.entry(10, 4, "g")));
