@@ -47,7 +47,10 @@ class EvictionHookTest {
       cluster
           .node(first)
           .transferLeadership(TransferLeadershipRequest.newBuilder().setTo(next.value()).build());
-      assertThat(state(cluster, evicted)).startsWith("called by " + first);
+      Awaitility.await("the new leader, which looks twice a second, leaves the call to the old one")
+          .during(Duration.ofSeconds(3))
+          .atMost(Duration.ofSeconds(15))
+          .until(() -> state(cluster, evicted).startsWith("called by " + first));
       Files.createFile(folder.resolve("go"));
       await("the answer", () -> state(cluster, evicted).startsWith("answered with exit code 0"));
 
@@ -77,12 +80,14 @@ class EvictionHookTest {
                         .setKey(key(evicted))
                         .setValue(ByteString.copyFromUtf8("decided\nit hangs"))
                         .build()));
-    cluster.atLeader(
-        leader ->
-            cluster
-                .node(leader)
-                .changeMembership(
-                    ChangeMembershipRequest.newBuilder().addRemove(evicted.value()).build()));
+    ChangeMembershipRequest removal =
+        ChangeMembershipRequest.newBuilder().addRemove(evicted.value()).build();
+    // A new cluster first raises its feature level, which is a change of the membership too.
+    Awaitility.await("the removal")
+        .atMost(Duration.ofSeconds(30))
+        .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("is in progress"))
+        .untilAsserted(
+            () -> cluster.atLeader(leader -> cluster.node(leader).changeMembership(removal)));
   }
 
   private static String state(ServerCluster cluster, NodeId evicted) {
