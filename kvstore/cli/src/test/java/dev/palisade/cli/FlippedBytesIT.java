@@ -364,9 +364,7 @@ class FlippedBytesIT {
     long done = 0;
     List<PalisadeClient> clients = new ArrayList<>();
     try {
-      for (String endpoint : endpoints) {
-        clients.add(PalisadeClient.builder().endpoints(endpoint).build());
-      }
+      endpoints.forEach(each -> clients.add(PalisadeClient.builder().endpoints(each).build()));
       while (!stopping.get()) {
         Pace.pause();
         int key = random.nextInt(CONSTANTS);
