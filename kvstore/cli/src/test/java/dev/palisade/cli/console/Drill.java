@@ -1,5 +1,6 @@
 package dev.palisade.cli.console;
 
+import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -28,8 +30,10 @@ record Drill(String name, Injection injection, List<String> signs) {
   }
 
   private static final String MARKER = "a value to damage";
-  private static final int LARGE_BYTES = 200_000;
-  private static final int MOST_IN_FLIGHT = 200;
+  private static final int BURST = 4_000;
+  private static final int BURST_EVERY_MILLIS = 100;
+  private static final WriteOptions IMPATIENT =
+      WriteOptions.none().withTimeout(Duration.ofMillis(200));
 
   static List<Drill> all() {
     return List.of(
@@ -111,12 +115,16 @@ record Drill(String name, Injection injection, List<String> signs) {
     return node;
   }
 
+  /** Small calls: large ones would overload the proxies of the harness, and so the network. */
   private static int overload(Stage stage) {
-    String value = "x".repeat(LARGE_BYTES);
-    for (int i = 0; i < MOST_IN_FLIGHT; i++) {
-      String key = "big/" + i;
-      stage.repeat(1, () -> stage.client().put(key, value));
-    }
+    Bytes key = Bytes.of("small");
+    stage.repeat(
+        BURST_EVERY_MILLIS,
+        () -> {
+          for (int i = 0; i < BURST; i++) {
+            var unused = stage.client().putAsync(key, key, IMPATIENT);
+          }
+        });
     return 0;
   }
 
