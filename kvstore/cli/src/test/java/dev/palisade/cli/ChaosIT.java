@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChaosIT {
   private static final String WORKLOADS = "fenced-register,bank";
   private static final int FEWEST_PAUSES = 10;
+  private static final int FEWEST_CALLS = 1_000;
   private static final Pattern PAUSES =
       Pattern.compile(
           "(\\d+) pauses past the end of the grant; of (\\d+) writes with the old token");
@@ -42,18 +43,16 @@ class ChaosIT {
 
   @Test
   void partitionsKillsAndPausesAreOutlivedAndVerified() throws Exception {
-    Process run = start("--nemesis", "partition,kill,pause", "--seconds", "25", "--seed", "1");
-    assertThat(run.waitFor(150, TimeUnit.SECONDS)).as("the run ends").isTrue();
-    assertThat(output()).as(errors()).startsWith("verified: fenced-register, bank on palisade");
-    assertThat(run.exitValue()).isEqualTo(ExitCode.OK);
-    assertThat(nodesLeft()).isEmpty();
-    Path directory = directory();
+    Path directory = verifiedRun(25);
+    if (callsOf(directory) <= FEWEST_CALLS) { // A busy machine needs longer for as many.
+      directory = verifiedRun(75);
+    }
     assertThat(directory.resolve("report.html")).isNotEmptyFile();
     String results = Files.readString(directory.resolve("results.json"));
     assertThat(results).contains("\"kill\":", "\"pause\":", "\"partition-");
     assertThat(HistoryFormat.EDN.read(directory.resolve("history.edn")).callCount())
-        .isEqualTo(HistoryFormat.JSONL.read(directory.resolve("history.jsonl")).callCount())
-        .isPositive();
+        .isEqualTo(callsOf(directory))
+        .isGreaterThan(FEWEST_CALLS);
     assertThat(directory.resolve("n1/node.log")).exists();
     assertThat(directory.resolve("n1/data")).doesNotExist();
 
@@ -62,6 +61,20 @@ class ChaosIT {
     assertThat(again.out()).startsWith("verified: ");
     Run report = Run.in(folder).palisade("chaos", "report", directory.toString());
     assertThat(report.out().strip()).isEqualTo(directory.resolve("report.html").toString());
+  }
+
+  private Path verifiedRun(int seconds) throws Exception {
+    Process run =
+        start("--nemesis", "partition,kill,pause", "--seconds", "" + seconds, "--seed", "1");
+    assertThat(run.waitFor(150, TimeUnit.SECONDS)).as("the run ends").isTrue();
+    assertThat(output()).as(errors()).startsWith("verified: fenced-register, bank on palisade");
+    assertThat(run.exitValue()).isEqualTo(ExitCode.OK);
+    assertThat(nodesLeft()).isEmpty();
+    return directory();
+  }
+
+  private static int callsOf(Path run) throws IOException {
+    return HistoryFormat.JSONL.read(run.resolve("history.jsonl")).callCount();
   }
 
   /** A busy machine may do too few operations in this time: then runs again, for longer. */
@@ -152,7 +165,7 @@ class ChaosIT {
   private Path directory() throws IOException {
     Path parent = folder.toRealPath().resolve("store").resolve("fenced-register+bank");
     try (Stream<Path> runs = Files.list(parent)) {
-      return runs.findFirst().orElseThrow();
+      return runs.max(Path::compareTo).orElseThrow(); // Their names are times.
     }
   }
 
