@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The probes of one lease, all of which must succeed. Immutable. */
-record Probes(List<LeaseProbe> all) implements LeaseProbe {
+record Probes(List<LeaseProbe> all) {
   static final Probes NONE = new Probes(List.of());
 
   Probes and(LeaseProbe another) {
@@ -13,8 +13,7 @@ record Probes(List<LeaseProbe> all) implements LeaseProbe {
     return new Probes(List.copyOf(more));
   }
 
-  @Override
-  public boolean isHealthy() {
+  boolean isHealthy() {
     return all.stream().allMatch(Probes::succeeds);
   }
 

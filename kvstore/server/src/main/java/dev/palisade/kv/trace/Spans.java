@@ -41,7 +41,6 @@ final class Spans implements AutoCloseable {
   /** Longer than the exporter's own timeout. */
   private static final long EXPORT_SECONDS = 60;
 
-  private final String collector;
   private final LongConsumer dropped;
   private final AtomicLong overflowed = new AtomicLong();
   private final Resource resource;
@@ -63,7 +62,6 @@ final class Spans implements AutoCloseable {
    * @param dropped gets the number of traces that were lost, on the thread of the spans
    */
   Spans(String collector, String instance, LongConsumer dropped) {
-    this.collector = collector;
     this.dropped = dropped;
     resource =
         Resource.create(
@@ -128,7 +126,8 @@ final class Spans implements AutoCloseable {
         exporter.export(List.copyOf(batch)).join(EXPORT_SECONDS, TimeUnit.SECONDS);
     batch.clear();
     if (!result.isSuccess()) {
-      drop(traces, "the collector at " + collector + " did not take them");
+      // Without the address, which may contain a password.
+      drop(traces, "the collector did not take them");
     }
   }
 
