@@ -106,7 +106,7 @@ class ArchitectureTest {
   static final ArchRule stateImportsTheVocabularyTheClockAndAccess =
       room(STATE, RAFT, CLOCK, ACCESS);
 
-  @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, EDGE);
+  @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, RAFT, EDGE);
 
   /** The model shares commands, outcomes and limits with the state machine, but no other code. */
   @ArchTest

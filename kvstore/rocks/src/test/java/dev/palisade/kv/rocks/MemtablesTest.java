@@ -18,9 +18,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
@@ -222,6 +225,33 @@ class MemtablesTest {
             .hasMessageContaining("read again");
       }
     }
+  }
+
+  @Test
+  @Timeout(60)
+  void changesWaitWhileTwoTablesAreFullAndContinueWhenOneIsWritten() throws Exception {
+    Semaphore disk = new Semaphore(0);
+    Memtables tables = new Memtables(SMALL, _ -> disk.acquireUninterruptibly());
+    AtomicInteger written = new AtomicInteger();
+    Thread applier =
+        Thread.ofPlatform()
+            .daemon()
+            .start(
+                () -> {
+                  while (written.get() < SMALL) {
+                    tables.write(numbered(written.incrementAndGet()));
+                  }
+                });
+    while (applier.isAlive() && applier.getState() != Thread.State.WAITING) {
+      Thread.yield();
+    }
+    assertThat(written).hasValueLessThan(SMALL);
+    assertThat(tables.bytes()).isLessThanOrEqualTo(2L * SMALL);
+
+    disk.release(SMALL);
+    applier.join();
+    assertThat(written).hasValue(SMALL);
+    tables.end();
   }
 
   @Test

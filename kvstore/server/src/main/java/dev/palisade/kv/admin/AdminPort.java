@@ -82,7 +82,7 @@ public final class AdminPort implements AutoCloseable {
 
   private synchronized Metrics metrics() {
     if (metrics == null) {
-      metrics = new Metrics(this::shown, grpcCodes);
+      metrics = new Metrics(this::shown, grpcCodes, listener::queues);
     }
     return metrics;
   }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.runtime.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,6 +100,11 @@ public final class HttpListener implements AutoCloseable {
 
   InetSocketAddress address() {
     return (InetSocketAddress) listening.localAddress();
+  }
+
+  /** The open connections. */
+  List<QueueUse> queues() {
+    return List.of(requests.use("admin_requests"), streams.use("admin_streams"));
   }
 
   void start(Handler answering) {

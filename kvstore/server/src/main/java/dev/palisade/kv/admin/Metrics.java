@@ -1,6 +1,7 @@
 package dev.palisade.kv.admin;
 
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.raft.QueueUse;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -12,6 +13,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ public final class Metrics implements AutoCloseable {
   private final JvmGcMetrics collections = new JvmGcMetrics();
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final Supplier<@Nullable ObservedNode> node;
+  private final Supplier<List<QueueUse>> ofPort;
   private final ClientMetrics clients;
 
   /**
@@ -37,7 +40,16 @@ public final class Metrics implements AutoCloseable {
    * @param grpcCodes the names of the gRPC codes that clients get for errors
    */
   public Metrics(Supplier<@Nullable ObservedNode> node, Function<ErrorCode, String> grpcCodes) {
+    this(node, grpcCodes, List::of);
+  }
+
+  /** The same, with the queues of the port that serves them. */
+  Metrics(
+      Supplier<@Nullable ObservedNode> node,
+      Function<ErrorCode, String> grpcCodes,
+      Supplier<List<QueueUse>> ofPort) {
     this.node = node;
+    this.ofPort = ofPort;
     clients = new ClientMetrics(grpcCodes);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
@@ -65,6 +77,7 @@ public final class Metrics implements AutoCloseable {
   private MetricSnapshots collect() {
     Exposition into = new Exposition();
     ProcessMetrics.add(into);
+    ofPort.get().forEach(queue -> add(queue, into));
     ObservedNode now = node.get();
     if (now != null) {
       NodeReadings readings = now.readings();
@@ -74,6 +87,7 @@ public final class Metrics implements AutoCloseable {
       clients.add(readings, into);
       StateMetrics.add(readings, state, into);
       EtcdMetrics.add(readings, state, into);
+      now.queues().forEach(queue -> add(queue, into));
       HeadroomMetrics.add(now.headroom(), into);
       now.certificateExpiresAt()
           .ifPresent(
@@ -85,6 +99,21 @@ public final class Metrics implements AutoCloseable {
                       end.getEpochSecond()));
     }
     return into.families();
+  }
+
+  private static void add(QueueUse queue, Exposition into) {
+    into.gauge(
+        "palisade_queue_length",
+        "Elements in a queue; docs/overload.md lists the queues.",
+        queue.length(),
+        "queue",
+        queue.name());
+    into.gauge(
+        "palisade_queue_length_limit",
+        "Elements in a queue beyond which this node refuses or drops more.",
+        queue.limit(),
+        "queue",
+        queue.name());
   }
 
   @Override

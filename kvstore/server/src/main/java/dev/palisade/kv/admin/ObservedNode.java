@@ -1,12 +1,17 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.raft.QueueUse;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** A running node, as the admin port sees it. Thread-safe. */
 public interface ObservedNode {
   /** Its figures now; waits for nothing. */
   NodeReadings readings();
+
+  /** How full the queues are that limit the number of their elements; waits for nothing. */
+  List<QueueUse> queues();
 
   /** Whether a write and a read through the path of clients work; may take some seconds. */
   HealthCheck canary();

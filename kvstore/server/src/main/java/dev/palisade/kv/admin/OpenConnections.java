@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.raft.QueueUse;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,6 +36,10 @@ final class OpenConnections {
       }
       added.closeFuture().addListener(_ -> remove(added));
     }
+  }
+
+  synchronized QueueUse use(String name) {
+    return new QueueUse(name, open.size(), most);
   }
 
   synchronized void remove(Channel ended) {

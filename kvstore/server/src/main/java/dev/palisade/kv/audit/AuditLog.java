@@ -2,6 +2,7 @@ package dev.palisade.kv.audit;
 
 import dev.palisade.kv.edge.AuditTrail;
 import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.raft.QueueUse;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -100,6 +101,11 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       waitingBytes.addAndGet(-bytes);
       lost.incrementAndGet();
     }
+  }
+
+  /** The records that wait to be written. */
+  public QueueUse queue() {
+    return new QueueUse("audit", waiting.size(), MOST_WAITING);
   }
 
   private static long bytesOf(AuditedAction action) {

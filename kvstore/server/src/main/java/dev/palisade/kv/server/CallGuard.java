@@ -2,6 +2,7 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.edge.WireErrors;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.transport.FieldLimit;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -87,6 +88,11 @@ final class CallGuard implements ServerInterceptor {
     }
     closed(connection);
     return false;
+  }
+
+  /** The open calls; those of operators may exceed the limit. */
+  QueueUse queue() {
+    return new QueueUse("open_calls", open.get(), mostOpen);
   }
 
   private void refuse(ServerCall<?, ?> call, ClientConnection connection) {

@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.Connections;
 import dev.palisade.kv.edge.EdgeFigures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
@@ -119,6 +120,8 @@ final class ClientConnections {
 
     Accepted(Listening parent, SocketChannel socket) {
       super(parent, socket);
+      // Connections take turns after 64 KiB at most, so that a flood does not delay the others.
+      config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
       connection = new ClientConnection(this, System.nanoTime());
       SocketAddress remote = remoteAddress();
       if (remote != null) {

@@ -4,6 +4,7 @@ import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -38,6 +39,7 @@ final class ClientPort {
   private final List<BindableService> services;
   private final AccessGuard access;
   private final HealthStatusManager health = new HealthStatusManager();
+  private final CallGuard guard;
   private final Server server;
   private ServingStatus lastServing = ServingStatus.NOT_SERVING;
 
@@ -73,10 +75,10 @@ final class ClientPort {
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION)
             .addStreamTracerFactory(new PartialMessages(connections, MAX_PARTIAL_BYTES));
     connections.security().listening(builder);
-    CallGuard guard = new CallGuard(connections, MAX_CALLS, broken);
-    services.forEach(service -> builder.addService(guarded(service, guard)));
-    builder.addService(guarded(health.getHealthService(), guard));
-    builder.addService(guarded(ProtoReflectionServiceV1.newInstance(), guard));
+    guard = new CallGuard(connections, MAX_CALLS, broken);
+    services.forEach(service -> builder.addService(guarded(service)));
+    builder.addService(guarded(health.getHealthService()));
+    builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));
     server = builder.build();
   }
 
@@ -94,6 +96,11 @@ final class ClientPort {
           service ->
               health.setStatus(service.bindService().getServiceDescriptor().getName(), serving));
     }
+  }
+
+  /** The open calls and streams. */
+  QueueUse queue() {
+    return guard.queue();
   }
 
   /** Ends running streams whose callers have lost their right. */
@@ -136,7 +143,7 @@ final class ClientPort {
   }
 
   /** The last interceptor is the first that gets a call. */
-  private ServerServiceDefinition guarded(BindableService service, CallGuard guard) {
+  private ServerServiceDefinition guarded(BindableService service) {
     ServerServiceDefinition bytes =
         ServerInterceptors.useInputStreamMessages(service.bindService());
     return ServerInterceptors.intercept(bytes, new OnceHeader(), access, guard);

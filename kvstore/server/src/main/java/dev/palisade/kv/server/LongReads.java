@@ -6,6 +6,7 @@ import dev.palisade.kv.state.SnapshotGivenUpException;
 import dev.palisade.kv.state.StateDamagedException;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -152,6 +153,11 @@ final class LongReads implements RangeReader, AutoCloseable {
     TakesLong() {
       super("this read takes long", null, false, false);
     }
+  }
+
+  /** The reads that wait or run. */
+  QueueUse queue() {
+    return new QueueUse("long_reads", underWay.get(), WAITING + 1);
   }
 
   /** Whether no read runs here or will run. */

@@ -12,13 +12,11 @@ import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.StateStorage;
 import dev.palisade.kv.state.StoreException;
 import dev.palisade.kv.trace.Tracing;
-import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.clock.TimeSource;
-import dev.palisade.raft.core.CoreConfig.Limits;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.EventLoops;
 import dev.palisade.raft.runtime.Halt;
-import dev.palisade.raft.runtime.NodeConfig;
 import dev.palisade.raft.runtime.RaftNode;
 import dev.palisade.raft.runtime.SystemTime;
 import dev.palisade.raft.transport.PeerSecurity;
@@ -31,10 +29,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +73,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final AuditLog audit;
   private final Passwords passwords;
   private final Edge edge;
+  private final SnapshotService snapshots;
   private final ClientPort port;
   private final ServerFigures figures;
   private final AnomalyWatch anomalies;
@@ -105,7 +103,7 @@ public final class PalisadeServer implements AutoCloseable {
     state = new RestorableStateMachine(storage);
     node =
         RaftNode.start(
-            nodeConfig(config, new PeerSecurity(tls, config.clusterId())),
+            NodeConfigs.of(config, new PeerSecurity(tls, config.clusterId())),
             new RaftNode.Parts<>(
                 state,
                 nodeStorage.snapshots(),
@@ -144,13 +142,14 @@ public final class PalisadeServer implements AutoCloseable {
                 new LoopProbe("clients-timer", timer.thread())),
             accepted::traffic);
     anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
+    snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
     port =
         new ClientPort(
             config.listen().clients(),
             eventLoops,
             accepted,
             new ClientPort.Served(
-                services(replica, nodeStorage, diagnostics),
+                services(replica, diagnostics),
                 new AccessGuard(this::policy, passwords, clients, audit)),
             e -> halted("clients", e));
   }
@@ -160,8 +159,7 @@ public final class PalisadeServer implements AutoCloseable {
     return state.machine().policy();
   }
 
-  private List<BindableService> services(
-      Replica<Outcome> replica, NodeStorage nodeStorage, Diagnostics diagnostics) {
+  private List<BindableService> services(Replica<Outcome> replica, Diagnostics diagnostics) {
     UnaryCalls unary = new UnaryCalls(edge);
     return List.of(
         new KvService(edge, unary),
@@ -178,7 +176,7 @@ public final class PalisadeServer implements AutoCloseable {
             state,
             leadership,
             new NodeService.Helpers(timer.thread(), clients, longReads, figures)),
-        new SnapshotService(config, replica, nodeStorage, leadership, clients),
+        snapshots,
         new DiagnosticsService(
             config.self().value(), diagnostics, figures, timer.thread(), clients));
   }
@@ -251,6 +249,15 @@ public final class PalisadeServer implements AutoCloseable {
 
   ServerFigures figures() {
     return figures;
+  }
+
+  /** How full the queues are that limit the number of their elements. */
+  List<QueueUse> queues() {
+    List<QueueUse> all = new ArrayList<>(node.queues());
+    all.addAll(snapshots.queues());
+    all.addAll(List.of(port.queue(), longReads.queue(), passwords.queue()));
+    all.addAll(List.of(audit.queue(), tracing.queue()));
+    return all;
   }
 
   /** Checks the path that clients take. */
@@ -371,24 +378,5 @@ public final class PalisadeServer implements AutoCloseable {
     while (edge.inFlight() > 0 && System.nanoTime() - deadline < 0) {
       TimeUnit.MILLISECONDS.sleep(DRAIN_POLL_MILLIS);
     }
-  }
-
-  private static NodeConfig nodeConfig(ServerConfig config, PeerSecurity security) {
-    Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
-    config.members().forEach(member -> peers.put(member.id(), member.peers()));
-    return new NodeConfig(
-        config.clusterId(),
-        config.self(),
-        peers,
-        config.listen().peers(),
-        security,
-        config.initialMembership(),
-        new NodeConfig.Log(
-            config.data().resolve("log"), config.segmentBytes(), config.whenLogIsEmpty()),
-        config.compareEveryNanos(),
-        config.edge().maxClockOffsetMillis(),
-        config.timeouts(),
-        Limits.DEFAULT,
-        config.detectors());
   }
 }

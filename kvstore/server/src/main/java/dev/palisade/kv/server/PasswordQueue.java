@@ -1,6 +1,7 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.raft.QueueUse;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -95,6 +96,10 @@ final class PasswordQueue {
       waiting.put(first, others);
     }
     return next;
+  }
+
+  synchronized QueueUse use() {
+    return new QueueUse("passwords", size, MOST_WAITING);
   }
 
   /** The password was wrong. */

@@ -4,6 +4,7 @@ import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
+import dev.palisade.raft.QueueUse;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -82,6 +83,11 @@ final class Passwords implements AutoCloseable {
     } else {
       refused.then().accept(null);
     }
+  }
+
+  /** The checks that wait. */
+  QueueUse queue() {
+    return waiting.use();
   }
 
   private void checkNext() {

@@ -6,11 +6,13 @@ import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.ObservedNode;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.rocks.RocksState;
+import dev.palisade.raft.QueueUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** A server and its state in RocksDB, as the admin port shows them. */
@@ -19,6 +21,11 @@ record ServedNode(PalisadeServer server, RocksState rocks, ServerConfig config)
   @Override
   public NodeReadings readings() {
     return server.figures().readings();
+  }
+
+  @Override
+  public List<QueueUse> queues() {
+    return server.queues();
   }
 
   @Override

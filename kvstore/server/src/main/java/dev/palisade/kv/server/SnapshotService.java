@@ -10,6 +10,7 @@ import dev.palisade.proto.kv.SaveSnapshotResponse;
 import dev.palisade.proto.kv.SnapshotsGrpc;
 import dev.palisade.proto.kv.TakeSnapshotRequest;
 import dev.palisade.proto.kv.TakeSnapshotResponse;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Shares;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.Refusal;
@@ -19,6 +20,7 @@ import dev.palisade.raft.replica.SnapshotStore;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -104,6 +106,15 @@ final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
       takeFor(stream);
     } else {
       replica.read(new Barrier(stream));
+    }
+  }
+
+  /** The calls that wait for a snapshot, and those that save one. */
+  List<QueueUse> queues() {
+    synchronized (saving) {
+      return List.of(
+          new QueueUse("snapshot_takes", takes.taken(), MOST_TAKES),
+          new QueueUse("snapshot_saves", saving.size(), MOST_SAVES));
     }
   }
 

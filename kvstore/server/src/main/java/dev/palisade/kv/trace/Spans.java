@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class Spans implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
-  private static final int MOST_WAITING = 1_024;
+  static final int MOST_WAITING = 1_024;
 
   /** About a quarter of a MiB in one request. */
   private static final int MOST_SPANS_AT_ONCE = 2_048;
@@ -83,6 +83,11 @@ final class Spans implements AutoCloseable {
     if (!waiting.offer(maker)) {
       overflowed.incrementAndGet();
     }
+  }
+
+  /** How many tasks wait. */
+  int waiting() {
+    return waiting.size();
   }
 
   /** Adds a span, with times in monotonic nanoseconds. Only for the tasks of {@link #later}. */

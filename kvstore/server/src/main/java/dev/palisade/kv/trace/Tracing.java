@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.replica.ProposalStages;
 import dev.palisade.raft.replica.TracedEntry;
 import io.opentelemetry.api.trace.SpanContext;
@@ -72,6 +73,11 @@ public final class Tracing implements AutoCloseable {
             ? client.isSampled()
             : share > 0 && ThreadLocalRandom.current().nextDouble() < share;
     return isTraced ? TraceParent.format(traceOf(client), IDS.generateSpanId()) : "";
+  }
+
+  /** The calls that wait for their spans. */
+  public QueueUse queue() {
+    return new QueueUse("traces", spans == null ? 0 : spans.waiting(), Spans.MOST_WAITING);
   }
 
   /** A traced call has ended. */

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.EdgeFigures.Share;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Health;
@@ -44,7 +45,7 @@ public final class SampleNode implements ObservedNode {
     SortedMap<NodeId, PeerFigures> links = new TreeMap<>();
     List<Status.Peer> peers = new ArrayList<>();
     for (int node = 2; node <= 9; node++) {
-      links.put(new NodeId(node), new PeerFigures(times, node, 1_000 * node, 2_000 * node));
+      links.put(new NodeId(node), new PeerFigures(times, node, 1_000 * node, 2_000 * node, 0));
       peers.add(new Status.Peer(new NodeId(node), "replicate", 999_990, 1_000_001));
     }
     Status status =
@@ -93,6 +94,11 @@ public final class SampleNode implements ObservedNode {
     Verdict slow =
         new Verdict(Verdict.Kind.DISK, new NodeId(9), null, "a write takes long", List.of(self), 0);
     return new Health(self, List.of(new Report(self, 7, vitals, seen)), List.of(slow));
+  }
+
+  @Override
+  public List<QueueUse> queues() {
+    return List.of(new QueueUse("long_reads", 3, 65));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.palisade.raft.replica;
 
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.DetectorSettings;
@@ -60,6 +61,11 @@ public final class HealthMonitor {
     if (replica.membership().isMember(from)) {
       arrivals.add(new Arrival(from, beat, now()));
     }
+  }
+
+  /** The beats that wait for a turn, counted by the links in their reports. */
+  public QueueUse queue() {
+    return arrivals.use();
   }
 
   /** When the next turn is due, in monotonic nanoseconds. */

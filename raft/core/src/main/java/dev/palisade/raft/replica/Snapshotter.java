@@ -3,6 +3,7 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Event;
@@ -111,6 +112,11 @@ public final class Snapshotter {
   public void takeNow(Consumer<Snapshot> taken) {
     wishes.add(taken);
     signal.run();
+  }
+
+  /** The requests and answers of peers that wait for a turn. */
+  public QueueUse queue() {
+    return new QueueUse("snapshot_messages", waitingOfPeers.get(), MOST_WAITING_OF_PEERS);
   }
 
   /** When a turn is due even without input, in monotonic nanoseconds. */

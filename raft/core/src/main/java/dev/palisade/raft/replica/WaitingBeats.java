@@ -1,6 +1,7 @@
 package dev.palisade.raft.replica;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.Moment;
 import dev.palisade.raft.detect.Report;
@@ -49,6 +50,10 @@ final class WaitingBeats {
       count(next.from(), -size);
     }
     return next;
+  }
+
+  QueueUse use() {
+    return new QueueUse("beats", all.get(), MOST);
   }
 
   private int count(NodeId peer, int change) {

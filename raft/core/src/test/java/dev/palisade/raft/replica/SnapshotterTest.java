@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.clock.TimeSource;
 import java.io.IOException;
@@ -82,6 +83,18 @@ class SnapshotterTest {
       snapshotter.runOnce();
     }
     assertThat(store.lent).as("the log has outgrown it").isEmpty();
+  }
+
+  @Test
+  void questionsOfPeersBeyondTheLimitAreDroppedUntilTheOthersAreAnswered() throws IOException {
+    for (int round = 0; round < 2; round++) {
+      for (int i = 0; i < 100; i++) {
+        snapshotter.asked(FOLLOWER, new SnapshotMessage.AskParts("snapshot-" + i));
+      }
+      assertThat(snapshotter.queue()).isEqualTo(new QueueUse("snapshot_messages", 16, 16));
+      snapshotter.runOnce();
+      assertThat(snapshotter.queue().length()).isZero();
+    }
   }
 
   private static final class Store extends NoSnapshots {

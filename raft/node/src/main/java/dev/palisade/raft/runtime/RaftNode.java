@@ -3,6 +3,7 @@ package dev.palisade.raft.runtime;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -33,6 +34,7 @@ import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -224,6 +226,16 @@ public final class RaftNode<R> implements AutoCloseable {
         peers,
         replica.status().announcedCommitIndex(),
         monitor.health());
+  }
+
+  /** How full the queues for snapshots, for the detectors and of the fullest link are. */
+  public List<QueueUse> queues() {
+    int waiting =
+        figures().peers().values().stream().mapToInt(PeerFigures::waiting).max().orElse(0);
+    return List.of(
+        replica.snapshotter().queue(),
+        monitor.queue(),
+        new QueueUse("peer_link", waiting, PeerFigures.MOST_WAITING));
   }
 
   /**

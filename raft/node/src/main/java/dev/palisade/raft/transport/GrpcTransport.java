@@ -96,7 +96,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private boolean isClosed;
 
   private final ScheduledExecutorService timer = executor("links");
-  private final ScheduledExecutorService diskReader = executor("catch-up");
+  private final CatchUpReads catchUp = new CatchUpReads();
 
   /**
    * Creates links that are not connected yet.
@@ -110,7 +110,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         new LinkIdentity(
             addresses.clusterId(), addresses.self(), addresses.own(), addresses.featureLevel());
     this.eventLoops = eventLoops;
-    shared = new PeerLink.Shared(identity, wal, timer, diskReader, endedPeers::suspect);
+    shared = new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect);
     wanted = new TreeSet<>(addresses.peers().keySet());
     addresses.peers().forEach(this::open);
   }
@@ -330,7 +330,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     endedPeers.close();
     peers.values().forEach(PeerLinks::close);
     timer.shutdownNow(); // After the links, which ask it for attempts.
-    diskReader.close(); // Do not interrupt it: that would close the log's file under it.
+    catchUp.close();
   }
 
   /**

@@ -48,13 +48,13 @@ final class PeerLink {
       LinkIdentity identity,
       Wal wal,
       ScheduledExecutorService timer,
-      ScheduledExecutorService diskReader,
+      CatchUpReads catchUp,
       Consumer<NodeId> broken) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
   /** Messages that may wait for the stream. They hold ids, no bytes. */
-  private static final int MAX_WAITING = 1024;
+  static final int MAX_WAITING = 1024;
 
   private static final long MIN_BACKOFF_MILLIS = 50;
   private static final long MAX_BACKOFF_MILLIS = 1_000;
@@ -168,6 +168,10 @@ final class PeerLink {
     return dropped.get();
   }
 
+  synchronized int waiting() {
+    return waiting.size();
+  }
+
   /** Tells the peer with the next Append. */
   synchronized void trace(TracedEntry entry) {
     if (open != null) {
@@ -254,7 +258,7 @@ final class PeerLink {
         }
       } else {
         readingDisk = true;
-        shared.diskReader().execute(() -> sendFromDisk(stream, append));
+        shared.catchUp().run(() -> sendFromDisk(stream, append));
       }
     }
   }

@@ -23,7 +23,8 @@ record PeerLinks(
         heartbeat.roundTrips(),
         heartbeat.dropped() + replicate.dropped(),
         traffic.sentBytes(),
-        traffic.receivedBytes());
+        traffic.receivedBytes(),
+        Math.max(heartbeat.waiting(), replicate.waiting()));
   }
 
   void connect() {

@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -44,6 +45,7 @@ class PeerLinkTest {
 
   @TempDir Path directory;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  private final CatchUpReads catchUp = new CatchUpReads();
   private SwallowingPeer peer;
   private FileDisk disk;
   private Wal wal;
@@ -58,6 +60,7 @@ class PeerLinkTest {
   @AfterEach
   void stop() throws Exception {
     timer.shutdownNow();
+    catchUp.close();
     peer.close();
     wal.close();
     disk.close();
@@ -104,6 +107,45 @@ class PeerLinkTest {
     awaitHeartbeats(link, 1);
     assertThat(sent).hasValueGreaterThan(2);
     link.close();
+  }
+
+  @Test
+  void aPeerThatReadsNothingHasALimitedNumberOfMessagesWaitingForIt() {
+    AtomicBoolean reads = new AtomicBoolean(true);
+    PeerLink link =
+        link(
+            ManagedChannelBuilder.forAddress("127.0.0.1", peer.address().getPort())
+                .usePlaintext()
+                .directExecutor()
+                .intercept(readyWhile(reads))
+                .build());
+    link.connect();
+    awaitHeartbeats(link, 1);
+    patiently("an empty queue").until(() -> link.waiting() == 0);
+    long dropped = link.dropped();
+
+    reads.set(false);
+    for (int i = 0; i < PeerLink.MAX_WAITING + 100; i++) {
+      link.send(new Message.Heartbeat(1, 0, 1));
+    }
+    assertThat(link.waiting()).isEqualTo(PeerLink.MAX_WAITING);
+    assertThat(link.dropped()).isEqualTo(dropped + 100);
+    link.close();
+  }
+
+  private static ClientInterceptor readyWhile(AtomicBoolean isReady) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, A> ClientCall<Q, A> interceptCall(
+          MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+          @Override
+          public boolean isReady() {
+            return isReady.get() && super.isReady();
+          }
+        };
+      }
+    };
   }
 
   private static ClientInterceptor withoutMemoryFor(int number, AtomicInteger sent) {
@@ -188,7 +230,7 @@ class PeerLinkTest {
 
   private PeerLink link(ManagedChannel channel) {
     LinkIdentity identity = new LinkIdentity(CLUSTER, SELF, "", 1);
-    PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, timer, _ -> {});
+    PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {});
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }
 

@@ -1,0 +1,31 @@
+package dev.palisade.raft.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class CatchUpReadsTest {
+  private static final long READ_NANOS = 50_000_000;
+
+  @Test
+  void theNextReadWaitsAtLeastAsLongAsTheLastOneTook() throws Exception {
+    AtomicLong firstEnded = new AtomicLong();
+    CompletableFuture<Long> secondBegan = new CompletableFuture<>();
+    try (CatchUpReads reads = new CatchUpReads()) {
+      reads.run(
+          () -> {
+            long began = System.nanoTime();
+            while (System.nanoTime() - began < READ_NANOS) {
+              Thread.onSpinWait();
+            }
+            firstEnded.set(System.nanoTime());
+          });
+      reads.run(() -> secondBegan.complete(System.nanoTime()));
+      long began = secondBegan.get(30, TimeUnit.SECONDS);
+      assertThat(began - firstEnded.get()).isGreaterThanOrEqualTo(READ_NANOS);
+    }
+  }
+}
