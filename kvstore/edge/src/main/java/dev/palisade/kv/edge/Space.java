@@ -28,6 +28,26 @@ public final class Space {
    * @param name as an operator knows it
    */
   public record Usage(String name, long usedBytes, long limitBytes) {
+    /** The store rewrites its files in parts of at most about this size. */
+    private static final long MOST_PART_BYTES = 512L << 20;
+
+    /** For the log and the memtables, which grow meanwhile. */
+    private static final long MOST_MARGIN_BYTES = 128L << 20;
+
+    /**
+     * The usage of a disk that has the state on it. The store must write new files before it can
+     * delete old ones, also to free the space of deleted keys. If a tenth of the disk is too little
+     * for that, the rest counts as used, up to 90 %: so it stops puts, but no other writes.
+     */
+    public static Usage ofDisk(long usedBytes, long allBytes, long stateBytes) {
+      long toRewrite =
+          2 * Math.min(stateBytes, MOST_PART_BYTES) + Math.min(stateBytes, MOST_MARGIN_BYTES);
+      long counted = Math.min(usedBytes + toRewrite - allBytes / 10, allBytes - allBytes / 10);
+      return counted > usedBytes
+          ? new Usage("disk (with the room to rewrite the state)", counted, allBytes)
+          : new Usage("disk", usedBytes, allBytes);
+    }
+
     double share() {
       return limitBytes <= 0 ? 0 : (double) usedBytes / limitBytes;
     }
@@ -44,10 +64,15 @@ public final class Space {
 
   private static final long RETRY_MILLIS = 10_000;
 
-  /** The level, and the resource that caused it. */
-  private record View(Level level, Usage scarcest) {}
+  /**
+   * The level, and the resource that caused it.
+   *
+   * @param refusal shared by all calls that are refused until the next measurement; null if none
+   *     are
+   */
+  private record View(Level level, Usage scarcest, @Nullable Error refusal) {}
 
-  private volatile View view = new View(Level.ENOUGH, new Usage("disk", 0, 0));
+  private volatile View view = new View(Level.ENOUGH, new Usage("disk", 0, 0), null);
 
   /** Sets the current usage of the resources, and returns the new level. One caller at a time. */
   public Level observe(List<Usage> usages) {
@@ -68,7 +93,7 @@ public final class Space {
     } else if (most >= NO_NEW_DATA_FROM - (wasLimited ? DISTANCE : 0)) {
       now = Level.NO_NEW_DATA;
     }
-    view = new View(now, scarcest);
+    view = new View(now, scarcest, now == Level.ENOUGH ? null : noRoom(scarcest));
     return now;
   }
 
@@ -84,7 +109,10 @@ public final class Space {
 
   /** Why there is too little room, for people. */
   public String describe() {
-    Usage scarcest = view.scarcest();
+    return describe(view.scarcest());
+  }
+
+  private static String describe(Usage scarcest) {
     return "%.0f %% of the %s is used: %,d of %,d bytes"
         .formatted(
             100 * scarcest.share(), scarcest.name(), scarcest.usedBytes(), scarcest.limitBytes());
@@ -92,16 +120,17 @@ public final class Space {
 
   /** The error for a command that is not accepted now; null if it is. */
   @Nullable Error refusal(Command command) {
-    Level now = view.level();
-    if (now == Level.ENOUGH || makesRoom(command)) {
+    View now = view;
+    if (now.level() == Level.ENOUGH || makesRoom(command)) {
       return null;
     }
-    if (now == Level.NO_NEW_DATA && !bringsData(command)) {
-      return null;
-    }
+    return now.level() == Level.NO_NEW_DATA && !bringsData(command) ? null : now.refusal();
+  }
+
+  private static Error noRoom(Usage scarcest) {
     return WireErrors.overloaded(
         "this node has no room for new data: %s; delete keys and compact, or give it more room"
-            .formatted(describe()),
+            .formatted(describe(scarcest)),
         RETRY_MILLIS);
   }
 

@@ -70,4 +70,24 @@ class SpaceTest {
     node.settle();
     assertThat(client.results.getLast().hasPut()).as("without an operator").isTrue();
   }
+
+  @Test
+  void aSmallDiskRefusesPutsWhileItStillHasRoomToRewriteTheState() {
+    long mib = 1 << 20;
+    assertThat(levelOf(Space.Usage.ofDisk(400 * mib, 1_000 * mib, 150 * mib)))
+        .isEqualTo(Space.Level.ENOUGH);
+    assertThat(levelOf(Space.Usage.ofDisk(500 * mib, 1_000 * mib, 200 * mib)))
+        .isEqualTo(Space.Level.NO_NEW_DATA);
+    assertThat(levelOf(Space.Usage.ofDisk(940 * mib, 1_000 * mib, 400 * mib)))
+        .isEqualTo(Space.Level.NO_NEW_DATA);
+    assertThat(levelOf(Space.Usage.ofDisk(950 * mib, 1_000 * mib, 400 * mib)))
+        .isEqualTo(Space.Level.READ_ONLY);
+    assertThat(Space.Usage.ofDisk(84_000 * mib, 100_000 * mib, 80_000 * mib))
+        .as("a tenth of a large disk is enough")
+        .isEqualTo(new Space.Usage("disk", 84_000 * mib, 100_000 * mib));
+  }
+
+  private static Space.Level levelOf(Space.Usage usage) {
+    return new Space().observe(List.of(usage));
+  }
 }

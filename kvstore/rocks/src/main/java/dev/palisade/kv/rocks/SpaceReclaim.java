@@ -29,6 +29,9 @@ final class SpaceReclaim {
   /** A node that stops waits for the end of a round. */
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** For the log and the memtables, which grow meanwhile. */
+  private static final long MOST_MARGIN_BYTES = 128L << 20;
+
   private final RocksDB db;
   private final TableFiles files;
   private final AtomicBoolean isWished = new AtomicBoolean();
@@ -66,7 +69,7 @@ final class SpaceReclaim {
   /**
    * Runs a round, if one has work.
    *
-   * @param freeBytes of the disk; a piece takes at most about half of them
+   * @param freeBytes of the disk; a piece leaves at least half of them, or 128 MiB
    */
   void round(LongSupplier freeBytes) throws RocksDBException {
     if (isCancelled) {
@@ -80,7 +83,8 @@ final class SpaceReclaim {
     for (byte[] from = next; from != null && System.nanoTime() - began < ROUND_NANOS; from = next) {
       List<LiveFileMetaData> all = db.getLiveFilesMetaData();
       byte[] last = endOfPiece(all, from);
-      long needed = 2 * bytesOfPiece(all, from, last);
+      long piece = bytesOfPiece(all, from, last);
+      long needed = piece + Math.min(piece, MOST_MARGIN_BYTES);
       long free = freeBytes.getAsLong();
       if (needed > free) {
         stuck(needed, free);

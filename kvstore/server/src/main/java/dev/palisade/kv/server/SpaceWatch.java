@@ -75,7 +75,10 @@ final class SpaceWatch {
 
   void look() {
     Usage disk = disk();
-    Level now = space.observe(List.of(disk, state()));
+    Usage state = state();
+    Level now =
+        space.observe(
+            List.of(Usage.ofDisk(disk.usedBytes(), disk.limitBytes(), state.usedBytes()), state));
     if (now != level) {
       level = now;
       tell(now);
