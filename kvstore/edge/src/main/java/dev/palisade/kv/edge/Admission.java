@@ -137,17 +137,17 @@ final class Admission {
     return new EdgeFigures.Share(bytes.get(), maxBytes);
   }
 
-  /** Why an operation of this connection was not admitted. */
+  /**
+   * Why an operation of this connection was not admitted. It does not use a format string, which
+   * would cost more than the rest of the refusal.
+   */
   String refusal(Connection connection) {
     Connection.Use use = useOf.apply(connection);
-    return "too much is in flight: %,d operations with %,d bytes on this node; on this connection %,d operations with %,d of %,d bytes, and %,d of %,d bytes in operations of 128 KiB and more"
-        .formatted(
-            operations.get(),
-            bytes.get(),
-            use.addOperations(0),
-            use.addBytes(0),
-            maxBytes / SHARES,
-            use.addLargeBytes(0),
-            maxBytes / LARGE_SHARES);
+    return "too much is in flight: "
+        + (operations.get() + " operations with " + bytes.get() + " bytes on this node;")
+        + (" on this connection " + use.addOperations(0) + " operations with ")
+        + (use.addBytes(0) + " of " + maxBytes / SHARES + " bytes, and ")
+        + (use.addLargeBytes(0) + " of " + maxBytes / LARGE_SHARES)
+        + " bytes in operations of 128 KiB and more";
   }
 }

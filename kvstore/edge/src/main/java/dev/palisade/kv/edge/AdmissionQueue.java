@@ -99,7 +99,7 @@ final class AdmissionQueue {
       ArrayDeque<ConnectionQueue> ring, List<PendingProposal<Outcome>> proposals, long nowNanos) {
     ConnectionQueue flow = ring.removeFirst();
     refuseStale(flow, nowNanos);
-    InFlight operation = flow.take(nowNanos);
+    InFlight operation = flow.take();
     if (!flow.isEmpty()) {
       ring.addLast(flow);
     }
@@ -164,7 +164,7 @@ final class AdmissionQueue {
   void refuseAll() {
     for (ArrayDeque<ConnectionQueue> ring : flows) {
       for (ConnectionQueue flow : ring) {
-        for (InFlight each = flow.take(0); each != null; each = flow.take(0)) {
+        for (InFlight each = flow.take(); each != null; each = flow.take()) {
           each.refused(Refusal.NOT_LEADER);
         }
       }

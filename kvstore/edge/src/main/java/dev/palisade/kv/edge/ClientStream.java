@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 /**
  * One client's stream: it receives batches of operations and sends their results. It collects
  * results until a turn ends, and sends them in as few messages as possible. While too many
- * operations are unanswered, or too many bytes of results wait for a client that does not read, the
- * stream requests no more operations. Thread-safe.
+ * operations are unanswered or stand in a queue, or too many bytes of results wait for a client
+ * that does not read, the stream requests no more operations. Thread-safe.
  *
  * <p>T1: results are sent only in turns that serve clients, and never after the end of the stream.
  * T2: {@code unanswered} counts accepted operations whose results were not sent. T3: the answer
@@ -38,6 +38,7 @@ public final class ClientStream implements Reply {
   private boolean clientDone;
   private boolean closed;
   private boolean paused;
+  private boolean awaitsQueue;
   private int unanswered;
 
   ClientStream(
@@ -109,7 +110,20 @@ public final class ClientStream implements Reply {
   }
 
   private boolean mayAsk() {
+    ConnectionQueue backedUp = connection.backedUp();
+    if (backedUp != null) {
+      if (!awaitsQueue) {
+        awaitsQueue = true;
+        backedUp.beforeNextLeaves(() -> answering.turns().add(this::queueMoved));
+      }
+      return false;
+    }
     return unanswered < MAX_UNANSWERED && waitingBytes + sentBytes < MAX_WAITING_BYTES;
+  }
+
+  private synchronized void queueMoved() {
+    awaitsQueue = false;
+    flush();
   }
 
   @Override

@@ -109,6 +109,16 @@ public abstract class Connection {
     return flow;
   }
 
+  /** A queue of this connection that is backed up; null if none is. */
+  final @Nullable ConnectionQueue backedUp() {
+    for (ConnectionQueue flow : flows) {
+      if (flow != null && flow.isBackedUp()) {
+        return flow;
+      }
+    }
+    return null;
+  }
+
   /** The client has read this many more bytes. Called by the connection's own thread. */
   public final void wrote(long bytes) {
     writtenBytes += bytes;

@@ -33,6 +33,7 @@ final class Pipeline {
   // At the last decision; used by one thread at a time.
   private final long[] endedBefore = new long[CLASSES];
   private final long[] nanosBefore = new long[CLASSES];
+  private final DiskTime disk = new DiskTime();
   private double durableSecondsBefore;
   private long durableBefore;
   private long adaptNanos;
@@ -107,7 +108,7 @@ final class Pipeline {
       return false;
     }
     adaptNanos = nowNanos + INTERVAL_NANOS;
-    long durable = durableSince();
+    long durable = disk.fastest(durableSince());
     stuckNanos = hasMoved() || used() == 0 ? 0 : stuckNanos + INTERVAL_NANOS;
     boolean full = wasFull;
     wasFull = false;

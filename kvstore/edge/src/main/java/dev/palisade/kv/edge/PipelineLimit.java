@@ -26,7 +26,7 @@ final class PipelineLimit {
    *
    * @param writeNanos the mean time of mutations in the pipeline, or how long nothing has left it
    * @param readNanos the mean time of reads of single keys in the pipeline
-   * @param durableNanos the mean time until a command was durable in the leader's own log
+   * @param durableNanos how long a write to the leader's own log takes; see {@link DiskTime}
    * @param wasFull whether an operation had to wait because of the limit
    */
   record Measured(long writeNanos, long readNanos, long durableNanos, boolean wasFull) {}

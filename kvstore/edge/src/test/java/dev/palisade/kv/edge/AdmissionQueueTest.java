@@ -6,10 +6,13 @@ import static dev.palisade.kv.edge.TestClient.openSession;
 import static dev.palisade.kv.edge.TestClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.access.Proof;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,9 +51,7 @@ class AdmissionQueueTest {
 
   @Test
   void whatWaitsForTooLongIsRefusedAndNeverApplied() throws Exception {
-    node.sleep(2_001);
-    node.edge.tick();
-    node.clientsTurn();
+    passWithoutWork(2_001);
 
     List<Error> refused =
         greedy.results.stream().filter(Result::hasError).map(Result::getError).toList();
@@ -70,13 +71,9 @@ class AdmissionQueueTest {
   void whatHasUsedUpHalfOfItsTimeIsRefusedSoThatItsCallerCanTryAgain() throws Exception {
     TestClient hasty = new TestClient(node);
     hasty.send(put(1, "hasty", "1").setTimeoutMillis(100));
-    node.sleep(49);
-    node.edge.tick();
-    node.clientsTurn();
+    passWithoutWork(49);
     assertThat(hasty.results).isEmpty();
-    node.sleep(2);
-    node.edge.tick();
-    node.clientsTurn();
+    passWithoutWork(2);
     assertThat(hasty.results)
         .singleElement()
         .matches(late -> late.getError().getCode() == ErrorCode.OVERLOADED);
@@ -127,8 +124,22 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void onceTheOldestHasWaitedAQuarterOfItsTimeTheNewestGoesFirst() throws Exception {
-    node.sleep(1_300);
+  void aStandingQueueRefusesItsOldestAndAfterAQuarterOfItsTimeServesItsNewestFirst()
+      throws Exception {
+    round();
+    greedy.results.clear();
+    greedy.sendPuts(0, ROOM);
+    greedy.send(
+        put(ROOM, "a", "1").setTimeoutMillis(500), put(ROOM + 1, "b", "1").setTimeoutMillis(500));
+    passWithoutWork(5);
+    passWithoutWork(99);
+    assertThat(greedy.results).as("a burst").isEmpty();
+    passWithoutWork(1);
+    assertThat(greedy.results)
+        .singleElement()
+        .matches(each -> each.getId() == ROOM && each.getError().getCode() == ErrorCode.OVERLOADED);
+
+    passWithoutWork(21);
     greedy.sendPuts(100_000, 100);
     node.replicaTurn();
     node.finishWrites();
@@ -141,5 +152,44 @@ class AdmissionQueueTest {
             .filter(id -> id >= ROOM)
             .toList();
     assertThat(late).first().isEqualTo(100_099L);
+  }
+
+  @Test
+  void theStreamsOfAConnectionWithALongStandingQueueAreNotReadUntilItIsShortAgain()
+      throws Exception {
+    TestClient flooding = new TestClient(node);
+    Operation.Builder[] puts = new Operation.Builder[ConnectionQueue.MOST_STANDING + 10];
+    Arrays.setAll(puts, id -> put(id, "k", "v").setTimeoutMillis(500));
+    flooding.send(puts);
+    assertThat(flooding.requested).as("a burst").isEqualTo(1);
+    passWithoutWork(5);
+    passWithoutWork(100);
+
+    TestClient sibling = new TestClient(node);
+    node.edge
+        .open(flooding, Proof.NOTHING, sibling)
+        .take(OperationBatch.getDefaultInstance()); // No answer will wake this stream.
+    flooding.send(put(1_000, "k", "v"));
+    assertThat(flooding.requested).isZero();
+    int requested = sibling.requested;
+
+    round();
+    assertThat(flooding.requested).isEqualTo(1);
+    assertThat(sibling.requested).isEqualTo(requested + 1);
+
+    greedy.sendPuts(0, 4 * ROOM);
+    flooding.send(puts);
+    assertThat(flooding.requested).as("the flood continues").isZero();
+    round();
+    node.sleep(1_000);
+    greedy.sendPuts(0, 4 * ROOM);
+    flooding.send(puts);
+    assertThat(flooding.requested).as("a new burst").isEqualTo(1);
+  }
+
+  private void passWithoutWork(long millis) {
+    node.sleep(millis);
+    node.edge.tick();
+    node.clientsTurn();
   }
 }
