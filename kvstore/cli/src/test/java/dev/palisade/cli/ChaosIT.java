@@ -3,9 +3,11 @@ package dev.palisade.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.harness.cluster.SmallDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +123,20 @@ class ChaosIT {
         .contains("\"verdict\":\"undecided\"", "\"interrupted\":true");
     assertThat(directory.resolve("report.html")).isNotEmptyFile();
     assertThat(directory.resolve("n1/data")).doesNotExist();
+  }
+
+  /** A slow machine may not fill the disks in this time: then runs again, for longer. */
+  @Test
+  @Tag("slow")
+  @Timeout(900)
+  void disksThatPutsHaveFilledLoseNothingAndTakePutsAgain() throws Exception {
+    assumeTrue(SmallDisks.unavailableReason().isEmpty(), "small disks need root and mkfs.ext4");
+    int exitCode = ExitCode.UNDECIDED;
+    for (int seconds = 80; exitCode == ExitCode.UNDECIDED && seconds <= 240; seconds *= 3) {
+      exitCode = startWith("full-disk", "--nemesis", "none", "--seconds", "" + seconds).waitFor();
+    }
+    assertThat(output()).as(errors()).startsWith("verified: full-disk on palisade");
+    assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(folder.toString());
   }
 
   @Test

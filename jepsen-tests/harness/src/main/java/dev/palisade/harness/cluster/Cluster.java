@@ -28,6 +28,7 @@ public final class Cluster implements AutoCloseable {
   private final SystemUnderTest system;
   private final RecordingNet net;
   private final Reaper reaper;
+  private final SmallDisks disks;
   private final Set<Preload> preloads;
   private final NodeSlots slots;
   private final Optional<Members> members;
@@ -41,6 +42,7 @@ public final class Cluster implements AutoCloseable {
     this.system = system;
     this.net = net;
     this.reaper = reaper;
+    this.disks = new SmallDisks(reaper);
     this.preloads = shape.preloads();
     this.members = system.membership().map(changes -> new Members(this, changes));
     List<NodePlan> plans = NodeSlots.plans(NodeSlots.count(system, shape), net, shape.directory());
@@ -70,6 +72,9 @@ public final class Cluster implements AutoCloseable {
     boolean started = false;
     try {
       cluster.preloaded.values().forEach(Preloaded::prepare);
+      if (shape.diskMib() > 0) {
+        cluster.nodes().forEach(node -> cluster.disks.mount(cluster.plan(node), shape.diskMib()));
+      }
       cluster.nodes().forEach(cluster::start);
       started = true;
       return cluster;
@@ -334,6 +339,7 @@ public final class Cluster implements AutoCloseable {
       members.ifPresent(Members::stop);
       slots.end();
       net.close();
+      disks.close();
       reaper.close();
     }
   }

@@ -12,9 +12,11 @@ import java.util.Set;
  * @param directory receives one directory per node: {@code n1}, {@code n2} and so on
  * @param preloads libraries that the planned faults need; nodes are started with them
  * @param seed chooses ports
+ * @param diskMib the size of each node's own {@linkplain SmallDisks disk}; 0 if nodes use the disk
+ *     of the directory
  */
 public record ClusterShape(
-    int nodes, NetKind net, Path directory, Set<Preload> preloads, long seed) {
+    int nodes, NetKind net, Path directory, Set<Preload> preloads, long seed, int diskMib) {
   public ClusterShape {
     if (nodes < 1 || nodes > 9) {
       throw new IllegalArgumentException(
@@ -22,5 +24,10 @@ public record ClusterShape(
     }
     directory = directory.toAbsolutePath().normalize();
     preloads = Set.copyOf(preloads);
+  }
+
+  /** A cluster whose nodes use the disk of the directory. */
+  public ClusterShape(int nodes, NetKind net, Path directory, Set<Preload> preloads, long seed) {
+    this(nodes, net, directory, preloads, seed, 0);
   }
 }

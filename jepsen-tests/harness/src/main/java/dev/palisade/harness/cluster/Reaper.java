@@ -35,9 +35,7 @@ final class Reaper implements AutoCloseable {
       builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
       builder.redirectError(ProcessBuilder.Redirect.DISCARD);
       Reaper reaper = new Reaper(builder.start());
-      for (String command : cleanup) {
-        reaper.order("run " + command);
-      }
+      cleanup.forEach(reaper::run);
       return reaper;
     } catch (IOException e) {
       throw new ClusterException(
@@ -51,6 +49,11 @@ final class Reaper implements AutoCloseable {
    */
   void watch(ProcessIdentity process) {
     process.startTicks().ifPresent(ticks -> order("pid " + process.pid() + ":" + ticks));
+  }
+
+  /** Makes the shell run a command of one line if this process dies, after it killed the nodes. */
+  void run(String command) {
+    order("run " + command);
   }
 
   private synchronized void order(String line) {

@@ -28,4 +28,9 @@ public record Environment(NetKind net, int nodes, boolean membership, boolean at
     return new Environment(
         net, nodes, system.membership().isPresent(), system.attacks().isPresent());
   }
+
+  /** The same without membership changes, which would need further disks. */
+  public Environment withFixedMembers() {
+    return new Environment(net, nodes, false, attacks);
+  }
 }

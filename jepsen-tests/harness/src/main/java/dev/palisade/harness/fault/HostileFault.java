@@ -20,6 +20,9 @@ record HostileFault(String name, String explanation) implements Fault {
         new HostileFault(
             "deaf-streams", "Clients ask for ranges of 4 MiB and never read an answer."),
         new HostileFault(
+            "many-connections", "A client opens 2,000 connections and leaves them idle."),
+        new HostileFault("many-streams", "A client opens 2,000 streams and leaves them idle."),
+        new HostileFault(
             "oversized-batches",
             "A client sends batches of more operations than allowed after valid ones."),
         new HostileFault(

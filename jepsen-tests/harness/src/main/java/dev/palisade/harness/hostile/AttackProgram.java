@@ -64,6 +64,8 @@ public final class AttackProgram {
     return switch (name) {
       case "large-answers" -> new LargeAnswers();
       case "deaf-streams" -> new DeafStreams();
+      case "many-connections" -> Crowds.ofConnections();
+      case "many-streams" -> Crowds.ofStreams();
       case "oversized-batches" -> new OversizedBatches();
       case "scans" -> new Scans();
       case "garbage" -> new Garbage();

@@ -14,7 +14,7 @@ final class LargeAnswers implements Round {
   static final String PREFIX = "hostile/large/";
   static final int VALUE_BYTES = (1 << 20) - 100;
   private static final int VALUES = 4;
-  private static final int RANGES = 60;
+  private static final int RANGES = 100;
   private static final int GETS = 400;
 
   /** Writes the values that the attack requests. */

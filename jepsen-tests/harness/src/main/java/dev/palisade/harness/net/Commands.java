@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs system programs and waits for them. */
-final class Commands {
+public final class Commands {
   private static final long SECONDS = 20;
 
   private Commands() {}
@@ -24,7 +24,7 @@ final class Commands {
    * @param input its standard input
    * @throws NetException when it fails or takes too long; includes its output
    */
-  static String run(List<String> line, String input) {
+  public static String run(List<String> line, String input) {
     try {
       Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
       try (OutputStream in = process.getOutputStream()) {

@@ -36,6 +36,7 @@ public final class PalisadeClients {
       case "held-locks" -> noting(cluster, HeldLocksClient::new);
       case "watches" -> noting(cluster, (client, _) -> new WatchesClient(client));
       case "set" -> noting(cluster, (client, _) -> new SetClient(client));
+      case "full-disk" -> noting(cluster, (client, _) -> new FullDiskClient(client));
       case "append" -> noting(cluster, (client, _) -> new AppendClient(client));
       case "revisions" -> noting(cluster, (client, _) -> new RevisionsClient(client));
       case "stale-reads" ->

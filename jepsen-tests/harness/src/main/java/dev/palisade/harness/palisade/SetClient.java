@@ -33,8 +33,8 @@ final class SetClient implements Client {
           client.put(PREFIX + operation.key() + "/" + operation.value(), "");
           yield Completion.ok(operation.value());
         }
-        case "read" -> Completion.ok(elements(PREFIX + operation.key() + "/"));
-        case "final" -> Completion.ok(elements(PREFIX));
+        case "read" -> Completion.ok(elements(client, PREFIX + operation.key() + "/"));
+        case "final" -> Completion.ok(elements(client, PREFIX));
         default -> throw new IllegalArgumentException("unknown set operation " + operation.f());
       };
     } catch (PalisadeException e) {
@@ -46,8 +46,8 @@ final class SetClient implements Client {
     }
   }
 
-  /** Reads all pages at one revision. */
-  private List<Long> elements(String prefix) {
+  /** The numbers with which the keys below a prefix end; reads all pages at one revision. */
+  static List<Long> elements(PalisadeClient client, String prefix) {
     List<Long> elements = new ArrayList<>();
     KeyRange left = KeyRange.prefix(prefix);
     ReadOptions options = ReadOptions.linearizable();

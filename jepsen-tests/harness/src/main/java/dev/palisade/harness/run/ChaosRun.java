@@ -7,7 +7,6 @@ import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.ClusterShape;
 import dev.palisade.harness.cluster.Life;
 import dev.palisade.harness.cluster.NodeWatch;
-import dev.palisade.harness.fault.Environment;
 import dev.palisade.harness.fault.FaultPlan;
 import dev.palisade.harness.fault.Nemesis;
 import dev.palisade.harness.generator.Generator;
@@ -16,7 +15,6 @@ import dev.palisade.harness.interpret.Counts;
 import dev.palisade.harness.interpret.Interpreter;
 import dev.palisade.harness.interpret.Recorder;
 import dev.palisade.harness.json.JsonFields;
-import dev.palisade.harness.net.Nets;
 import dev.palisade.harness.report.ChaosReport;
 import dev.palisade.harness.workload.Workload;
 import java.io.IOException;
@@ -90,19 +88,10 @@ public final class ChaosRun implements AutoCloseable {
    */
   public static ChaosRun prepare(Target target, List<Workload> workloads, ChaosOptions options)
       throws IOException {
-    target
-        .system()
-        .unavailableReason()
-        .or(() -> Nets.unavailableReason(options.net()))
-        .ifPresent(
-            why -> {
-              throw new IllegalArgumentException(why);
-            });
+    Prerequisites.requireMachine(target, workloads, options);
     WorkerAssignment assignment = new WorkerAssignment(workloads, options.workers());
     assignment.requireClientsOf(target);
-    Environment here = Environment.of(target.system(), options.net(), options.nodes());
-    FaultPlan plan = FaultPlan.of(options.nemesis(), here);
-    requireFaults(options.nemesis(), plan);
+    FaultPlan plan = Prerequisites.faults(target, workloads, options);
     String name = workloads.stream().map(Workload::name).collect(Collectors.joining("+"));
     Instant now = Instant.now();
     RunDirectory directory = RunDirectory.create(options.store(), name, now);
@@ -123,19 +112,6 @@ public final class ChaosRun implements AutoCloseable {
     ChaosRun run = new ChaosRun(target, assignment, options, plan, directory);
     Runtime.getRuntime().addShutdownHook(run.atExit);
     return run;
-  }
-
-  /** Without any of the requested faults, the run would be verified although it tested nothing. */
-  private static void requireFaults(String asked, FaultPlan plan) {
-    if (plan.faults().isEmpty() && !plan.notRun().isEmpty()) {
-      String why =
-          plan.notRun().stream()
-              .map(each -> each.fault() + ": " + each.why())
-              .collect(Collectors.joining("; "));
-      throw new IllegalArgumentException(
-          "none of the faults in --nemesis %s is available here: %s; choose others, or none"
-              .formatted(asked, why));
-    }
   }
 
   /** The run's directory. */
@@ -182,7 +158,13 @@ public final class ChaosRun implements AutoCloseable {
     // Not the run's seed: a concurrent run with the same seed would choose the same ports.
     long ports = ThreadLocalRandom.current().nextLong();
     ClusterShape shape =
-        new ClusterShape(options.nodes(), options.net(), directory.path(), plan.preloads(), ports);
+        new ClusterShape(
+            options.nodes(),
+            options.net(),
+            directory.path(),
+            plan.preloads(),
+            ports,
+            Prerequisites.diskMib(assignment.workloads()));
     if (interrupted) {
       return;
     }
@@ -295,6 +277,9 @@ public final class ChaosRun implements AutoCloseable {
   }
 
   private void readAgain(Cluster cluster, Interpreter working) throws InterruptedException {
+    if (plan.faults().isEmpty()) { // Otherwise the nemesis records them.
+      cluster.unexpectedExits().forEach(exit -> notes.add(RunOutcome.ENDED + exit));
+    }
     long deadline = System.nanoTime() + SETTLE.toNanos();
     while (!interrupted
         && !cluster.awaitReady(Duration.ofMillis(POLL_MILLIS))

@@ -63,6 +63,7 @@ final class Results {
     results.writeEdn();
     WorkerAssignment assignment = new WorkerAssignment(workloads, results.run.workers());
     List<CheckResult> checks = results.checks(assignment, new Judging(directory.path(), budget));
+    outcome.endedWithoutFaults().ifPresent(checks::add);
     if (!outcome.interrupted()) {
       checks.addAll(results.unread(assignment));
       CoverageCheck.endOfReads(outcome).ifPresent(checks::add);

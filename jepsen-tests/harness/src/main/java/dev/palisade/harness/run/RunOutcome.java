@@ -1,8 +1,10 @@
 package dev.palisade.harness.run;
 
 import dev.palisade.harness.json.JsonFields;
+import dev.palisade.harness.verdict.CheckResult;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param notes anything else worth reporting
  */
 record RunOutcome(boolean interrupted, boolean readAgain, List<String> notes) {
+  /** Begins the note about a node that exited although the run had no faults. */
+  static final String ENDED = "ended without a fault: ";
+
   RunOutcome {
     notes = List.copyOf(notes);
   }
@@ -29,5 +34,18 @@ record RunOutcome(boolean interrupted, boolean readAgain, List<String> notes) {
     results.put("interrupted", interrupted);
     results.put("readAgain", readAgain);
     results.put("endingNotes", notes);
+  }
+
+  /** A violation if nodes exited although the run had no faults. */
+  Optional<CheckResult> endedWithoutFaults() {
+    List<String> ended = notes.stream().filter(note -> note.startsWith(ENDED)).toList();
+    return ended.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            CheckResult.of(
+                "no node ends without a fault",
+                CheckResult.Outcome.VIOLATION,
+                String.join("; ", ended),
+                Map.of("ended", (long) ended.size())));
   }
 }

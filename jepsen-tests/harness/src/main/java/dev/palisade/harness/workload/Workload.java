@@ -22,6 +22,11 @@ public interface Workload {
     return 1;
   }
 
+  /** The size in MiB of a small disk that each node needs for this workload; 0 for none. */
+  default int diskMib() {
+    return 0;
+  }
+
   /**
    * The endless sequence of operations while faults are injected.
    *

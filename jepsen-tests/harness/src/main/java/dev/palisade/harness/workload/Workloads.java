@@ -21,7 +21,8 @@ public final class Workloads {
           new AppendWorkload(),
           new RevisionsWorkload(),
           new StaleReadsWorkload(),
-          new MembershipWorkload());
+          new MembershipWorkload(),
+          new FullDiskWorkload());
 
   private Workloads() {}
 
@@ -31,13 +32,14 @@ public final class Workloads {
   }
 
   /**
-   * Finds workloads by name, separated by commas; {@code all} for every one.
+   * Finds workloads by name, separated by commas; {@code all} for every one that does not fill the
+   * disks.
    *
    * @throws IllegalArgumentException for an unknown or repeated name; lists the known ones
    */
   public static List<Workload> named(String names) {
     if (names.strip().equals("all")) {
-      return ALL;
+      return ALL.stream().filter(each -> each.diskMib() == 0).toList();
     }
     List<Workload> named = new ArrayList<>();
     for (String name : names.split(",", -1)) {

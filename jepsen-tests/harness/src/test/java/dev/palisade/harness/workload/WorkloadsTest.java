@@ -109,11 +109,41 @@ class WorkloadsTest {
   }
 
   @Test
+  void aFullDiskMustLoseNothingAndTakePutsAgain() throws Exception {
+    String right =
+        """
+        {"process":0,"type":"invoke","f":"fill","value":1}
+        {"process":0,"type":"ok","f":"fill","value":1}
+        {"process":0,"type":"invoke","f":"fill","value":2}
+        {"process":0,"type":"fail","f":"fill","value":"no room"}
+        {"process":0,"type":"invoke","f":"clear","value":null}
+        {"process":0,"type":"ok","f":"clear","value":[1]}
+        {"process":0,"type":"invoke","f":"fill","value":3}
+        {"process":0,"type":"ok","f":"fill","value":3}
+        """;
+    assertThat(ofFullDisk(right)).containsExactly(Outcome.VERIFIED, Outcome.VERIFIED);
+    assertThat(ofFullDisk(right.replace("[1]", "[]")))
+        .containsExactly(Outcome.VIOLATION, Outcome.VERIFIED);
+    String stuck =
+        right.replace("\"ok\",\"f\":\"fill\",\"value\":3", "\"fail\",\"f\":\"fill\",\"value\":3");
+    assertThat(ofFullDisk(stuck)).containsExactly(Outcome.VERIFIED, Outcome.VIOLATION);
+    assertThat(ofFullDisk(right.replace("\"no room\"", "2")))
+        .containsExactly(Outcome.VERIFIED, Outcome.UNDECIDED);
+  }
+
+  private List<Outcome> ofFullDisk(String history) throws Exception {
+    return judge(new FullDiskWorkload(), history).stream().map(CheckResult::outcome).toList();
+  }
+
+  @Test
   void anUnknownNameIsRefusedWithAListOfKnownOnes() {
     assertThatThrownBy(() -> Workloads.named("register,blank"))
         .hasMessageStartingWith("unknown workload 'blank'; expected one of register, ");
     assertThatThrownBy(() -> Workloads.named("bank,bank")).hasMessageContaining("named twice");
-    assertThat(Workloads.named("all")).isEqualTo(Workloads.all());
+    assertThat(Workloads.all())
+        .containsAll(Workloads.named("all"))
+        .filteredOn(each -> !Workloads.named("all").contains(each))
+        .containsExactly(new FullDiskWorkload());
   }
 
   private List<CheckResult> judge(Workload workload, String lines) throws IOException {

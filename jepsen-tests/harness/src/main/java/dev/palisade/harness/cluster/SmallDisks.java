@@ -1,0 +1,63 @@
+package dev.palisade.harness.cluster;
+
+import dev.palisade.harness.net.Commands;
+import dev.palisade.harness.net.NetException;
+import dev.palisade.harness.net.Programs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Gives nodes disks that clients can really fill: each is an ext4 image, mounted as the directory
+ * {@code data} of its node. The images are removed with the cluster. Thread-safe.
+ */
+public final class SmallDisks implements AutoCloseable {
+  private static final String MOUNT =
+      "mkdir -p \"$1\" && truncate -s \"$2\"M \"$1.img\" && \"$3\" -q -m 0 \"$1.img\""
+          + " && mount -o loop \"$1.img\" \"$1\"";
+
+  private final Reaper reaper;
+  private final List<String> cleanup = new ArrayList<>();
+
+  SmallDisks(Reaper reaper) {
+    this.reaper = reaper;
+  }
+
+  /** Why this process cannot make such disks, and what to do; empty if it can. */
+  public static Optional<String> unavailableReason() {
+    if (!Files.isWritable(Path.of("/dev/loop-control"))) {
+      return Optional.of("small disks need loop devices; run it as root on Linux");
+    }
+    return Programs.find("mkfs.ext4").isPresent()
+        ? Optional.empty()
+        : Optional.of("small disks need mkfs.ext4; on Debian, install e2fsprogs");
+  }
+
+  /**
+   * Mounts a new disk for a node that has not started yet.
+   *
+   * @throws ClusterException if that fails
+   */
+  synchronized void mount(NodePlan node, int mib) {
+    String data = node.directory().resolve("data").toString();
+    String quoted = "'" + data.replace("'", "'\\''") + "'";
+    String remove = "umount -l %s; rm -f %s.img".formatted(quoted, quoted);
+    cleanup.add(remove);
+    reaper.run(remove);
+    String mkfs = Programs.find("mkfs.ext4").map(Path::toString).orElse("mkfs.ext4");
+    try {
+      Commands.run(List.of("/bin/sh", "-c", MOUNT, "mount", data, Integer.toString(mib), mkfs), "");
+    } catch (NetException e) {
+      throw new ClusterException(
+          "could not mount a disk of %d MiB at %s: %s".formatted(mib, data, e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    cleanup.forEach(remove -> Commands.run(List.of("/bin/sh", "-c", remove), ""));
+    cleanup.clear();
+  }
+}

@@ -1,0 +1,56 @@
+package dev.palisade.harness.run;
+
+import dev.palisade.harness.client.Target;
+import dev.palisade.harness.cluster.SmallDisks;
+import dev.palisade.harness.fault.Environment;
+import dev.palisade.harness.fault.FaultPlan;
+import dev.palisade.harness.net.Nets;
+import dev.palisade.harness.workload.Workload;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What a run needs before it starts. Each check throws {@link IllegalArgumentException}. */
+final class Prerequisites {
+  private Prerequisites() {}
+
+  /** Checks that this machine has the system, the network and the disks. */
+  static void requireMachine(Target target, List<Workload> workloads, ChaosOptions options) {
+    target
+        .system()
+        .unavailableReason()
+        .or(() -> Nets.unavailableReason(options.net()))
+        .or(() -> diskMib(workloads) > 0 ? SmallDisks.unavailableReason() : Optional.empty())
+        .ifPresent(
+            why -> {
+              throw new IllegalArgumentException(why);
+            });
+  }
+
+  /** The requested faults that are available. */
+  static FaultPlan faults(Target target, List<Workload> workloads, ChaosOptions options) {
+    Environment here = Environment.of(target.system(), options.net(), options.nodes());
+    FaultPlan plan =
+        FaultPlan.of(options.nemesis(), diskMib(workloads) > 0 ? here.withFixedMembers() : here);
+    requireFaults(options.nemesis(), plan);
+    return plan;
+  }
+
+  /** The size of the small disks that the nodes need; 0 for none. */
+  static int diskMib(List<Workload> workloads) {
+    return workloads.stream().mapToInt(Workload::diskMib).max().orElse(0);
+  }
+
+  /** Without any of the requested faults, the run would be verified although it tested nothing. */
+  private static void requireFaults(String asked, FaultPlan plan) {
+    if (plan.faults().isEmpty() && !plan.notRun().isEmpty()) {
+      String why =
+          plan.notRun().stream()
+              .map(each -> each.fault() + ": " + each.why())
+              .collect(Collectors.joining("; "));
+      throw new IllegalArgumentException(
+          "none of the faults in --nemesis %s is available here: %s; choose others, or none"
+              .formatted(asked, why));
+    }
+  }
+}
