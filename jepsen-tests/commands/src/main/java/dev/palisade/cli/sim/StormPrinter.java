@@ -93,7 +93,15 @@ final class StormPrinter {
   String table() {
     Table table =
         new Table(
-            "TRIGGER", "CLIENTS", "BEFORE", "DURING", "AFTER", "RENEWALS", "ELECTIONS", "PASSED");
+            "TRIGGER",
+            "CLIENTS",
+            "BEFORE",
+            "DURING",
+            "AFTER",
+            "P99 MS",
+            "RENEWALS",
+            "ELECTIONS",
+            "PASSED");
     for (Storm each : storms) {
       table.row(
           each.trigger(),
@@ -101,12 +109,16 @@ final class StormPrinter {
           rate(each.median(StormRun.Result::before)),
           rate(each.median(StormRun.Result::during)),
           rate(each.median(StormRun.Result::after)),
+          rate(each.median(StormRun.Result::p99MillisBefore))
+              + " → "
+              + rate(each.median(StormRun.Result::p99MillisDuring)),
           String.format(Locale.ROOT, "%.2f %%", 100 * each.median(StormRun.Result::renewals)),
           rate(each.median(StormRun.Result::elections)),
           each.passed() + " of " + each.verdicts().size());
     }
     StringBuilder text = new StringBuilder().append(table);
     text.append("\nBEFORE, DURING, AFTER: calls a second that were answered within 500 ms.\n");
+    text.append("P99 MS: of these calls, before and during the disturbance. All are medians.\n");
     for (Storm each : storms) {
       each.verdicts().stream()
           .filter(verdict -> verdict.fault() != null)
@@ -135,6 +147,8 @@ final class StormPrinter {
                 .put("before", result.before())
                 .put("during", result.during())
                 .put("after", result.after())
+                .put("p99MillisBefore", result.p99MillisBefore())
+                .put("p99MillisDuring", result.p99MillisDuring())
                 .put("renewals", result.renewals())
                 .put("leasesLost", result.leasesLost())
                 .put("elections", result.elections())

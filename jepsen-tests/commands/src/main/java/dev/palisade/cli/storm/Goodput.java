@@ -1,10 +1,16 @@
 package dev.palisade.cli.storm;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /**
- * Counts the calls that were answered in time, by the time at which they began. Times are
+ * Counts calls, and those that were answered in time, by the time at which they began. Times are
  * nanoseconds since the drill began. Thread-safe.
  */
 final class Goodput {
@@ -14,28 +20,57 @@ final class Goodput {
   private static final long SLOT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private final LongSupplier clock;
+  private final AtomicLongArray made;
   private final AtomicLongArray inTime;
 
-  /** Counts calls that begin before {@code endNanos}. */
-  Goodput(long endNanos) {
-    inTime = new AtomicLongArray(slot(endNanos) + 1);
+  /** Microseconds of the calls that were answered in time, by the second in which they began. */
+  private final Map<Long, Histogram> latencies = new ConcurrentHashMap<>();
+
+  /** Counts calls that begin before {@code endNanos} on this clock. */
+  Goodput(LongSupplier clock, long endNanos) {
+    this.clock = clock;
+    made = new AtomicLongArray(slot(endNanos) + 1);
+    inTime = new AtomicLongArray(made.length());
   }
 
-  /** A call succeeded. */
-  void answered(long beganNanos, long nowNanos) {
-    int slot = slot(beganNanos);
-    if (nowNanos - beganNanos <= PATIENCE_NANOS && slot < inTime.length()) {
-      inTime.incrementAndGet(slot);
+  /** Calls begin now; returns the time for {@link #answered}. */
+  long began(int calls) {
+    long now = clock.getAsLong();
+    if (slot(now) < made.length()) {
+      made.addAndGet(slot(now), calls);
+    }
+    return now;
+  }
+
+  /** A call succeeded now. */
+  void answered(long beganNanos) {
+    long took = clock.getAsLong() - beganNanos;
+    if (took <= PATIENCE_NANOS && slot(beganNanos) < inTime.length()) {
+      inTime.incrementAndGet(slot(beganNanos));
+      latencies
+          .computeIfAbsent(beganNanos / SECOND_NANOS, _ -> histogram())
+          .recordValue(took / 1_000);
     }
   }
 
   /** The calls from this period that were answered in time, per second. */
   double perSecond(long fromNanos, long toNanos) {
-    long sum = 0;
-    for (int i = slot(fromNanos); i < slot(toNanos); i++) {
-      sum += inTime.get(i);
+    return sum(inTime, fromNanos, toNanos) * 1e9 / (toNanos - fromNanos);
+  }
+
+  /** All calls from this period, per second. */
+  double madePerSecond(long fromNanos, long toNanos) {
+    return sum(made, fromNanos, toNanos) * 1e9 / (toNanos - fromNanos);
+  }
+
+  /** The 99th percentile of the calls from these whole seconds that were answered in time. */
+  double p99Millis(long fromNanos, long toNanos) {
+    Histogram all = histogram();
+    for (long second = fromNanos / SECOND_NANOS; second < toNanos / SECOND_NANOS; second++) {
+      Optional.ofNullable(latencies.get(second)).ifPresent(all::add);
     }
-    return sum * 1e9 / (toNanos - fromNanos);
+    return all.getValueAtPercentile(99) / 1e3;
   }
 
   /**
@@ -49,6 +84,18 @@ final class Goodput {
       }
     }
     return -1;
+  }
+
+  private static Histogram histogram() {
+    return new ConcurrentHistogram(PATIENCE_NANOS / 1_000, 2);
+  }
+
+  private static long sum(AtomicLongArray counts, long fromNanos, long toNanos) {
+    long sum = 0;
+    for (int i = slot(fromNanos); i < slot(toNanos); i++) {
+      sum += counts.get(i);
+    }
+    return sum;
   }
 
   private static int slot(long nanos) {

@@ -1,63 +1,100 @@
 package dev.palisade.cli.storm;
 
+import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 
 /**
- * Plain gRPC connections to all nodes. Calls go to one node until one fails there; then they go to
- * the next. Thread-safe.
+ * Plain gRPC connections to all nodes. Calls go to one node until one fails there for another
+ * reason than overload; then they go to the next. Thread-safe.
  */
 final class PlainNodes implements AutoCloseable {
+  private static final long PAUSE_MILLIS = 50;
+
+  /** Five attempts within the deadline; gRPC also obeys the pause that a server asks for. */
+  private static final Map<String, ?> RETRY_POLICY =
+      Map.of(
+          "maxAttempts",
+          5.0,
+          "initialBackoff",
+          "0.02s",
+          "maxBackoff",
+          "0.5s",
+          "backoffMultiplier",
+          2.0,
+          "retryableStatusCodes",
+          List.of("UNAVAILABLE", "RESOURCE_EXHAUSTED"));
+
   private final List<ManagedChannel> channels;
   private final AtomicInteger current = new AtomicInteger();
-
-  PlainNodes(List<String> endpoints) {
-    channels =
-        endpoints.stream()
-            .map(
-                endpoint ->
-                    Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
-                        .directExecutor()
-                        .build())
-            .toList();
-  }
+  private volatile boolean isClosed;
 
   /**
-   * Makes a unary call.
-   *
-   * @param request starts it on a channel
+   * @param hasRetryPolicy whether gRPC itself repeats calls that failed
    */
-  <R> CompletableFuture<R> call(BiConsumer<ManagedChannel, StreamObserver<R>> request) {
+  PlainNodes(List<String> endpoints, boolean hasRetryPolicy) {
+    channels = endpoints.stream().map(endpoint -> connect(endpoint, hasRetryPolicy)).toList();
+  }
+
+  private static ManagedChannel connect(String endpoint, boolean hasRetryPolicy) {
+    ManagedChannelBuilder<?> channel =
+        Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create()).directExecutor();
+    if (hasRetryPolicy) {
+      Map<String, ?> ofAllMethods = Map.of("name", List.of(Map.of()), "retryPolicy", RETRY_POLICY);
+      channel.defaultServiceConfig(Map.of("methodConfig", List.of(ofAllMethods))).enableRetry();
+    }
+    return channel.build();
+  }
+
+  /** Makes a call once. */
+  <T> CompletableFuture<T> call(PlainCall<T> call, long timeoutNanos) {
     int node = current.get();
-    CompletableFuture<R> result = new CompletableFuture<>();
-    request.accept(
-        channels.get(node),
-        new StreamObserver<>() {
-          @Override
-          public void onNext(R value) {
-            result.complete(value);
-          }
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+    return call.start(channels.get(node), options)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null
+                  && Status.fromThrowable(failure).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                current.compareAndSet(node, (node + 1) % channels.size());
+              }
+            });
+  }
 
-          @Override
-          public void onError(Throwable failure) {
-            current.compareAndSet(node, (node + 1) % channels.size());
-            result.completeExceptionally(failure);
-          }
-
-          @Override
-          public void onCompleted() {}
-        });
+  /** Repeats a call 50 ms after each failure, until it succeeds or this is closed. */
+  <T> CompletableFuture<T> untilItSucceeds(PlainCall<T> call, long timeoutNanos) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    repeat(call, timeoutNanos, result);
     return result;
+  }
+
+  private <T> void repeat(PlainCall<T> call, long timeoutNanos, CompletableFuture<T> result) {
+    var unused =
+        call(call, timeoutNanos)
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure == null) {
+                    result.complete(answer);
+                  } else if (isClosed) {
+                    result.completeExceptionally(failure);
+                  } else {
+                    CompletableFuture.delayedExecutor(
+                            PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> repeat(call, timeoutNanos, result));
+                  }
+                });
   }
 
   @Override
   public void close() {
+    isClosed = true;
     channels.forEach(ManagedChannel::shutdownNow);
   }
 }

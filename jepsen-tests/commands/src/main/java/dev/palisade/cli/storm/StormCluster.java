@@ -2,22 +2,20 @@ package dev.palisade.cli.storm;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterShape;
+import dev.palisade.harness.cluster.NodeView;
 import dev.palisade.harness.cluster.Preload;
 import dev.palisade.harness.cluster.Preloaded.Disk;
+import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.net.NetKind;
-import dev.palisade.harness.palisade.PalisadeSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,26 +28,27 @@ final class StormCluster implements AutoCloseable {
   private static final long LOOK_MILLIS = 100;
 
   private final Path folder;
-  private final PalisadeSystem system;
   private final Cluster nodes;
 
-  private StormCluster(Path folder, PalisadeSystem system, Cluster nodes) {
+  private StormCluster(Path folder, Cluster nodes) {
     this.folder = folder;
-    this.system = system;
     this.nodes = nodes;
   }
 
-  /** Starts the nodes with what the trigger needs. */
-  static StormCluster start(Trigger trigger) throws IOException, InterruptedException {
-    List<String> server = new ArrayList<>(ServerProgram.command());
-    server.add("--until-stdin-closes");
+  /** Starts the nodes with what the triggers need. */
+  static StormCluster start(SystemUnderTest system, List<Trigger> triggers)
+      throws IOException, InterruptedException {
+    system
+        .unavailableReason()
+        .ifPresent(
+            why -> {
+              throw new CommandFailed(ExitCode.ERROR, why);
+            });
     ThreadLocalRandom random = ThreadLocalRandom.current();
-    PalisadeSystem system =
-        new PalisadeSystem(server, random.nextLong(1, Long.MAX_VALUE), Map.of());
     Path folder = Files.createTempDirectory("palisade-");
-    Set<Preload> preloads = trigger == Trigger.disk ? Set.of(Preload.DISK) : Set.of();
+    Set<Preload> preloads = triggers.contains(Trigger.disk) ? Set.of(Preload.DISK) : Set.of();
     ClusterShape shape = new ClusterShape(3, NetKind.PROXY, folder, preloads, random.nextLong());
-    StormCluster started = new StormCluster(folder, system, Cluster.start(system, shape));
+    StormCluster started = new StormCluster(folder, Cluster.start(new DirectLinks(system), shape));
     if (!started.nodes.awaitReady(START)) {
       started.close();
       throw new CommandFailed(
@@ -64,7 +63,25 @@ final class StormCluster implements AutoCloseable {
 
   /** The term of the leader; waits until there is one. */
   long term() throws InterruptedException {
-    return nodes.observe(awaitLeader()).term();
+    NodeView leader = NodeView.unreachable();
+    while (!leader.leads()) {
+      leader = nodes.observe(awaitLeader());
+    }
+    return leader.term();
+  }
+
+  /** The client address of the leader; waits until there is one. */
+  String leader() throws InterruptedException {
+    return nodes.clientAddress(awaitLeader()).toString();
+  }
+
+  /** Starts the nodes that have stopped themselves, and waits until all serve. */
+  void awaitReady() throws InterruptedException {
+    nodes.revive();
+    if (!nodes.awaitReady(START)) {
+      throw new CommandFailed(
+          ExitCode.UNHEALTHY, "not all nodes served again within " + START.toSeconds() + " s");
+    }
   }
 
   private int awaitLeader() throws InterruptedException {
@@ -115,7 +132,6 @@ final class StormCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.close();
-    system.close();
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);

@@ -15,8 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,7 +30,7 @@ import picocli.CommandLine.Option;
     description = {
       "Disturb a cluster at 70 %% of its capacity for a while, and measure whether it recovers.",
       "",
-      "Starts a temporary cluster of three processes on this machine for each trigger, measures its"
+      "Starts a temporary cluster of three processes on this machine. For each run, it measures the"
           + " capacity, and makes 70 %% as many calls per second, however long the answers take. A"
           + " cluster passes if, 10 s after the trigger, it answers at least 90 %% as many calls"
           + " within 500 ms as before, no lease was lost, and no needless election took place."
@@ -44,7 +47,7 @@ public final class StormCommand implements Callable<Integer> {
       paramLabel = "TRIGGER,…",
       defaultValue = "load",
       description =
-          "What disturbs the cluster: load (three times what it can answer), leader (killed), node"
+          "What disturbs the cluster: load (three times what it can answer), flood (ten times), leader (killed), node"
               + " (a follower is missing), disk (the leader's syncs take 100 ms longer), ranges"
               + " (clients read as many large ranges as they can), sessions (clients open as many"
               + " sessions as they can, and these expire), restart (all nodes are killed; default:"
@@ -62,11 +65,32 @@ public final class StormCommand implements Callable<Integer> {
   @Option(
       names = "--clients",
       paramLabel = "KIND",
-      defaultValue = "ours",
       description =
-          "ours (the Java client) or naive (plain gRPC calls, repeated until they succeed; default:"
-              + " ${DEFAULT-VALUE}).")
-  private ClientKind clients = ClientKind.ours;
+          "ours (the Java client), grpc (plain gRPC calls with a retry policy) or naive (plain gRPC"
+              + " calls, repeated until they succeed). Default: ours, and grpc for etcd.")
+  private @Nullable ClientKind clients;
+
+  @Option(
+      names = "--system",
+      paramLabel = "NAME",
+      defaultValue = "palisade",
+      description = "palisade, or the etcd of this machine (default: ${DEFAULT-VALUE}).")
+  private StormTarget.Kind system = StormTarget.Kind.palisade;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "How often each trigger disturbs the cluster (default: ${DEFAULT-VALUE}).")
+  private int runs = 1;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      defaultValue = "60s",
+      converter = DurationText.class,
+      description = "Full load before the first run (default: ${DEFAULT-VALUE}).")
+  private Duration warmUp = Duration.ofSeconds(60);
 
   @Option(names = "--json", description = "The same as -o json.")
   private boolean json;
@@ -82,11 +106,19 @@ public final class StormCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--length is " + length.toMillis() + "ms; expected at least 2s");
     }
-    List<StormResult> results = new ArrayList<>();
+    if (runs < 1) {
+      throw new IllegalArgumentException("--runs is " + runs + "; expected at least 1");
+    }
+    boolean isEtcd = system == StormTarget.Kind.etcd;
+    ClientKind kind =
+        Objects.requireNonNullElse(clients, isEtcd ? ClientKind.grpc : ClientKind.ours);
+    if (isEtcd && (kind == ClientKind.ours || triggers.contains(Trigger.flood))) {
+      throw new IllegalArgumentException(
+          "--clients ours and --trigger flood use Palisade's protocol; choose others for --system etcd");
+    }
+    List<StormResult> results;
     try {
-      for (Trigger trigger : triggers) {
-        results.add(new StormDrill(trigger, clients, length, options::progress).run());
-      }
+      results = drills(kind);
     } catch (ClusterException | NetException | TimeoutException e) {
       throw new CommandFailed(ExitCode.ERROR, String.valueOf(e.getMessage()));
     }
@@ -102,19 +134,52 @@ public final class StormCommand implements Callable<Integer> {
     return exitCode(results);
   }
 
+  /** All runs, in a new cluster that is removed afterwards. */
+  private List<StormResult> drills(ClientKind kind)
+      throws IOException, InterruptedException, TimeoutException {
+    Consumer<String> progress = options::progress;
+    progress.accept("starting three nodes …");
+    try (StormTarget target = system.open();
+        StormCluster cluster = StormCluster.start(target.system(), triggers);
+        StormLoad load = new StormLoad(target, cluster.endpoints(), kind);
+        NodeGauges gauges =
+            system == StormTarget.Kind.palisade ? new NodeGauges(cluster.endpoints()) : null) {
+      progress.accept("warming up …");
+      if (gauges != null) {
+        gauges.sample(); // A node's first scrape loads many classes.
+      }
+      load.warmUp(warmUp.toNanos());
+      StormDrill.Stage stage = new StormDrill.Stage(target, cluster, load, gauges, progress);
+      List<StormResult> results = new ArrayList<>();
+      for (Trigger trigger : triggers) {
+        for (int run = 1; run <= runs; run++) {
+          progress.accept("%s, run %d of %d".formatted(trigger, run, runs));
+          results.add(new StormDrill(stage, trigger, kind, length).run());
+          progress.accept(
+              text(List.of(results.getLast())).lines().skip(1).findFirst().orElseThrow());
+        }
+      }
+      return results;
+    }
+  }
+
+  private static String word(Judgement judgement) {
+    return judgement.verdict().name().toLowerCase(Locale.ROOT);
+  }
+
   static String text(List<StormResult> results) {
     Table table =
         new Table(
             "TRIGGER",
             "CLIENTS",
             "CAPACITY",
-            "OFFERED",
+            "MADE",
             "BEFORE",
             "DURING",
             "AFTER",
             "RECOVERY",
-            "ELECTIONS",
-            "LEASES LOST",
+            "P99 MS",
+            "RENEWED",
             "VERDICT");
     StringBuilder reasons = new StringBuilder();
     for (StormResult each : results) {
@@ -122,20 +187,23 @@ public final class StormCommand implements Callable<Integer> {
       table.row(
           each.trigger(),
           each.clients(),
-          rate(each.capacity()),
-          rate(each.offered()),
-          rate(each.before()),
-          rate(each.during()),
-          rate(each.after()),
+          rate(each.rates().capacity()),
+          rate(each.rates().made()),
+          rate(each.rates().before()),
+          rate(each.rates().during()),
+          rate(each.rates().after()),
           each.recovery(),
-          each.elections() + each.laterElections(),
-          each.leasesLost(),
-          judgement.verdict().name().toLowerCase(Locale.ROOT));
+          rate(each.unloadedP99Millis()) + " → " + rate(each.p99Millis()),
+          String.format(Locale.ROOT, "%.1f %%", 100 * each.harm().renewed()),
+          word(judgement));
       if (judgement.verdict() != Verdict.PASSED) {
         reasons.append(each.trigger()).append(": ").append(judgement.reason()).append('\n');
       }
     }
-    return table + "\nCalls per second. BEFORE, DURING, AFTER: answered within 500 ms.\n" + reasons;
+    return table
+        + "\nCalls per second. MADE: during the trigger. BEFORE, DURING, AFTER: answered within 500 ms.\n"
+        + "P99 MS: without load, and of the calls that were answered in time during the trigger.\n"
+        + reasons;
   }
 
   static int exitCode(List<StormResult> results) {

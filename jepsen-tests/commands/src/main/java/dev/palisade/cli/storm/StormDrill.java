@@ -1,130 +1,175 @@
 package dev.palisade.cli.storm;
 
-import dev.palisade.client.Lease;
-import dev.palisade.client.PalisadeClient;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Disturbs a cluster at 70 % of its capacity, and measures whether it recovers. The load is open:
- * users make calls at a fixed rate, however long the answers take.
+ * users make calls at a fixed rate, however long the answers take. Runs once.
  *
  * <pre>
- *   0     3          8           8 + length      + 10      + 5 s
+ *   0     1          5           5 + length      + 10      + 4 s
  *   │start│  before  │  trigger  │   recovery    │  after  │
  * </pre>
  */
 final class StormDrill {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-  private static final long WARM_UP = 5 * SECOND;
-  private static final long CAPACITY = 5 * SECOND;
-  private static final long MEASURE = 3 * SECOND;
-  private static final long TRIGGER = 8 * SECOND;
+
+  /** Long enough to include a compaction. */
+  private static final long CAPACITY = 8 * SECOND;
+
+  private static final long MEASURE = SECOND;
+  private static final long TRIGGER = 5 * SECOND;
   private static final long RECOVERY = 10 * SECOND;
-  private static final long AFTER = 5 * SECOND;
+  private static final long AFTER = 4 * SECOND;
 
   private static final double OFFERED = 0.7;
   private static final double STORM = 3;
-  private static final int LEASES = 20;
-  private static final Duration LEASE_TTL = Duration.ofSeconds(15);
+  private static final double FLOOD = 10;
 
-  /** The cluster may still work on what the measurement of its capacity left. */
-  private static final Duration GRANT = Duration.ofMinutes(1);
+  /**
+   * What all runs share.
+   *
+   * @param gauges null for a system other than Palisade
+   * @param progress gets a line when the next step begins
+   */
+  record Stage(
+      StormTarget target,
+      StormCluster cluster,
+      StormLoad load,
+      @Nullable NodeGauges gauges,
+      Consumer<String> progress) {}
 
+  private final Stage stage;
   private final Trigger trigger;
   private final ClientKind kind;
   private final long endNanos;
   private final long stopNanos;
-  private final Consumer<String> progress;
-  private final AtomicLong leasesLost = new AtomicLong();
+  private final Goodput puts;
+  private final Goodput renewals;
+  private volatile long beganNanos;
 
   /**
    * @param length of the trigger
-   * @param progress gets a line when the next step begins
    */
-  StormDrill(Trigger trigger, ClientKind kind, Duration length, Consumer<String> progress) {
+  StormDrill(Stage stage, Trigger trigger, ClientKind kind, Duration length) {
+    this.stage = stage;
     this.trigger = trigger;
     this.kind = kind;
-    this.endNanos = TRIGGER + length.toNanos();
-    this.stopNanos = endNanos + RECOVERY + AFTER;
-    this.progress = progress;
+    endNanos = TRIGGER + length.toNanos();
+    stopNanos = endNanos + RECOVERY + AFTER;
+    puts = new Goodput(() -> System.nanoTime() - beganNanos, stopNanos);
+    renewals = new Goodput(() -> System.nanoTime() - beganNanos, stopNanos);
   }
 
-  /** Runs it in a new cluster, which is removed afterwards. */
-  StormResult run() throws IOException, InterruptedException, TimeoutException {
-    progress.accept(trigger + ": starting three nodes …");
-    try (StormCluster cluster = StormCluster.start(trigger);
-        StormLoad load = new StormLoad(cluster.endpoints(), kind);
-        PalisadeClient owner =
-            PalisadeClient.builder().endpoints(cluster.endpoints()).timeout(GRANT).build()) {
-      progress.accept(trigger + ": measuring the capacity …");
-      load.capacity(WARM_UP);
-      double capacity = load.capacity(CAPACITY);
-      List<Lease> leases = new ArrayList<>();
-      for (int i = 0; i < LEASES; i++) {
-        Lease lease = owner.leases().grantAsync(LEASE_TTL).join();
-        leases.add(lease.onLost(_ -> leasesLost.incrementAndGet()));
-      }
-      StormResult result = disturb(cluster, load, capacity);
-      leases.forEach(Lease::close);
-      return result;
+  StormResult run() throws InterruptedException, TimeoutException {
+    stage.cluster().awaitReady();
+    stage.progress().accept("measuring the capacity …");
+    double capacity = stage.load().capacity(CAPACITY);
+    double unloaded = stage.load().unloadedP99Millis(SECOND);
+    int rate = Math.max(1, (int) (OFFERED * capacity));
+    try (LeaseHolders holders = new LeaseHolders(stage.target(), stage.cluster().endpoints())) {
+      holders.grant();
+      stage.progress().accept("%,d calls per second …".formatted(rate));
+      beganNanos = System.nanoTime();
+      List<CompletableFuture<Void>> clients =
+          List.of(
+              inParallel(() -> stage.load().users(rate, stopNanos, puts)),
+              inParallel(() -> holders.renew(stopNanos, renewals)),
+              inParallel(() -> more(capacity, rate)));
+      long termBefore = stage.cluster().term();
+      Optional<NodeGauges.Sample> first = sample();
+      sleepUntil(TRIGGER);
+      stage.progress().accept("the trigger begins …");
+      Runnable heal = stage.cluster().disturb(trigger);
+      long neededTerm =
+          switch (trigger) {
+            case leader, restart -> stage.cluster().term();
+            case disk -> termBefore + 1;
+            case load, flood, node, ranges, sessions -> termBefore;
+          };
+      Optional<StormResult.Nodes> nodes = watch(first, heal);
+      clients.forEach(CompletableFuture::join);
+      long extra = Math.max(0, stage.cluster().term() - neededTerm);
+      return new StormResult(
+          trigger,
+          kind,
+          rates(capacity, rate),
+          unloaded,
+          puts.p99Millis(TRIGGER, endNanos),
+          new StormResult.Harm(extra, holders.lost(), renewedShare()),
+          nodes);
     }
   }
 
-  private StormResult disturb(StormCluster cluster, StormLoad load, double capacity)
+  /** Ends the trigger in time, and samples the nodes during and after it. */
+  private Optional<StormResult.Nodes> watch(Optional<NodeGauges.Sample> first, Runnable heal)
       throws InterruptedException {
-    int rate = Math.max(1, (int) (OFFERED * capacity));
-    Goodput goodput = new Goodput(stopNanos);
-    long began = System.nanoTime();
-    CompletableFuture<Void> users = inParallel(() -> load.users(rate, stopNanos, goodput, began));
-    progress.accept("%s: %,d calls per second …".formatted(trigger, rate));
-    sleepUntil(began + TRIGGER);
-    long termBefore = cluster.term();
-    progress.accept(trigger + ": the trigger begins …");
-    CompletableFuture<Void> more =
-        inParallel(() -> more(load, (int) (STORM * capacity) - rate, goodput, began));
-    Runnable heal = cluster.disturb(trigger);
-    sleepUntil(began + endNanos);
+    sleepUntil(TRIGGER + (endNanos - TRIGGER) / 2);
+    Optional<NodeGauges.Sample> halfway = sample();
+    sleepUntil(endNanos);
     heal.run();
-    progress.accept(trigger + ": the trigger is over …");
-    more.join();
-    long termAtEnd = cluster.term();
-    users.join();
-    long termAfter = cluster.term();
+    stage.progress().accept("the trigger is over …");
+    Optional<NodeGauges.Sample> atEnd = sample();
+    List<NodeGauges.Sample> later = new ArrayList<>();
+    for (long at = endNanos + RECOVERY; at < stopNanos; at += SECOND) {
+      sleepUntil(at);
+      sample().ifPresent(later::add);
+    }
+    if (first.isEmpty() || halfway.isEmpty() || atEnd.isEmpty() || later.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StormResult.Nodes(
+            List.of(
+                first.get().residentMib(), halfway.get().residentMib(), atEnd.get().residentMib()),
+            later.stream().mapToLong(NodeGauges.Sample::waiting).min().orElseThrow(),
+            trigger.restartsNodes()
+                ? 0
+                : atEnd.get().missedHeartbeats() - first.get().missedHeartbeats()));
+  }
 
-    long recovered = endNanos + RECOVERY;
-    double before = goodput.perSecond(MEASURE, TRIGGER);
-    long recovery = goodput.nanosUntil(StormResult.RECOVERED * before, endNanos, stopNanos);
-    return new StormResult(
-        trigger,
-        kind,
+  private Optional<NodeGauges.Sample> sample() throws InterruptedException {
+    NodeGauges gauges = stage.gauges();
+    return gauges == null ? Optional.empty() : gauges.sample();
+  }
+
+  private StormResult.Rates rates(double capacity, int offered) {
+    double before = puts.perSecond(MEASURE, TRIGGER);
+    long recovery = puts.nanosUntil(StormResult.RECOVERED * before, endNanos, stopNanos);
+    return new StormResult.Rates(
         capacity,
-        rate,
+        offered,
+        puts.madePerSecond(TRIGGER, endNanos),
         before,
-        goodput.perSecond(TRIGGER, endNanos),
-        goodput.perSecond(recovered, stopNanos - SECOND),
-        recovery < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(recovery),
-        termAtEnd - termBefore,
-        termAfter - termAtEnd,
-        leasesLost.get());
+        puts.perSecond(TRIGGER, endNanos),
+        puts.perSecond(endNanos + RECOVERY, stopNanos - SECOND),
+        recovery < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(recovery));
+  }
+
+  private double renewedShare() {
+    double made = renewals.madePerSecond(TRIGGER, endNanos);
+    return made == 0 ? 0 : renewals.perSecond(TRIGGER, endNanos) / made;
   }
 
   /** What further clients do during the trigger. */
-  private void more(StormLoad load, int perSecond, Goodput goodput, long began)
-      throws InterruptedException, TimeoutException {
+  private void more(double capacity, int rate) throws InterruptedException, TimeoutException {
+    String leader = stage.cluster().leader();
+    sleepUntil(TRIGGER);
     long nanos = endNanos - TRIGGER;
     switch (trigger) {
-      case load -> load.users(perSecond, nanos, goodput, began);
-      case ranges -> load.ranges(nanos);
-      case sessions -> load.sessions(nanos);
+      case load -> stage.load().users(Math.max(1, (int) (STORM * capacity) - rate), nanos, puts);
+      case flood -> stage.load().flood(leader, (int) (FLOOD * capacity) - rate, nanos, puts);
+      case ranges -> stage.load().ranges(nanos);
+      case sessions -> stage.load().sessions(nanos);
       case leader, node, disk, restart -> {}
     }
   }
@@ -150,7 +195,7 @@ final class StormDrill {
     return done;
   }
 
-  private static void sleepUntil(long nanoTime) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(nanoTime - System.nanoTime());
+  private void sleepUntil(long nanosOfDrill) throws InterruptedException {
+    TimeUnit.NANOSECONDS.sleep(beganNanos + nanosOfDrill - System.nanoTime());
   }
 }

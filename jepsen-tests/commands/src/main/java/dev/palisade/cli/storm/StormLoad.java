@@ -1,115 +1,139 @@
 package dev.palisade.cli.storm;
 
-import dev.palisade.cli.bench.BenchKeys;
 import dev.palisade.cli.bench.ClosedLoop;
 import dev.palisade.cli.bench.Load;
-import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.bench.OpenLoop;
-import dev.palisade.cli.bench.Workload;
-import dev.palisade.cli.load.ClientWorkload;
-import dev.palisade.client.KeyRange;
-import dev.palisade.client.PalisadeClient;
-import dev.palisade.client.RangeQuery;
-import dev.palisade.proto.kv.OpenSessionRequest;
-import dev.palisade.proto.kv.OpenSessionResponse;
-import dev.palisade.proto.kv.SessionsGrpc;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** The clients of a drill and what they do. Thread-safe. */
+/** What the clients of a drill do. Thread-safe. */
 final class StormLoad implements AutoCloseable {
-  private static final int KEYS = 10_000;
-  private static final int VALUE_BYTES = 100;
   private static final int IN_FLIGHT = 256;
+  private static final int TICKS_PER_SECOND = 200;
+  private static final int READERS = 8;
   private static final int RANGES = 64;
   private static final int KEYS_OF_RANGE = 5_000;
-  private static final Duration LONG_CALL = Duration.ofSeconds(2);
-  private static final long SESSION_MILLIS = 1_000;
+  private static final long LONG_CALL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final CompletionStage<?> STARTED = CompletableFuture.completedFuture(null);
 
+  private final StormTarget target;
   private final List<String> endpoints;
-  private final Workload clients;
-  private final BenchKeys keys = new BenchKeys(VALUE_BYTES, ThreadLocalRandom.current());
+  private final Users users;
 
-  StormLoad(List<String> endpoints, ClientKind kind) {
+  StormLoad(StormTarget target, List<String> endpoints, ClientKind kind) {
+    this.target = target;
     this.endpoints = endpoints;
-    clients =
-        switch (kind) {
-          case ours -> new ClientWorkload(endpoints, Duration.ofNanos(Goodput.PATIENCE_NANOS));
-          case naive -> new NaiveWorkload(endpoints);
-        };
+    users = new Users(kind, target, endpoints);
   }
 
   /** How many puts per second the cluster can answer. */
   double capacity(long nanos) throws InterruptedException, TimeoutException {
-    LoadResult result = closed(IN_FLIGHT, nanos, _ -> put());
-    return result.operationsPerSecond();
+    return ClosedLoop.run(IN_FLIGHT, nanos, load(_ -> users.put())).operationsPerSecond();
   }
 
-  /**
-   * Makes calls at a fixed rate, however long the answers take.
-   *
-   * @param drillNanos the value of {@link System#nanoTime} when the drill began
-   */
-  void users(int perSecond, long nanos, Goodput goodput, long drillNanos)
+  /** Makes both kinds of load, so that all JVMs have compiled their code for both. */
+  void warmUp(long nanos) throws InterruptedException, TimeoutException {
+    double capacity = capacity(nanos / 2);
+    users(Math.max(1, (int) capacity), nanos / 2, new Goodput(() -> 0, 0));
+  }
+
+  /** The 99th percentile of puts that are made one after the other. */
+  double unloadedP99Millis(long nanos) throws InterruptedException, TimeoutException {
+    return ClosedLoop.run(1, nanos, load(_ -> users.put())).millisAt(99);
+  }
+
+  /** Makes puts at a fixed rate, however long the answers take. */
+  void users(int perSecond, long nanos, Goodput goodput)
       throws InterruptedException, TimeoutException {
-    IntFunction<CompletionStage<?>> call =
+    open(
+        perSecond,
+        nanos,
         _ -> {
-          long began = System.nanoTime() - drillNanos;
+          long began = goodput.began(1);
           var unused =
-              put()
-                  .whenComplete(
+              users
+                  .put()
+                  .handle(
                       (_, failure) -> {
                         if (failure == null) {
-                          goodput.answered(began, System.nanoTime() - drillNanos);
+                          goodput.answered(began);
                         }
+                        return began; // Unlike thenRun, this makes no further exception of a
+                        // failure.
                       });
-          return STARTED; // The next call does not wait for the answer.
-        };
-    OpenLoop.run(perSecond, nanos, load(call));
+        });
+  }
+
+  /** Sends puts to a node of Palisade, and ignores the answers. */
+  void flood(String endpoint, int perSecond, long nanos, Goodput goodput)
+      throws InterruptedException, TimeoutException {
+    try (Flood flood = new Flood(endpoint, users::request)) {
+      open(
+          Math.max(1, perSecond / Flood.PUTS_OF_BATCH),
+          nanos,
+          number -> goodput.began(flood.send(number) ? Flood.PUTS_OF_BATCH : 0));
+    }
   }
 
   /** Reads as many large ranges as possible. */
-  void ranges(long nanos) throws InterruptedException, TimeoutException {
-    RangeQuery query = RangeQuery.over(KeyRange.all()).limit(KEYS_OF_RANGE);
-    try (PalisadeClient reader =
-        PalisadeClient.builder().endpoints(endpoints).timeout(LONG_CALL).build()) {
-      closed(RANGES, nanos, _ -> reader.rangeAsync(query));
-    }
+  void ranges(long nanos) throws InterruptedException {
+    repeat(target.range(KEYS_OF_RANGE), READERS, RANGES, nanos);
   }
 
   /** Opens as many sessions as possible, and never uses them. */
-  void sessions(long nanos) throws InterruptedException, TimeoutException {
-    OpenSessionRequest request =
-        OpenSessionRequest.newBuilder().setTtlMillis(SESSION_MILLIS).build();
-    try (PlainNodes nodes = new PlainNodes(endpoints)) {
-      closed(
-          IN_FLIGHT,
-          nanos,
-          _ ->
-              nodes.<OpenSessionResponse>call(
-                  (channel, observer) ->
-                      SessionsGrpc.newStub(channel)
-                          .withDeadlineAfter(LONG_CALL.toMillis(), TimeUnit.MILLISECONDS)
-                          .open(request, observer)));
+  void sessions(long nanos) throws InterruptedException {
+    repeat(target.shortSession(), 1, IN_FLIGHT, nanos);
+  }
+
+  private void repeat(PlainCall<?> call, int connections, int inFlight, long nanos)
+      throws InterruptedException {
+    List<PlainNodes> clients =
+        Stream.generate(() -> new PlainNodes(endpoints, false)).limit(connections).toList();
+    try {
+      for (int i = 0; i < inFlight; i++) {
+        untilClosed(clients.get(i % connections), call);
+      }
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } finally {
+      clients.forEach(PlainNodes::close);
     }
   }
 
-  private CompletionStage<?> put() {
-    int number = ThreadLocalRandom.current().nextInt(KEYS);
-    return clients.put(BenchKeys.key(number), keys.value(number));
+  private static void untilClosed(PlainNodes client, PlainCall<?> call) {
+    var unused =
+        client.untilItSucceeds(call, LONG_CALL_NANOS).thenRun(() -> untilClosed(client, call));
   }
 
-  private static LoadResult closed(
-      int inFlight, long nanos, IntFunction<CompletionStage<?>> operation)
+  /**
+   * Starts the calls of every 5 ms together, because a wake-up for each would take the processors
+   * from the nodes. It leaves out those that it is too slow to start in time, so it ends on time.
+   */
+  static void open(int perSecond, long nanos, IntConsumer call)
       throws InterruptedException, TimeoutException {
-    return ClosedLoop.run(inFlight, nanos, load(operation));
+    long began = System.nanoTime();
+    OpenLoop.run(
+        TICKS_PER_SECOND,
+        nanos,
+        load(
+            tick -> {
+              long due = began + TimeUnit.SECONDS.toNanos(tick) / TICKS_PER_SECOND;
+              if (System.nanoTime() - due < Goodput.PATIENCE_NANOS) {
+                IntStream.range(callsBefore(tick, perSecond), callsBefore(tick + 1, perSecond))
+                    .forEach(call);
+              }
+              return STARTED; // The next call does not wait for the answer.
+            }));
+  }
+
+  private static int callsBefore(int tick, int perSecond) {
+    return (int) ((long) tick * perSecond / TICKS_PER_SECOND);
   }
 
   private static Load load(IntFunction<CompletionStage<?>> operation) {
@@ -118,6 +142,6 @@ final class StormLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    clients.close();
+    users.close();
   }
 }

@@ -1,6 +1,8 @@
 package dev.palisade.sim.storm;
 
 import dev.palisade.sim.world.Scheduler;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Counts all calls and the calls that were answered in time, by the time at which they began. */
 final class Calls {
@@ -13,6 +15,11 @@ final class Calls {
   private final Scheduler scheduler;
   private final int[] made = new int[SLOTS];
   private final int[] inTime = new int[SLOTS];
+
+  /** A call that was answered in time. */
+  private record Answered(long beganNanos, long tookNanos) {}
+
+  private final List<Answered> answered = new ArrayList<>();
 
   Calls(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -28,6 +35,7 @@ final class Calls {
   void succeeded(long beganNanos) {
     if (scheduler.nowNanos() - beganNanos <= PATIENCE_NANOS) {
       inTime[slot(beganNanos)]++;
+      answered.add(new Answered(beganNanos, scheduler.nowNanos() - beganNanos));
     }
   }
 
@@ -40,6 +48,17 @@ final class Calls {
   double share(long fromNanos, long toNanos) {
     long all = sum(made, fromNanos, toNanos);
     return all == 0 ? 1 : (double) sum(inTime, fromNanos, toNanos) / all;
+  }
+
+  /** The 99th percentile of the calls from this period that were answered in time; 0 for none. */
+  double p99Millis(long fromNanos, long toNanos) {
+    long[] nanos =
+        answered.stream()
+            .filter(call -> call.beganNanos() >= fromNanos && call.beganNanos() < toNanos)
+            .mapToLong(Answered::tookNanos)
+            .sorted()
+            .toArray();
+    return nanos.length == 0 ? 0 : nanos[nanos.length * 99 / 100] / 1e6;
   }
 
   /** How many calls began in this period. */

@@ -40,7 +40,7 @@ final class StormVerdict {
       return "%d leases ended although their clients renewed them".formatted(result.leasesLost());
     }
     boolean losesLeader = result.trigger() == Trigger.LEADER || result.trigger() == Trigger.RESTART;
-    if (!losesLeader && result.elections() > 0) {
+    if (result.elections() > (losesLeader ? 1 : 0)) {
       return "%s caused %d elections".formatted(result.trigger(), result.elections());
     }
     if (!losesLeader && result.renewals() < RENEWALS) {

@@ -3,53 +3,78 @@ package dev.palisade.cli.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.storm.StormResult.Harm;
+import dev.palisade.cli.storm.StormResult.Nodes;
+import dev.palisade.cli.storm.StormResult.Rates;
 import dev.palisade.cli.storm.StormResult.Verdict;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StormResultTest {
   private static final long SECOND = 1_000_000_000;
 
-  /** What a drill measured; everything else is as it should be. */
-  private static StormResult result(
-      Trigger trigger, double before, double after, long elections, long later) {
-    return new StormResult(
-        trigger, ClientKind.ours, 1_000, 700, before, 500, after, 1_200, elections, later, 0);
+  private static final Harm NO_HARM = new Harm(0, 0, 1);
+  private static final Nodes CALM = new Nodes(List.of(250L, 300L, 330L), 0, 0);
+
+  private static Rates rates(double before, double during, double after) {
+    return new Rates(1_000, 700, 3_000, before, during, after, 1_200);
+  }
+
+  private static StormResult result(Trigger trigger, Rates rates, Harm harm, Nodes nodes) {
+    return new StormResult(trigger, ClientKind.ours, rates, 5, 20, harm, Optional.of(nodes));
+  }
+
+  private static StormResult overload(Rates rates) {
+    return result(Trigger.load, rates, NO_HARM, CALM);
+  }
+
+  private static String reason(Trigger trigger, Harm harm, Nodes nodes) {
+    return result(trigger, rates(700, 800, 700), harm, nodes).judge().reason();
   }
 
   @Test
   void aClusterThatAnswersAsMuchAsBeforePasses() {
-    assertThat(result(Trigger.load, 700, 630, 0, 0).judge().verdict()).isEqualTo(Verdict.PASSED);
+    assertThat(overload(rates(700, 800, 630)).judge().verdict()).isEqualTo(Verdict.PASSED);
   }
 
   @Test
   void aClusterThatStaysSlowAfterTheTriggerFails() {
-    StormResult slow = result(Trigger.load, 700, 629, 0, 0);
+    StormResult slow = overload(rates(700, 800, 629));
     assertThat(slow.judge().verdict()).isEqualTo(Verdict.FAILED);
     assertThat(slow.judge().reason()).contains("629 calls per second").contains("700 were");
     assertThat(StormCommand.text(List.of(slow))).contains("failed", "load: 10 s after");
   }
 
   @Test
-  void anElectionIsNeededOnlyIfTheTriggerTakesTheLeader() {
-    assertThat(result(Trigger.load, 700, 700, 1, 0).judge().reason())
-        .isEqualTo("the trigger caused 1 elections");
-    assertThat(result(Trigger.leader, 700, 700, 1, 0).judge().verdict()).isEqualTo(Verdict.PASSED);
-    assertThat(result(Trigger.leader, 700, 700, 1, 1).judge().reason())
-        .isEqualTo("1 elections began after the trigger");
+  void anOverloadedClusterMustKeepWorkingAndRenewing() {
+    assertThat(overload(rates(700, 799, 700)).judge().reason()).contains("799", "of 1000 possible");
+    assertThat(reason(Trigger.load, new Harm(0, 0, 0.998), CALM)).contains("of the renewals");
+    assertThat(reason(Trigger.leader, new Harm(0, 0, 0.9), CALM)).isEmpty();
   }
 
   @Test
-  void aLostLeaseFails() {
-    StormResult lost =
-        new StormResult(Trigger.load, ClientKind.naive, 1_000, 700, 700, 500, 700, 0, 0, 0, 2);
-    assertThat(lost.judge().reason()).startsWith("2 leases ended");
+  void anExtraElectionALostLeaseAndAStandingQueueFail() {
+    assertThat(reason(Trigger.leader, new Harm(1, 0, 1), CALM)).startsWith("1 elections");
+    assertThat(reason(Trigger.node, new Harm(0, 2, 1), CALM)).startsWith("2 leases ended");
+    assertThat(reason(Trigger.ranges, NO_HARM, new Nodes(CALM.residentMib(), 7, 0)))
+        .contains("7 operations");
+  }
+
+  @Test
+  void aFloodMustNotLetMemoryGrowOrDelayHeartbeats() {
+    assertThat(reason(Trigger.flood, NO_HARM, CALM)).isEmpty();
+    assertThat(reason(Trigger.flood, NO_HARM, new Nodes(List.of(250L, 300L, 331L), 0, 0)))
+        .contains("from 300 to 331 MiB");
+    assertThat(reason(Trigger.flood, NO_HARM, new Nodes(CALM.residentMib(), 0, 1)))
+        .contains("no leader");
   }
 
   @Test
   void aMachineThatIsTooBusyBeforeTheTriggerProvesNothing() {
-    StormResult busy = result(Trigger.load, 600, 600, 0, 0);
-    StormResult bad = result(Trigger.load, 700, 100, 0, 0);
+    StormResult busy = overload(rates(600, 800, 600));
+    StormResult bad = overload(rates(700, 800, 100));
     assertThat(busy.judge().verdict()).isEqualTo(Verdict.UNDECIDED);
     assertThat(StormCommand.exitCode(List.of(busy))).isEqualTo(ExitCode.UNDECIDED);
     assertThat(StormCommand.exitCode(List.of(busy, bad))).isEqualTo(ExitCode.VIOLATION);
@@ -57,20 +82,24 @@ class StormResultTest {
 
   @Test
   void aClusterThatAnswersNextToNothingProvesNothing() {
-    StormResult starved = new StormResult(Trigger.load, ClientKind.ours, 0, 1, 1, 1, 1, 0, 0, 0, 0);
+    StormResult starved = overload(new Rates(0, 1, 1, 1, 1, 1, 0));
     assertThat(starved.judge().verdict()).isEqualTo(Verdict.UNDECIDED);
   }
 
   @Test
   void onlyAnswersWithinHalfASecondCountAndTheyCountForTheTimeOfTheirCall() {
-    Goodput goodput = new Goodput(4 * SECOND);
+    AtomicLong now = new AtomicLong();
+    Goodput goodput = new Goodput(now::get, 4 * SECOND);
     for (int i = 0; i < 40; i++) {
-      long began = i * SECOND / 10;
-      // In the first two seconds, the answers are late.
-      goodput.answered(began, began + (i < 20 ? SECOND : SECOND / 2));
+      now.set(i * SECOND / 10);
+      long began = goodput.began(1);
+      now.addAndGet(i < 20 ? SECOND : SECOND / 2); // In the first two seconds, they are late.
+      goodput.answered(began);
     }
+    assertThat(goodput.madePerSecond(0, 2 * SECOND)).isEqualTo(10);
     assertThat(goodput.perSecond(0, 2 * SECOND)).isZero();
     assertThat(goodput.perSecond(2 * SECOND, 4 * SECOND)).isEqualTo(10);
+    assertThat(goodput.p99Millis(0, 4 * SECOND)).isBetween(500.0, 505.0);
     assertThat(goodput.nanosUntil(9, SECOND, 4 * SECOND)).isEqualTo(SECOND * 9 / 10);
     assertThat(goodput.nanosUntil(11, 0, 4 * SECOND)).isNegative();
   }
