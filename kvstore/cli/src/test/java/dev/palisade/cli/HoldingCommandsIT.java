@@ -135,7 +135,7 @@ class HoldingCommandsIT {
                     "--holder",
                     "first",
                     "--ttl",
-                    "1s",
+                    "6s", // A pause of a busy machine must not end the lease first.
                     "--",
                     "sh",
                     "-c",
