@@ -18,10 +18,9 @@ record HostileFault(String name, String explanation) implements Fault {
             "large-answers",
             "A client asks for hundreds of values of 1 MiB and ranges of 4 MiB at the same time."),
         new HostileFault(
-            "deaf-streams", "Clients ask for ranges of 4 MiB and never read an answer."),
-        new HostileFault(
-            "many-connections", "A client opens 2,000 connections and leaves them idle."),
-        new HostileFault("many-streams", "A client opens 2,000 streams and leaves them idle."),
+            "deaf-streams",
+            "Clients ask for ranges of 4 MiB and never read an answer; then they open 2,000 idle"
+                + " streams, and 2,000 idle connections."),
         new HostileFault(
             "oversized-batches",
             "A client sends batches of more operations than allowed after valid ones."),

@@ -63,9 +63,8 @@ public final class AttackProgram {
   private static Round round(String name) {
     return switch (name) {
       case "large-answers" -> new LargeAnswers();
-      case "deaf-streams" -> new DeafStreams();
-      case "many-connections" -> Crowds.ofConnections();
-      case "many-streams" -> Crowds.ofStreams();
+      case "deaf-streams" ->
+          Round.inTurn(List.of(new DeafStreams(), Crowds.ofStreams(), Crowds.ofConnections()));
       case "oversized-batches" -> new OversizedBatches();
       case "scans" -> new Scans();
       case "garbage" -> new Garbage();

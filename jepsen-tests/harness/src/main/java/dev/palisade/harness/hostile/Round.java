@@ -1,5 +1,7 @@
 package dev.palisade.harness.hostile;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /** The part of an attack that is repeated. */
@@ -12,4 +14,10 @@ interface Round {
 
   /** Removes what the attack wrote to the store; by default there is nothing to remove. */
   default void cleanUp(Victims victims) throws InterruptedException {}
+
+  /** Runs the next of these each time. They must not need a cleanup. */
+  static Round inTurn(List<Round> rounds) {
+    AtomicInteger turn = new AtomicInteger();
+    return (victims, rng) -> rounds.get(turn.getAndIncrement() % rounds.size()).run(victims, rng);
+  }
 }

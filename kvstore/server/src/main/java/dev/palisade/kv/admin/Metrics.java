@@ -77,7 +77,6 @@ public final class Metrics implements AutoCloseable {
   private MetricSnapshots collect() {
     Exposition into = new Exposition();
     ProcessMetrics.add(into);
-    ofPort.get().forEach(queue -> add(queue, into));
     ObservedNode now = node.get();
     if (now != null) {
       NodeReadings readings = now.readings();
@@ -87,6 +86,7 @@ public final class Metrics implements AutoCloseable {
       clients.add(readings, into);
       StateMetrics.add(readings, state, into);
       EtcdMetrics.add(readings, state, into);
+      ofPort.get().forEach(queue -> add(queue, into));
       now.queues().forEach(queue -> add(queue, into));
       HeadroomMetrics.add(now.headroom(), into);
       now.certificateExpiresAt()
