@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * One client's stream: it receives batches of operations and sends their results. It collects
  * results until a turn ends, and sends them in as few messages as possible. While too many
  * operations are unanswered or stand in a queue, or too many bytes of results wait for a client
- * that does not read, the stream requests no more operations. Thread-safe.
+ * that does not read, the stream stops requesting operations. Thread-safe.
  *
  * <p>T1: results are sent only in turns that serve clients, and never after the end of the stream.
  * T2: {@code unanswered} counts accepted operations whose results were not sent. T3: the answer

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class CallGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
 
-  /** The methods for operators may exceed the limit by this many calls, whoever makes them. */
+  /** Any caller of the methods for operators may exceed the limit by this many calls. */
   static final int RESERVE = 64;
 
   private final ClientConnections connections;
