@@ -39,6 +39,11 @@
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-proto</artifactId>
     </dependency>
+    <!-- For the logical clocks in traces. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-checker</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <resources>

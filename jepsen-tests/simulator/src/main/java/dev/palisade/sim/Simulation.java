@@ -18,6 +18,7 @@ import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.fault.StuckApplier;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
+import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
@@ -79,8 +80,12 @@ public final class Simulation {
     if (profile == Profile.GRAY) {
       settings = settings.withDetectors(DetectorSettings.DEFAULT);
     }
+    if (profile == Profile.SPARES) {
+      settings = settings.forDetection(settings.nodes(), 2, new DetectorSettings(8, 500, false), 1);
+    }
     settings = grows ? settings.grownFromOne() : isLong ? settings.forLongRuns() : settings;
     world = new World(seed, settings, listener);
+    world.reactions(new Reactions(true, profile == Profile.SPARES ? 2 * SECOND : 0));
     chaos =
         new FaultInjector(
             world, plan, (writeAt, readAt) -> new Witness(world, writeAt, readAt, counts).begin());

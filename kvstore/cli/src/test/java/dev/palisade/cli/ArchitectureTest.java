@@ -198,6 +198,7 @@ class ArchitectureTest {
           EDGE,
           ENGINE,
           PROTO_KV,
+          "dev.palisade.checker.causal",
           "dev.palisade.client");
 
   @ArchTest static final ArchRule theCheckerImportsNothing = room(CHECKER, CHECKER);

@@ -17,6 +17,8 @@ public record ObservedHealth(List<Node> nodes, List<Link> links, List<Failure> f
    * @param commitMicros on the leader, from the proposal of an entry until a majority has it
    * @param latePermille the share of the last ten seconds, in thousandths, in which its threads ran
    *     too late
+   * @param queueEntries on the leader, the entries that it has not applied yet
+   * @param queueGrowing whether their number has grown for a second or longer
    */
   public record Node(
       int node,
@@ -26,7 +28,9 @@ public record ObservedHealth(List<Node> nodes, List<Link> links, List<Failure> f
       long usualApplyMicros,
       long commitMicros,
       long usualCommitMicros,
-      int latePermille) {}
+      int latePermille,
+      long queueEntries,
+      boolean queueGrowing) {}
 
   /**
    * The messages from one node to another.
@@ -35,6 +39,10 @@ public record ObservedHealth(List<Node> nodes, List<Link> links, List<Failure> f
    * @param phi how suspicious the silence is
    * @param clockOffsetMillis how far the clock of {@code from} is ahead of that of {@code to}
    * @param clockErrorMillis how wrong that may be
+   * @param replicationMicros if {@code to} leads, how long {@code from} takes to acknowledge an
+   *     entry
+   * @param errors the connections of {@code to} to {@code from} that failed in the last five
+   *     seconds
    */
   public record Link(
       int from,
@@ -46,12 +54,15 @@ public record ObservedHealth(List<Node> nodes, List<Link> links, List<Failure> f
       long roundTripMicros,
       long clockOffsetMillis,
       long clockErrorMillis,
-      long clockDriftPpm) {}
+      long clockDriftPpm,
+      long replicationMicros,
+      long errors) {}
 
   /**
    * A failure that the nodes observe together.
    *
-   * @param kind "down", "network", "link", "disk", "process", "apply", "work" or "clock"
+   * @param kind "down", "network", "link", "disk", "process", "apply", "work", "replication",
+   *     "canary" or "clock"
    * @param to for a link, the node that should get the messages of {@code node}; otherwise 0
    * @param sentence what was observed
    * @param observers the nodes that observe it
@@ -75,7 +86,9 @@ public record ObservedHealth(List<Node> nodes, List<Link> links, List<Failure> f
         node.getUsualApplyMicros(),
         node.getCommitMicros(),
         node.getUsualCommitMicros(),
-        node.getLatePermille());
+        node.getLatePermille(),
+        node.getQueueEntries(),
+        node.getQueueGrowing());
   }
 
   private static Link of(ObservedLink link) {
@@ -89,7 +102,9 @@ public record ObservedHealth(List<Node> nodes, List<Link> links, List<Failure> f
         link.getRoundTripMicros(),
         link.getClockOffsetMillis(),
         link.getClockErrorMillis(),
-        link.getClockDriftPpm());
+        link.getClockDriftPpm(),
+        link.getReplicationMicros(),
+        link.getErrors());
   }
 
   private static Failure of(dev.palisade.proto.kv.Failure failure) {

@@ -68,26 +68,41 @@ final class DetectionPrinter {
     List<String> last = new ArrayList<>(List.of("false accusations per node and hour"));
     for (DetectorKind each : DetectorKind.values()) {
       double[] sum = accused.getOrDefault(each, new double[] {0, 1});
-      last.add(String.format(Locale.ROOT, "%.2f", sum[0] / Math.max(1e-9, sum[1])));
+      last.add(String.format(Locale.ROOT, "%.3f", sum[0] / Math.max(1e-9, sum[1])));
     }
     rows.add(last);
     return rows;
   }
 
   /**
-   * The share of failures that was found within ten seconds, and the 95th percentile of the time
-   * until a failure was found.
+   * The share of failures that was found within ten seconds, and the median and the 95th percentile
+   * of the time until a failure was found.
    */
   private static String show(Cell cell) {
     double share = 100 * cell.namedWithin(TEN_SECONDS);
     double seconds = cell.secondsAt(0.95);
     return Double.isNaN(seconds)
         ? "never"
-        : String.format(Locale.ROOT, "%.0f %%, %.1f s", share, seconds);
+        : String.format(Locale.ROOT, "%.1f %%, %.1f / %.1f s", share, cell.secondsAt(0.5), seconds);
   }
 
   private String healthy() {
     StringBuilder text = new StringBuilder();
+    study
+        .failing()
+        .forEach(
+            (load, cell) ->
+                text.append(
+                    String.format(
+                        Locale.ROOT,
+                        "Failures at %d %% load: Palisade named %.1f %% of %,d within 10 s and missed %,d; %d false accusations in %.0f hours of a node %s.%n",
+                        load,
+                        100 * cell.namedWithin(TEN_SECONDS),
+                        cell.trials(),
+                        cell.missed(),
+                        cell.falselyAccused(),
+                        cell.nodeHours(),
+                        cell.accusations())));
     study
         .healthy()
         .forEach(
@@ -122,6 +137,8 @@ final class DetectionPrinter {
     return Json.object()
         .put("trials", cell.trials())
         .put("named_within_10_s", cell.namedWithin(TEN_SECONDS))
+        .put("missed", cell.missed())
+        .put("p50_seconds", Double.isNaN(seconds) ? null : cell.secondsAt(0.5))
         .put("p95_seconds", Double.isNaN(seconds) ? null : seconds)
         .put("falsely_accused", cell.falselyAccused())
         .put("node_hours", cell.nodeHours());

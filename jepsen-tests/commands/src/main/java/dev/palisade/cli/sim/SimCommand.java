@@ -220,9 +220,9 @@ public final class SimCommand implements Runnable {
       description = {
         "Make nodes and links fail partially, and compare how soon failure detectors notice.",
         "",
-        "Each seed has 16 kinds of failures at loads of 10, 50 and 95 %%, with 3 and 5 nodes, and"
+        "Each seed has 20 kinds of failures at loads of 10, 50 and 95 %%, with 3 and 5 nodes, and"
             + " healthy clusters. The table shows the share that was detected within ten seconds,"
-            + " and the 95th percentile of the time until detection."
+            + " and the median and the 95th percentile of the time until detection."
       })
   int detect(
       @Mixin SimOptions choices,

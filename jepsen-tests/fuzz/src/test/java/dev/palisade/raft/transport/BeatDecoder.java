@@ -23,7 +23,7 @@ public final class BeatDecoder implements Decoder {
   private static final NodeId PEER = new NodeId(2);
   private static final List<NodeId> MEMBERS = List.of(SELF, PEER, new NodeId(3));
   private static final Sample SAMPLE =
-      new Sample(true, new Work(9, 9_000_000, 0), Work.NONE, Work.NONE, new TreeMap<>());
+      new Sample(true, new Work(9, 9, 9_000_000, 0), Work.NONE, Work.NONE, 0, new TreeMap<>());
   private static final int TICKS_BEFORE = 4;
   private static final int TICKS_AFTER = 12;
 
@@ -55,6 +55,7 @@ public final class BeatDecoder implements Decoder {
   private static List<Beat> tick(Detectors detectors, int number) {
     Moment now = at(number);
     detectors.wakeUp(now.nanos());
+    var unused = detectors.agreedOriginMillis(now);
     return detectors.tick(now, SAMPLE, MEMBERS, MEMBERS).beats().stream()
         .map(Detectors.Outgoing::beat)
         .toList();

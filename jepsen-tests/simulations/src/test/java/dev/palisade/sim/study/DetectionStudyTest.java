@@ -14,7 +14,18 @@ class DetectionStudyTest {
   private static final long TEN_SECONDS = 10_000_000_000L;
 
   @ParameterizedTest
-  @EnumSource(names = {"SLOW_DISK", "LOSSY_LINK", "PAUSES", "CLOCK_AHEAD", "HEARTBEATS_ONLY"})
+  @EnumSource(
+      names = {
+        "SLOW_DISK",
+        "LOSSY_LINK",
+        "PAUSES",
+        "CLOCK_AHEAD",
+        "HEARTBEATS_ONLY",
+        "SLOW_ENTRIES",
+        "CLIENTS_IGNORED",
+        "TLS_FAILS",
+        "DNS_FAILS"
+      })
   void aPartialFailureIsNamedWithinTenSecondsAndNobodyElseIsAccused(GrayFault.Kind kind) {
     Result ours = run(new Setup(kind, 3, 2, 1, DetectionTrial.WATCHED_NANOS));
     assertThat(ours.namedNanos).as("%s", kind).isBetween(0L, TEN_SECONDS);

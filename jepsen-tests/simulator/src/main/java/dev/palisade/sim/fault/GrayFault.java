@@ -1,11 +1,13 @@
 package dev.palisade.sim.fault;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.detect.LinkErrors.Cause;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partial failure: the node runs, but it is slow, loses messages, is reachable in only one
@@ -32,7 +34,11 @@ public final class GrayFault {
     CLOCK_AHEAD("a clock is 700 ms ahead"),
     CLOCK_DRIFT("a clock runs 500 ppm too fast"),
     CLOCK_STEP("a clock jumps by an hour"),
-    HEARTBEATS_ONLY("a node exchanges heartbeats with its peers and nothing else");
+    HEARTBEATS_ONLY("a node exchanges heartbeats with its peers and nothing else"),
+    SLOW_ENTRIES("entries take 300 ms longer to reach a follower, but heartbeats do not"),
+    CLIENTS_IGNORED("a node replicates, but answers no client"),
+    TLS_FAILS("all TLS handshakes with a node fail"),
+    DNS_FAILS("a node cannot resolve the names of its peers");
 
     private final String sentence;
 
@@ -123,10 +129,16 @@ public final class GrayFault {
                 world.scheduler().after(cut, () -> impairAll(0));
                 return cut + rng.between(500 * MILLI, 2_000 * MILLI);
               });
-      case CLOCK_AHEAD -> node.stepClock(700);
+      case CLOCK_AHEAD, CLOCK_STEP -> {
+        world.oracles().trueTime().clockFails(node.id(), world.scheduler().nowNanos());
+        node.stepClock(stepMillis());
+      }
       case CLOCK_DRIFT -> node.hardware().driftClock(500);
-      case CLOCK_STEP -> node.stepClock(HOUR_MILLIS);
       case HEARTBEATS_ONLY -> node.stalls().hollow(true);
+      case SLOW_ENTRIES -> node.stalls().delayEntries(300 * MILLI);
+      case CLIENTS_IGNORED -> node.stalls().ignoreClients(true);
+      case TLS_FAILS -> failConnections(Cause.TLS);
+      case DNS_FAILS -> failConnections(Cause.DNS);
     }
   }
 
@@ -139,11 +151,30 @@ public final class GrayFault {
     node.stalls().hollow(false);
     node.hardware().driftClock(0);
     impairAll(0);
-    if (kind == Kind.CLOCK_AHEAD) {
-      node.stepClock(-700);
+    node.stalls().delayEntries(0);
+    node.stalls().ignoreClients(false);
+    if (kind == Kind.TLS_FAILS || kind == Kind.DNS_FAILS) {
+      failConnections(null);
     }
-    if (kind == Kind.CLOCK_STEP) {
-      node.stepClock(-HOUR_MILLIS);
+    if (kind == Kind.CLOCK_AHEAD || kind == Kind.CLOCK_STEP) {
+      world.oracles().trueTime().clockWorks(world.scheduler().nowNanos());
+      node.stepClock(-stepMillis());
+    }
+  }
+
+  private long stepMillis() {
+    return kind == Kind.CLOCK_AHEAD ? 700 : HOUR_MILLIS;
+  }
+
+  /** Without DNS, a node opens no connection; without TLS, it accepts none either. */
+  private void failConnections(@Nullable Cause cause) {
+    for (SimNode other : world.nodes()) {
+      if (other != node) {
+        world.network().failConnections(node.id(), other.id(), cause);
+      }
+      if (other != node && kind == Kind.TLS_FAILS) {
+        world.network().failConnections(other.id(), node.id(), cause);
+      }
     }
   }
 

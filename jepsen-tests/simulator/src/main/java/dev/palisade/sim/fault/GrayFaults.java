@@ -32,6 +32,7 @@ public final class GrayFaults {
 
   /** Schedules the first failure long after the start, because a new leader does not hand over. */
   public void begin() {
+    world.oracles().trueTime().begin();
     if (weak != null) {
       Kind kind = rng.pick(List.of(Kind.SLOW_DISK, Kind.SLOW_PROCESSOR));
       GrayFault fault = new GrayFault(world, kind, weak, weak.id(), new Rng(rng.next()));

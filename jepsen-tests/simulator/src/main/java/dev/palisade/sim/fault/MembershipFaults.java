@@ -38,27 +38,7 @@ final class MembershipFaults {
     // Some operators force the change: safety must not depend on the check of contacts.
     Event.Caution caution =
         (fault.amount() & 2) == 0 ? Event.Caution.WAIT_FOR_MAJORITIES : Event.Caution.FORCE;
-    Configurations configurations = world.configurations();
-    configurations.asked(target);
-    leader.deliver(
-        () -> {
-          boolean isForced = caution == Event.Caution.FORCE;
-          world.oracles().contacts().asked(leader.id(), target.voters(), isForced);
-          replica.change(
-              new Event.MembershipRequested(now, target, caution),
-              (outcome, detail) -> {
-                world.trace().note("change to " + target + ": " + outcome + ", " + detail);
-                world.oracles().contacts().answered(leader.id(), target.voters(), isForced);
-                switch (outcome) {
-                  case DONE -> {
-                    configurations.done(target);
-                    world.counts().membershipChanged();
-                  }
-                  case REFUSED -> configurations.refused(target);
-                  case UNKNOWN -> {}
-                }
-              });
-        });
+    world.change(leader, replica, new Event.MembershipRequested(now, target, caution));
     return true;
   }
 

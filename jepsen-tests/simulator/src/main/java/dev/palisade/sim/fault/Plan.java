@@ -49,6 +49,10 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
       if (growsFromOne(seed, profile)) {
         grow(faults, Rng.of(seed, "growth"));
       }
+      if (profile == Profile.SPARES) {
+        faults.add(new Fault(1, SECOND, Kind.ADD_LEARNER, SECOND, 0, 0));
+        faults.add(new Fault(2, 2 * SECOND, Kind.ADD_LEARNER, SECOND, 0, 0));
+      }
       long at = SECOND / 2 + rng.around(meanGap);
       while (at < chaos) {
         faults.add(
@@ -65,7 +69,7 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     boolean stormy = profile.families().contains(Family.NETWORK) && rng.chance(0.5);
     Drill drill =
         switch (profile) {
-          case CALM -> Drill.NONE;
+          case CALM, SPARES -> Drill.NONE;
           case GRAY -> Drill.PAUSED_OBSERVER;
           default -> drill(seed, rng);
         };

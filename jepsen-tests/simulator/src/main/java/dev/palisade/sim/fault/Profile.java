@@ -31,6 +31,8 @@ public enum Profile {
   APPLICATIONS(EnumSet.complementOf(EnumSet.of(Family.MEMBERSHIP))),
   /** Nodes and links that fail partially, while failure detectors watch them. */
   GRAY(EnumSet.noneOf(Family.class)),
+  /** Links and processes, while the leader replaces silent voters with spares. */
+  SPARES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** More load than a cluster can handle, and other triggers of an overload. */
   STORM(EnumSet.noneOf(Family.class)),
   /** All faults, in a mix that differs from seed to seed. */

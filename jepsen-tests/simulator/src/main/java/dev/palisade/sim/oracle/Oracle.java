@@ -12,7 +12,7 @@ public enum Oracle {
   STATE_MODEL("outcomes and reads agree with a simple model of the commands"),
   REVISION_ORDER("revisions rise by one with each change and with nothing else"),
   TIMESTAMP_ORDER("timestamps rise along the log, and those of one proposer across its restarts"),
-  CLOCK_BOUND("no remote timestamp moves a clock further ahead than its limit"),
+  CLOCK_BOUND("no remote timestamp and no single wrong clock moves timestamps beyond their limit"),
   FENCE_TOKENS("the tokens of a fence rise strictly"),
   FENCED_WRITES(
       "no write with a stale, unminted or missing token is applied, and no other refused"),
@@ -40,6 +40,7 @@ public enum Oracle {
   OBSERVERS("observers of an election see leaders in order, and learn when nobody leads"),
   EVACUATION(
       "a leader that fails hands over at most once a minute, and never to a node that fails"),
+  EVICTION("a spare replaces only a voter that was silent for long enough, and one at a time"),
   ACCUSATION("a node does not accuse others of what its own pause caused"),
   INVARIANTS("the replica's own invariants, of its state and of each step, hold"),
   PROGRESS("without faults, or with one that a majority survives, requests complete in time"),

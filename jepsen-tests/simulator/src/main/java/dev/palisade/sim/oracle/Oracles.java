@@ -13,6 +13,7 @@ public final class Oracles {
   private final HeartbeatRounds rounds = new HeartbeatRounds();
   private final VoterContacts contacts;
   private final Evacuations evacuations = new Evacuations();
+  private final TrueTime trueTime = new TrueTime();
 
   /**
    * @param contactNanos how long a leader may rely on a voter's last message
@@ -44,6 +45,10 @@ public final class Oracles {
   /** Leaders that handed over because they were failing. */
   public Evacuations evacuations() {
     return evacuations;
+  }
+
+  public TrueTime trueTime() {
+    return trueTime;
   }
 
   public HeartbeatRounds rounds() {

@@ -31,7 +31,7 @@ public final class DetectionStudy {
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 
   /** How long one run watches a healthy cluster. */
-  private static final long HEALTHY_NANOS = HOUR_NANOS / 6;
+  private static final long HEALTHY_NANOS = HOUR_NANOS * 25 / 60;
 
   /** The results of one detector for one kind of failure. */
   public static final class Cell {
@@ -75,6 +75,11 @@ public final class DetectionStudy {
       return sorted.get((int) Math.min(sorted.size() - 1.0, share * sorted.size())) / 1e9;
     }
 
+    /** The trials in which the failure was never named. */
+    public synchronized int missed() {
+      return trials - namedNanos.size();
+    }
+
     public synchronized int falselyAccused() {
       return falselyAccused;
     }
@@ -95,6 +100,9 @@ public final class DetectionStudy {
   /** Palisade's detectors in healthy clusters, by load in percent. */
   private final TreeMap<Integer, Cell> healthy = new TreeMap<>();
 
+  /** Palisade's detectors in all trials with a failure, by load in percent. */
+  private final TreeMap<Integer, Cell> failing = new TreeMap<>();
+
   public DetectionStudy() {
     for (GrayFault.Kind kind : GrayFault.Kind.values()) {
       EnumMap<DetectorKind, Cell> row = new EnumMap<>(DetectorKind.class);
@@ -102,11 +110,17 @@ public final class DetectionStudy {
       cells.put(kind, row);
     }
     LOADS.keySet().forEach(load -> healthy.put(load, new Cell()));
+    LOADS.keySet().forEach(load -> failing.put(load, new Cell()));
   }
 
   /** The results by kind of failure and detector. */
   public Map<GrayFault.Kind, EnumMap<DetectorKind, Cell>> cells() {
     return cells;
+  }
+
+  /** The results of Palisade's detectors for all kinds of failure, by load in percent. */
+  public Map<Integer, Cell> failing() {
+    return failing;
   }
 
   /** The results of healthy clusters by load in percent. */
@@ -116,7 +130,7 @@ public final class DetectionStudy {
 
   /**
    * Runs the seeds [from, toExclusive): for each, every kind at every load and size, and one
-   * healthy cluster at each load for ten minutes.
+   * healthy cluster at each load for 25 minutes.
    *
    * @param jobs threads
    * @param stop checked before each trial; true ends the study
@@ -132,8 +146,9 @@ public final class DetectionStudy {
             (load, busyness) -> {
               for (int nodes : SIZES) {
                 for (GrayFault.Kind kind : GrayFault.Kind.values()) {
-                  Setup setup = new Setup(kind, nodes, busyness, now, DetectionTrial.WATCHED_NANOS);
-                  trials.add(threads.submit(() -> add(setup, stop)));
+                  Setup setup =
+                      new Setup(kind, nodes, busyness, now, DetectionTrial.watchedNanos(kind));
+                  trials.add(threads.submit(() -> add(setup, load, stop)));
                 }
               }
               int size = SIZES.get((int) Math.floorMod(now, (long) SIZES.size()));
@@ -151,10 +166,13 @@ public final class DetectionStudy {
     }
   }
 
-  private void add(Setup setup, BooleanSupplier stop) {
+  private void add(Setup setup, int load, BooleanSupplier stop) {
     GrayFault.Kind kind = setup.kind();
     if (kind != null && !stop.getAsBoolean()) {
-      DetectionTrial.run(setup).forEach((each, result) -> cell(kind, each).add(result, setup));
+      Map<DetectorKind, Result> results = DetectionTrial.run(setup);
+      results.forEach((each, result) -> cell(kind, each).add(result, setup));
+      Objects.requireNonNull(failing.get(load))
+          .add(Objects.requireNonNull(results.get(DetectorKind.PALISADE)), setup);
     }
   }
 

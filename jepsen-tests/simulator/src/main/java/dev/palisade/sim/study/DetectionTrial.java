@@ -57,6 +57,7 @@ final class DetectionTrial {
     Rng rng = Rng.of(setup.seed(), "detection");
     Settings settings =
         Settings.of(rng, 0, 0)
+            .forLongRuns()
             .forDetection(setup.nodes(), 0, new DetectorSettings(8, 500, false), setup.busyness());
     world = new World(setup.seed(), settings, null);
     DetectorKind.all().forEach(each -> results.put(each, new Result()));
@@ -94,10 +95,22 @@ final class DetectionTrial {
     }
     Rng rng = Rng.of(setup.seed(), "failure");
     SimNode leader = world.leader();
-    SimNode node = leader != null && rng.chance(0.5) ? leader : rng.pick(world.nodes());
+    SimNode node = choose(leader, rng);
     List<SimNode> others = world.nodes().stream().filter(each -> each != node).toList();
     fault = new GrayFault(world, setup.kind(), node, rng.pick(others).id(), rng);
     fault.begin();
+  }
+
+  private SimNode choose(@Nullable SimNode leader, Rng rng) {
+    if (setup.kind() == GrayFault.Kind.SLOW_ENTRIES) {
+      return rng.pick(world.nodes().stream().filter(each -> each != leader).toList());
+    }
+    return leader != null && rng.chance(0.5) ? leader : rng.pick(world.nodes());
+  }
+
+  /** The slow score needs 21 seconds, and only a stalling disk is slow enough for it. */
+  static long watchedNanos(GrayFault.Kind kind) {
+    return kind == GrayFault.Kind.STALLING_DISK ? 3 * WATCHED_NANOS : WATCHED_NANOS;
   }
 
   private void look(DetectorKind contender, Result result) {

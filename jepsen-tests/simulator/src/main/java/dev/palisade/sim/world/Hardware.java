@@ -52,7 +52,7 @@ public final class Hardware {
     return snapshots;
   }
 
-  SimClock clock() {
+  public SimClock clock() {
     return clock;
   }
 

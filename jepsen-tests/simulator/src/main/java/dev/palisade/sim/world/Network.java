@@ -1,9 +1,11 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.detect.LinkErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries messages between nodes: late, twice, never, or in another order. Each direction between
@@ -43,6 +45,7 @@ public final class Network {
     int clogs;
     double loss;
     long delayNanos;
+    LinkErrors.@Nullable Cause failing;
     final List<Runnable> held = new ArrayList<>();
   }
 
@@ -125,6 +128,22 @@ public final class Network {
     link.delayNanos = delayNanos;
   }
 
+  /**
+   * Makes all connections that one node opens to another fail, so that none of its messages arrive.
+   *
+   * @param cause what the node learns of it; null repairs the link
+   */
+  public void failConnections(NodeId from, NodeId to, LinkErrors.@Nullable Cause cause) {
+    Link link = link(from, to);
+    link.failing = cause;
+    link.loss = cause == null ? 0 : 1;
+  }
+
+  /** Why this node's connections to the other fail; null if they do not. */
+  LinkErrors.@Nullable Cause failing(NodeId from, NodeId to) {
+    return link(from, to).failing;
+  }
+
   /** Repairs all links; held messages arrive soon. */
   public void mendAll() {
     links.forEach(
@@ -133,6 +152,7 @@ public final class Network {
           link.clogs = 0;
           link.loss = 0;
           link.delayNanos = 0;
+          link.failing = null;
           link.held.forEach(arrival -> scheduler.after(delay(), arrival));
           link.held.clear();
         });
@@ -140,6 +160,11 @@ public final class Network {
 
   /** Carries a message from one node to another. */
   void carry(NodeId from, NodeId to, Runnable arrival) {
+    carry(from, to, 0, arrival);
+  }
+
+  /** The same for a message that takes this much longer than others. */
+  void carry(NodeId from, NodeId to, long longerNanos, Runnable arrival) {
     carried++;
     Link link = link(from, to);
     if (link.cuts > 0 || weather.loss > 0 && rng.chance(weather.loss)) {
@@ -154,7 +179,7 @@ public final class Network {
       }
       return;
     }
-    scheduler.after(delay() + link.delayNanos, arrival);
+    scheduler.after(delay() + link.delayNanos + longerNanos, arrival);
     if (weather.duplication > 0 && rng.chance(weather.duplication)) {
       scheduler.after(delay() + delay(), arrival);
     }

@@ -109,6 +109,10 @@ public final class ProcessEdge {
     leadership.changed(change, node.monotonicNanos());
   }
 
+  void suspected(boolean now) {
+    leadership.suspected(now);
+  }
+
   void turnEnded() {
     turns.run();
   }
@@ -194,6 +198,10 @@ public final class ProcessEdge {
     }
 
     private void drain() {
+      if (node.stalls().ignoresClients()) {
+        node.run(process, Stalls.LOOK_AGAIN_NANOS, this::drain);
+        return;
+      }
       due = false;
       for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
         task.run();

@@ -4,6 +4,7 @@ import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.log.CorruptLogException;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.Wal;
@@ -15,6 +16,7 @@ import dev.palisade.sim.oracle.Oracles;
 import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The links of a process to its peers, which read entries from the log. The oracles learn what the
@@ -31,6 +33,7 @@ final class ProcessLinks implements Transport {
   private final Wal wal;
   private final World world;
   private final Oracles oracles;
+  private final TreeMap<NodeId, LinkErrors> errors = new TreeMap<>();
 
   ProcessLinks(SimNode node, SimProcess process, Wal wal) {
     this.node = node;
@@ -114,7 +117,16 @@ final class ProcessLinks implements Transport {
   }
 
   @Override
+  public LinkErrors errors(NodeId to) {
+    return errors.getOrDefault(to, LinkErrors.NONE);
+  }
+
+  @Override
   public void beat(NodeId to, Beat beat) {
+    LinkErrors.Cause failing = world.network().failing(node.id(), to);
+    if (failing != null) {
+      errors.put(to, new LinkErrors(errors(to).count() + 1, failing));
+    }
     world.carryAside(
         node.id(),
         to,

@@ -41,6 +41,11 @@ public final class SimClock implements TimeSource {
     return (EPOCH_MILLIS + offsetMillis) * MILLION + monotonicNanos();
   }
 
+  /** What a perfect clock shows. */
+  public long trueMillis() {
+    return EPOCH_MILLIS + scheduler.nowNanos() / MILLION;
+  }
+
   /** How far the wall clock is ahead of the simulated time. */
   long aheadMillis() {
     return (monotonicNanos() - scheduler.nowNanos()) / MILLION + offsetMillis;

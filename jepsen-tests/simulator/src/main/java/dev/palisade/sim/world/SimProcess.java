@@ -103,6 +103,7 @@ final class SimProcess implements ReplicaListener {
     world.oracles().logs().holds(node.id(), wal.base(), wal.entryIds());
     // If the wall clock is behind the log's newest timestamp, the hybrid clock starts ahead of it.
     clockSuspect = replica.clock().aheadMillis() > world.settings().maxClockOffsetMillis();
+    world.oracles().trueTime().starts(node.id());
     replica.start();
     edge.start();
     setTimer();

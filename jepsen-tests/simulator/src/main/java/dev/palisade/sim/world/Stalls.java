@@ -16,6 +16,11 @@ public final class Stalls {
   /** Whether the process exchanges heartbeats with its peers, and nothing else. */
   private boolean isHollow;
 
+  /** Whether the thread that serves clients hangs. */
+  private boolean ignoresClients;
+
+  private long entriesDelayNanos;
+
   Stalls(World world, NodeId id, SimClock clock) {
     this.world = world;
     this.id = id;
@@ -47,6 +52,24 @@ public final class Stalls {
     isHollow = now;
   }
 
+  /** Sets whether the thread that serves clients hangs, while the replica works. */
+  public void ignoreClients(boolean now) {
+    ignoresClients = now;
+  }
+
+  boolean ignoresClients() {
+    return ignoresClients;
+  }
+
+  /** Entries take this much longer to reach the process than heartbeats; 0 ends it. */
+  public void delayEntries(long nanos) {
+    entriesDelayNanos = nanos;
+  }
+
+  long entriesDelayNanos() {
+    return entriesDelayNanos;
+  }
+
   boolean isHollow() {
     return isHollow;
   }
@@ -70,5 +93,7 @@ public final class Stalls {
     pausedUntilNanos = 0;
     applierHeldUntilNanos = 0;
     isHollow = false;
+    ignoresClients = false;
+    entriesDelayNanos = 0;
   }
 }

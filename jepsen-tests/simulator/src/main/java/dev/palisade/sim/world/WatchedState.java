@@ -90,6 +90,12 @@ final class WatchedState implements StateMachine<Outcome> {
     verdicts.require(entries, replica.membership());
     List<Outcome> outcomes = machine.apply(entries);
     List<Entry> applied = entries.subList(0, outcomes.size());
+    oracles
+        .trueTime()
+        .applied(
+            applied.getLast(),
+            node.hardware().clock().trueMillis(),
+            node.world().settings().maxClockOffsetMillis());
     byte[] hash = node.hardware().lacksRow() ? null : machine.stateHash();
     oracles.logs().appliedIn(replica.status().term(), applied.getLast().id().index());
     oracles.applied().applied(node.id(), applied, outcomes, hash);

@@ -1,9 +1,11 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.checker.causal.Stamp;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig;
+import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.replica.Replica;
@@ -32,7 +34,9 @@ public final class World {
   private final Rng rng;
   private final Counts counts = new Counts();
   private final Hints hints;
+  private final @Nullable CausalClocks causality;
   private CostModel costs = CostModel.NONE;
+  private Reactions reactions = Reactions.NONE;
 
   /**
    * @param listener gets the trace as text; null for none
@@ -53,6 +57,7 @@ public final class World {
     for (int i = 1; i <= settings.spares(); i++) {
       ids.add(new NodeId(settings.nodes() + i));
     }
+    causality = listener == null ? null : new CausalClocks(ids.size());
     ids.forEach(id -> nodes.add(new SimNode(this, id)));
   }
 
@@ -72,6 +77,15 @@ public final class World {
   /** From now on, work takes time. */
   public void costs(CostModel now) {
     costs = now;
+  }
+
+  Reactions reactions() {
+    return reactions;
+  }
+
+  /** Sets what the nodes do about verdicts; call it before they start. */
+  public void reactions(Reactions now) {
+    reactions = now;
   }
 
   public Scheduler scheduler() {
@@ -169,6 +183,31 @@ public final class World {
     return newest;
   }
 
+  /** Requests a change of the membership from a leader, and tells the oracles. */
+  public void change(SimNode leader, Replica<?> replica, Event.MembershipRequested request) {
+    Membership target = request.target();
+    boolean isForced = request.caution() == Event.Caution.FORCE;
+    configurations.asked(target);
+    leader.deliver(
+        () -> {
+          oracles.contacts().asked(leader.id(), target.voters(), isForced);
+          replica.change(
+              request,
+              (outcome, detail) -> {
+                trace.note("change to " + target + ": " + outcome + ", " + detail);
+                oracles.contacts().answered(leader.id(), target.voters(), isForced);
+                switch (outcome) {
+                  case DONE -> {
+                    configurations.done(target);
+                    counts.membershipChanged();
+                  }
+                  case REFUSED -> configurations.refused(target);
+                  case UNKNOWN -> {}
+                }
+              });
+        });
+  }
+
   /** Runs an action on the next leader. */
   public void atNextLeader(Consumer<SimNode> action) {
     atNextLeader.add(action);
@@ -240,13 +279,15 @@ public final class World {
       return;
     }
     int level = node(from).featureLevel();
+    Stamp stamp = causality == null ? null : causality.sent(from);
     trace.note(
         1,
         (from.value() * 8L + to.value()) * 1_000_003 + message.term(),
-        () -> from + " → " + to + " " + message);
+        () -> from + " → " + to + " " + message + "  " + stamp);
     network.carry(
         from,
         to,
+        message instanceof Message.Append ? node(to).stalls().entriesDelayNanos() : 0,
         () -> {
           SimProcess receiver = node(to).process();
           if (receiver != null) {
@@ -256,6 +297,9 @@ public final class World {
                     () -> {
                       receiver.replica().receive(from, message, entries);
                       receiver.received(from);
+                      if (causality != null && stamp != null) {
+                        causality.received(to, stamp);
+                      }
                     });
           }
         });

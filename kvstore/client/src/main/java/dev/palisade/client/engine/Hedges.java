@@ -58,10 +58,13 @@ final class Hedges {
     }
   }
 
-  /** The next node in turn that did not get the first request; null if there is none. */
+  /**
+   * The next node in turn that did not get the first request and is not suspected; null if there is
+   * none.
+   */
   private @Nullable String nextEndpoint() {
     Link first = tracker.current();
-    List<String> others = new ArrayList<>(tracker.members().endpoints());
+    List<String> others = tracker.suspected().without(tracker.members().endpoints());
     if (first != null) {
       others.remove(first.endpoint);
     }
@@ -117,6 +120,9 @@ final class Hedges {
 
     @Override
     public void received(ResultBatch results) {
+      if (results.getSuspected()) {
+        tracker.suspected().add(endpoint);
+      }
       for (Result result : results.getResultsList()) {
         Call call = sent.remove(result.getId());
         // After an error, the answer of the first node decides.

@@ -25,6 +25,7 @@ final class LeaderTracker {
   private final ClientEngine engine;
   private final KnownMembers members;
   private final Circuits circuits = new Circuits();
+  private final SuspectedNodes suspected;
 
   private @Nullable Link current;
 
@@ -65,6 +66,7 @@ final class LeaderTracker {
     this.streams = streams;
     this.engine = engine;
     members = new KnownMembers(settings, timers, streams);
+    suspected = new SuspectedNodes(timers);
     searchBackoff = new Backoff(random);
     lastKnownLeader = settings.endpoints().get(0);
   }
@@ -99,7 +101,7 @@ final class LeaderTracker {
   }
 
   private void connectTo(String endpoint, long term) {
-    Link link = new Link(endpoint, streams.create(endpoint), timers, engine);
+    Link link = new Link(endpoint, streams.create(endpoint), timers, engine, this);
     link.term = term;
     circuits.tried(endpoint);
     current = link;
@@ -221,6 +223,28 @@ final class LeaderTracker {
     if (current == null && engine.hasStaleRead()) {
       connectTo(endpoint, 0);
     }
+  }
+
+  /**
+   * The node says that it is suspected. If it only serves this client's stale reads, they move to a
+   * node that is not; a suspected leader hands over by itself.
+   */
+  void onSuspected(Link link) {
+    suspected.add(link.endpoint);
+    if (link != current || link.confirmed || link.leaderCalls > 0) {
+      return;
+    }
+    for (String endpoint : suspected.without(members.endpoints())) {
+      if (circuits.states().get(endpoint) != Circuits.State.OPEN) {
+        moveTo(endpoint, 0);
+        return;
+      }
+    }
+    members.refresh(link.endpoint); // The settings may not name all members.
+  }
+
+  SuspectedNodes suspected() {
+    return suspected;
   }
 
   Circuits circuits() {

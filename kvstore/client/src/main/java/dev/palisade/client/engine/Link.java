@@ -26,15 +26,22 @@ final class Link implements OperationStream.Listener {
 
   private final Timers timers;
   private final ClientEngine engine;
+  private final LeaderTracker tracker;
   private final CallTable calls = new CallTable();
   private final OperationStream stream;
   private boolean abandoned;
 
-  Link(String endpoint, OperationStream stream, Timers timers, ClientEngine engine) {
+  Link(
+      String endpoint,
+      OperationStream stream,
+      Timers timers,
+      ClientEngine engine,
+      LeaderTracker tracker) {
     this.endpoint = endpoint;
     this.stream = stream;
     this.timers = timers;
     this.engine = engine;
+    this.tracker = tracker;
   }
 
   /** Opens the stream; {@link #ready} or {@link #ended} follows. */
@@ -134,6 +141,9 @@ final class Link implements OperationStream.Listener {
         left(call);
         engine.onResult(this, call, result);
       }
+    }
+    if (results.getSuspected() && !abandoned) {
+      tracker.onSuspected(this);
     }
     engine.onResultsEnd();
   }

@@ -57,6 +57,7 @@ final class ScriptedStreams implements Streams {
     final String endpoint;
     final List<OperationBatch> batches = new ArrayList<>();
     boolean halfClosed;
+    boolean isSuspected;
     private @Nullable Listener listener;
 
     Stream(String endpoint) {
@@ -102,7 +103,10 @@ final class ScriptedStreams implements Streams {
     void answer(Operation operation, Result.Builder result) {
       if (listener != null) {
         listener.received(
-            ResultBatch.newBuilder().addResults(result.setId(operation.getId())).build());
+            ResultBatch.newBuilder()
+                .setSuspected(isSuspected)
+                .addResults(result.setId(operation.getId()))
+                .build());
       }
     }
 

@@ -67,7 +67,7 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
     health.nodes().forEach(node -> observers.add(node.node()));
     nodes.addAll(observers);
     health.links().forEach(link -> nodes.add(link.from()));
-    List<String> titles = new ArrayList<>(List.of("NODE", "DISK", "APPLY", "LATE"));
+    List<String> titles = new ArrayList<>(List.of("NODE", "DISK", "APPLY", "LATE", "QUEUE"));
     observers.forEach(observer -> titles.add("OBSERVED BY n" + observer));
     Table table = new Table(titles.toArray(String[]::new));
     for (int node : nodes) {
@@ -84,10 +84,13 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
     for (Node each : health.nodes()) {
       if (each.node() == node) {
         return List.of(
-            millis(each.diskMicros()), millis(each.applyMicros()), percent(each.latePermille()));
+            millis(each.diskMicros()),
+            millis(each.applyMicros()),
+            percent(each.latePermille()),
+            each.queueEntries() + (each.queueGrowing() ? ", growing" : ""));
       }
     }
-    return List.of("-", "-", "-");
+    return List.of("-", "-", "-", "-");
   }
 
   private String link(int from, int to) {
@@ -95,11 +98,12 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
       if (link.from() == from && link.to() == to) {
         return String.format(
             Locale.ROOT,
-            "phi %.1f, lost %s, %s, clock %+d ms",
+            "phi %.1f, lost %s, %s, clock %+d ms%s",
             link.phi(),
             percent(link.lostPermille()),
             millis(link.roundTripMicros()),
-            link.clockOffsetMillis());
+            link.clockOffsetMillis(),
+            link.errors() == 0 ? "" : ", " + link.errors() + " errors");
       }
     }
     return "-";
@@ -144,7 +148,9 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
         .put("usual_apply_micros", node.usualApplyMicros())
         .put("commit_micros", node.commitMicros())
         .put("usual_commit_micros", node.usualCommitMicros())
-        .put("late_permille", node.latePermille());
+        .put("late_permille", node.latePermille())
+        .put("queue_entries", node.queueEntries())
+        .put("queue_growing", node.queueGrowing());
   }
 
   private static Json json(Link link) {
@@ -158,6 +164,8 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
         .put("round_trip_micros", link.roundTripMicros())
         .put("clock_offset_millis", link.clockOffsetMillis())
         .put("clock_error_millis", link.clockErrorMillis())
-        .put("clock_drift_ppm", link.clockDriftPpm());
+        .put("clock_drift_ppm", link.clockDriftPpm())
+        .put("replication_micros", link.replicationMicros())
+        .put("errors", link.errors());
   }
 }

@@ -118,7 +118,8 @@ record AuditedOperation(
     boolean isStranger = result.hasError() && error.getCode() == ErrorCode.UNKNOWN_CALLER;
     Kind as = isStranger ? Kind.STRANGER : isRefusal ? Kind.REFUSAL : kind;
     int length = isStranger ? Math.min(subject.size(), STRANGERS_SUBJECT_BYTES) : subject.size();
-    if (!trail.wants(as)) {
+    boolean isCanary = reply.proof() instanceof Proof.Within; // It would fill the log.
+    if (isCanary || !trail.wants(as)) {
       return;
     }
     trail.add(

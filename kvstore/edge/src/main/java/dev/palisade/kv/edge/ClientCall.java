@@ -32,7 +32,7 @@ public final class ClientCall implements Reply {
     this.answering = answering;
   }
 
-  /** Runs the operation. Call it once. */
+  /** Runs the operation. Call it once, in a turn that serves clients. */
   public void run(Operation operation) {
     operations.submit(List.of(operation), this);
     answering.turns().run();

@@ -193,7 +193,8 @@ public final class ClientStream implements Reply {
 
   /** Keeps T2. */
   private ResultBatch nextBatch() {
-    ResultBatch.Builder batch = ResultBatch.newBuilder();
+    ResultBatch.Builder batch =
+        ResultBatch.newBuilder().setSuspected(answering.leadership().isSuspected());
     long bytes = 0;
     while (!results.isEmpty()
         && batch.getResultsCount() < MAX_BATCH_RESULTS

@@ -19,6 +19,7 @@ public final class Leadership {
   private final long patienceNanos;
 
   private volatile View view;
+  private volatile boolean isSuspected;
 
   /**
    * Begins without a leader.
@@ -47,6 +48,15 @@ public final class Leadership {
   /** The members have these addresses from now on. */
   public void moved(Map<NodeId, MemberAddress> now) {
     addresses = now;
+  }
+
+  /** Sets whether the nodes observe a failure of this one; its answers then tell clients so. */
+  public void suspected(boolean now) {
+    isSuspected = now;
+  }
+
+  boolean isSuspected() {
+    return isSuspected;
   }
 
   /** Whether this node leads. */

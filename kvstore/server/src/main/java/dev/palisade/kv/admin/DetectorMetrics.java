@@ -52,6 +52,12 @@ final class DetectorMetrics {
         "peer",
         peer);
     into.gauge(
+        "palisade_peer_recent_errors",
+        "Connections to a peer that failed in the last five seconds.",
+        link.requests().errors().count(),
+        "peer",
+        peer);
+    into.gauge(
         "palisade_peer_clock_offset_seconds",
         "How far the clock of a peer is ahead of this node's.",
         link.clock().offsetMillis() / 1e3,

@@ -15,6 +15,7 @@ import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.raft.DurationCounts;
+import dev.palisade.raft.replica.HealthMonitor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Checks this node through the path that clients take: a write that a majority syncs and the state
  * machine applies, and a linearizable read. The write is a transaction whose condition never holds,
  * so it costs a log entry, but no revision, and no watch sees it. A follower is asked for its own
- * state instead, since clients write at the leader. Runs at most once a second, and only when
- * somebody asks. Thread-safe.
+ * state instead, since clients write at the leader. The failure detectors learn whether it got an
+ * answer. Runs at fixed times, and when somebody asks and its last result is older than a second.
+ * Thread-safe.
  */
 final class Canary {
   private static final ByteString KEY = ByteString.copyFromUtf8("palisade/canary");
@@ -35,30 +37,51 @@ final class Canary {
   private static final String NAME = "canary";
 
   private final Edge edge;
+  private final ClientLoop clients;
   private final DurationCounts times;
   private @Nullable HealthCheck last;
   private long lastNanos;
 
+  /** Whether the last check got an answer; a refusal is one. */
+  private boolean wasAnswered;
+
   /**
    * @param times records how long each write with its read took
    */
-  Canary(Edge edge, DurationCounts times) {
+  Canary(Edge edge, ClientLoop clients, DurationCounts times) {
+    this.clients = clients;
     this.edge = edge;
     this.times = times;
+  }
+
+  /**
+   * Runs a check, and tells the detectors whether it got an answer. A refusal counts as one:
+   * another leader would be just as overloaded, or just as full.
+   */
+  synchronized HealthCheck checkFor(HealthMonitor monitor) {
+    HealthCheck now = refresh();
+    if (wasAnswered) {
+      monitor.canaryAnswered();
+    } else {
+      monitor.canaryTimedOut();
+    }
+    return now;
   }
 
   /** The result of the last check, or of a new one if that is older than a second. */
   synchronized HealthCheck check() {
     HealthCheck known = last;
-    if (known == null || System.nanoTime() - lastNanos > VALID_NANOS) {
-      known = run();
-      if (Thread.currentThread().isInterrupted()) {
-        return known; // The client left, which says nothing about this node.
-      }
-      last = known;
+    return known == null || System.nanoTime() - lastNanos > VALID_NANOS ? refresh() : known;
+  }
+
+  private HealthCheck refresh() {
+    HealthCheck now = run();
+    // A client that left says nothing about this node.
+    if (!Thread.currentThread().isInterrupted()) {
+      last = now;
       lastNanos = System.nanoTime();
     }
-    return known;
+    return now;
   }
 
   private HealthCheck run() {
@@ -96,7 +119,8 @@ final class Canary {
         .setGet(GetRequest.newBuilder().setKey(KEY).setConsistency(consistency));
   }
 
-  private static HealthCheck result(String what, long beganNanos, @Nullable Result result) {
+  private HealthCheck result(String what, long beganNanos, @Nullable Result result) {
+    wasAnswered = result != null && result.getError().getCode() != ErrorCode.DEADLINE;
     double millis = (System.nanoTime() - beganNanos) / 1e6;
     if (result == null) {
       return new HealthCheck(NAME, false, "no answer within %,d ms".formatted(TIMEOUT_MILLIS));
@@ -115,7 +139,8 @@ final class Canary {
     ClientCall call =
         edge.call(new ClientConnection(null, System.nanoTime()), Proof.WITHIN, answer::complete);
     try {
-      call.run(operation.setTimeoutMillis(TIMEOUT_MILLIS).build());
+      Operation built = operation.setTimeoutMillis(TIMEOUT_MILLIS).build();
+      clients.run(() -> call.run(built)); // Only this thread may use the queues of the edge.
       return answer.get(TIMEOUT_MILLIS + 500, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -123,7 +148,7 @@ final class Canary {
     } catch (ExecutionException | TimeoutException e) {
       return null;
     } finally {
-      call.over();
+      clients.run(call::over);
     }
   }
 }

@@ -16,6 +16,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -124,6 +125,15 @@ final class ClientPort {
   void says(NodeReadings node) {
     health.setStatus("live", status(Health.alive(node)));
     health.setStatus("ready", status(Health.ready(node)));
+  }
+
+  /**
+   * Sets what health checks get that ask for {@code deep}: the same as from {@code /healthz/deep}.
+   */
+  void saysDeep(HealthCheck canary, NodeReadings node) {
+    List<HealthCheck> checks = new ArrayList<>(Health.ready(node));
+    checks.add(canary);
+    health.setStatus("deep", status(checks));
   }
 
   private static ServingStatus status(List<HealthCheck> checks) {

@@ -61,6 +61,16 @@ public enum ConfigKey {
       "true",
       "whether a leader hands over when its disk, its network or its machine fails partially, at"
           + " most once a minute; true or false"),
+  CANARY_SECONDS(
+      "canary-seconds",
+      "1",
+      "how often the node checks itself through the path of its clients, which costs a leader one"
+          + " log entry; 0 for only when /healthz/deep is asked; at most 3600"),
+  EVICT_AFTER_SECONDS(
+      "evict-after-seconds",
+      "0",
+      "the leader evicts a voter that has been silent for this long and promotes a learner in its"
+          + " place, if one has caught up; 0 for never, at most 86400; give all nodes the same"),
   FENCE_COMMAND(
       "fence-command",
       "",

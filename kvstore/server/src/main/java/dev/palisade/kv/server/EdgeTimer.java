@@ -6,11 +6,12 @@ import dev.palisade.kv.edge.Leadership;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that runs the periodic work of the edge. */
+/** A thread that runs periodic work of the edge. */
 final class EdgeTimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final long TICK_MILLIS = 10;
@@ -18,16 +19,18 @@ final class EdgeTimer implements AutoCloseable {
   private static final long JOIN_SECONDS = 10;
 
   private final Consumer<RuntimeException> broken;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("clients-timer").factory());
+  private final ScheduledExecutorService thread;
   private long silentSessions;
 
   /**
-   * @param broken gets a failure, after which this node must stop
+   * @param name of the thread
+   * @param broken gets the name and a failure, after which this node must stop
    */
-  EdgeTimer(Consumer<RuntimeException> broken) {
-    this.broken = broken;
+  EdgeTimer(String name, BiConsumer<String, Throwable> broken) {
+    this.broken = e -> broken.accept(name, e);
+    thread =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name(name).factory());
   }
 
   /** Runs delayed tasks of others. */

@@ -26,6 +26,11 @@ record Eviction(NodeId node, String state, String reason) {
         new NodeId(Integer.parseInt(id)), lines[0], lines.length > 1 ? lines[1] : "");
   }
 
+  /** The value with which an eviction begins. */
+  static String decided(String reason) {
+    return "decided\n" + reason;
+  }
+
   boolean isCalled() {
     return state.startsWith(CALLED);
   }

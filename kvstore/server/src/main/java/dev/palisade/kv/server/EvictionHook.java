@@ -14,6 +14,8 @@ import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.SparePolicy;
+import dev.palisade.raft.runtime.RaftNode;
 import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -55,6 +57,7 @@ final class EvictionHook implements AutoCloseable {
   private final FenceCommand command;
   private final Leadership leadership;
   private final Supplier<Membership> membership;
+  private final SpareReplacement spares;
   private final @Nullable Tls tls;
   private final Thread thread = Thread.ofPlatform().daemon().name("evictions").unstarted(this::run);
   private final List<Unwritten> unwritten = new ArrayList<>();
@@ -65,20 +68,17 @@ final class EvictionHook implements AutoCloseable {
   private volatile boolean isClosed;
 
   EvictionHook(
-      NodeId self,
-      FenceCommand command,
-      Leadership leadership,
-      Supplier<Membership> membership,
-      @Nullable Tls tls) {
-    this.self = self;
-    this.command = command;
+      RaftNode<?> node, FailureSettings settings, Leadership leadership, @Nullable Tls tls) {
+    self = node.replica().self();
+    command = new FenceCommand(settings.fenceCommand());
     this.leadership = leadership;
-    this.membership = membership;
+    membership = node.replica()::membership;
+    spares = new SpareReplacement(node, settings.evictAfterSeconds());
     this.tls = tls;
   }
 
   void start() {
-    if (command.isGiven()) {
+    if (command.isGiven() || spares.isOn()) {
       thread.start();
     }
   }
@@ -111,7 +111,8 @@ final class EvictionHook implements AutoCloseable {
 
   private void look() throws InterruptedException {
     String endpoint = leadership.refusal(System.nanoTime()).getNotLeader().getLeaderEndpoint();
-    if (endpoint.isEmpty()) {
+    SparePolicy.Plan plan = spares.due();
+    if (endpoint.isEmpty() || plan == null && !command.isGiven()) {
       return;
     }
     ManagedChannel channel = dial(Endpoint.parse(endpoint));
@@ -121,7 +122,10 @@ final class EvictionHook implements AutoCloseable {
         replace(kv, each.called, each.value);
         unwritten.remove(each);
       }
-      if (leadership.isHere()) {
+      if (plan != null) {
+        spares.carryOut(plan, kv);
+      }
+      if (leadership.isHere() && command.isGiven()) {
         for (KeyValue eviction : evictions(kv)) {
           handle(kv, eviction);
         }

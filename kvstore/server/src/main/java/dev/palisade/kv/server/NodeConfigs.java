@@ -28,6 +28,6 @@ final class NodeConfigs {
         config.edge().maxClockOffsetMillis(),
         config.timeouts(),
         Limits.DEFAULT,
-        config.detectors());
+        config.failures().detectors());
   }
 }

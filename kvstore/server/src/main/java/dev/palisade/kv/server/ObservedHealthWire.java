@@ -38,6 +38,8 @@ final class ObservedHealthWire {
         .setCommitMicros(vitals.commit().micros())
         .setUsualCommitMicros(vitals.commit().usualMicros())
         .setLatePermille(vitals.latePermille())
+        .setQueueEntries(vitals.queue().entries())
+        .setQueueGrowing(vitals.queue().isGrowing())
         .build();
   }
 
@@ -53,6 +55,8 @@ final class ObservedHealthWire {
         .setClockOffsetMillis(link.clock().offsetMillis())
         .setClockErrorMillis(link.clock().errorMillis())
         .setClockDriftPpm(link.clock().driftPpm())
+        .setReplicationMicros(link.requests().replication().micros())
+        .setErrors(link.requests().errors().count())
         .build();
   }
 

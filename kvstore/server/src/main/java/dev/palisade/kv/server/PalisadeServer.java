@@ -51,6 +51,7 @@ public final class PalisadeServer implements AutoCloseable {
   private static final long HAND_OVER_MILLIS = 2_000;
   private static final long DRAIN_MILLIS = 1_000;
   private static final long HEALTH_MILLIS = 1_000;
+  private static final long SUSPICION_MILLIS = 250;
 
   private final ServerConfig config;
   private final @Nullable Tls tls;
@@ -61,7 +62,8 @@ public final class PalisadeServer implements AutoCloseable {
   private final RestorableStateMachine state;
   private final RaftNode<Outcome> node;
   private final TimeSource time = new SystemTime();
-  private final EdgeTimer timer = new EdgeTimer(e -> halted("clients-timer", e));
+  private final EdgeTimer timer = new EdgeTimer("clients-timer", this::halted);
+  private final EdgeTimer canaryTimer = new EdgeTimer("canary", this::halted);
   private final EventLoopGroup eventLoops =
       new MultiThreadIoEventLoopGroup(
           CLIENT_THREADS,
@@ -121,14 +123,8 @@ public final class PalisadeServer implements AutoCloseable {
             leadership,
             new Ports(time, connections, clients, longReads, audit, new CallEvents(observers)),
             config.edge());
-    canary = new Canary(edge, events.canaries());
-    evictions =
-        new EvictionHook(
-            config.self(),
-            new FenceCommand(config.fenceCommand()),
-            leadership,
-            replica::membership,
-            tls);
+    canary = new Canary(edge, clients, events.canaries());
+    evictions = new EvictionHook(node, config.failures(), leadership, tls);
     ClientConnections accepted =
         new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config));
     figures =
@@ -247,6 +243,10 @@ public final class PalisadeServer implements AutoCloseable {
     return port.methods();
   }
 
+  ClientLoop clients() {
+    return clients;
+  }
+
   ServerFigures figures() {
     return figures;
   }
@@ -323,6 +323,7 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private void end() throws IOException {
+    canaryTimer.close();
     evictions.close();
     node.close();
     clients.run();
@@ -349,6 +350,12 @@ public final class PalisadeServer implements AutoCloseable {
     timer.start(edge, connections, leadership, port);
     evictions.start();
     timer.every(HEALTH_MILLIS, () -> port.says(figures.readings()));
+    timer.every(SUSPICION_MILLIS, () -> leadership.suspected(node.monitor().health().mayLag()));
+    if (config.failures().canarySeconds() > 0) {
+      canaryTimer.every(
+          1_000 * config.failures().canarySeconds(),
+          () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
+    }
     SpaceWatch space =
         new SpaceWatch(
             config, storage, () -> state.machine().compactedRevision(), edge.space(), node);

@@ -84,11 +84,19 @@ public final class SampleNode implements ObservedNode {
   /** The disk of n9 is slow. */
   private Health health() {
     Report.Duration disk = new Report.Duration(diskMicros, 800);
-    Report.Vitals vitals = new Report.Vitals(true, disk, disk, disk, 3);
+    Report.Vitals vitals = new Report.Vitals(true, disk, disk, disk, 3, Report.Queue.EMPTY, 0);
     List<Report.Link> seen = new ArrayList<>();
     for (int node = 2; node <= 9; node++) {
       seen.add(
-          new Report.Link(new NodeId(node), 0.3, 90, 0, 0, 400, new Report.Clock(node, 1, 0), 0));
+          new Report.Link(
+              new NodeId(node),
+              0.3,
+              90,
+              0,
+              0,
+              400,
+              new Report.Clock(node, 1, 0),
+              Report.Requests.NONE));
     }
     NodeId self = new NodeId(1);
     Verdict slow =

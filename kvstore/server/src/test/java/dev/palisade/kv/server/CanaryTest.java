@@ -2,14 +2,32 @@ package dev.palisade.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.proto.kv.Consistency;
+import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.OperationBatch;
+import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.ResultBatch;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.detect.Verdict;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.BlockingClientCall;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +60,25 @@ class CanaryTest {
   }
 
   @Test
+  void theAuditLogShowsTheWritesOfClientsAndNoCanary() throws Exception {
+    NodeId leader;
+    try (ServerCluster cluster = new ServerCluster(folder, Map.of("audit", "all"))) {
+      leader = cluster.leader();
+      assertThat(cluster.server(leader).canary().check().passed()).isTrue();
+      cluster
+          .kv(leader)
+          .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("mine")).build());
+    }
+    StringBuilder audit = new StringBuilder();
+    try (Stream<Path> files = Files.list(folder.resolve(leader.toString()).resolve("audit"))) {
+      for (Path file : files.toList()) {
+        audit.append(Files.readString(file));
+      }
+    }
+    assertThat(audit).contains("mine").doesNotContain("canary");
+  }
+
+  @Test
   void aClientThatLeavesFailsNoCheckOfOthers() throws Exception {
     try (ServerCluster cluster = ServerCluster.of(folder)) {
       Canary canary = cluster.server(cluster.leader()).canary();
@@ -55,10 +92,10 @@ class CanaryTest {
   }
 
   @Test
-  void healthChecksOverGrpcAnswerForLiveAndReadyByName() throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(folder)) {
+  void healthChecksOverGrpcAnswerForLiveReadyAndDeepByName() throws Exception {
+    try (ServerCluster cluster = new ServerCluster(folder, Map.of("canary-seconds", "1"))) {
       NodeId leader = cluster.leader();
-      for (String name : new String[] {"live", "ready"}) {
+      for (String name : new String[] {"live", "ready", "deep"}) {
         Awaitility.await(name)
             .atMost(Duration.ofSeconds(20))
             .ignoreExceptions()
@@ -68,6 +105,81 @@ class CanaryTest {
                             .check(HealthCheckRequest.newBuilder().setService(name).build())
                             .getStatus()
                         == ServingStatus.SERVING);
+      }
+    }
+  }
+
+  @Test
+  void theDetectorsLearnOfCanariesThatGetNoAnswer() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    try (ServerCluster cluster = new ServerCluster(folder, Map.of("canary-seconds", "1"))) {
+      PalisadeServer hung = cluster.server(cluster.follower());
+      PalisadeServer leader = cluster.server(cluster.leader());
+      hung.clients().add(() -> Uninterruptibles.awaitUninterruptibly(released));
+      hung.clients().run();
+      try {
+        Awaitility.await("the verdict")
+            .atMost(Duration.ofSeconds(40))
+            .until(
+                () ->
+                    leader.node().monitor().health().verdicts().stream()
+                        .anyMatch(
+                            each ->
+                                each.kind() == Verdict.Kind.CANARY
+                                    && each.node().equals(hung.node().replica().self())));
+      } finally {
+        released.countDown();
+      }
+    }
+  }
+
+  @Test
+  void theAnswersOfANodeSaySoWhileItIsSuspected() throws Exception {
+    try (ServerCluster cluster = ServerCluster.of(folder)) {
+      NodeId follower = cluster.follower();
+      GetRequest.Builder get =
+          GetRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("k"))
+              .setConsistency(Consistency.STALE);
+      OperationBatch read =
+          OperationBatch.newBuilder()
+              .addOperations(Operation.newBuilder().setId(1).setGet(get))
+              .build();
+      BlockingClientCall<OperationBatch, ResultBatch> stream =
+          KvGrpc.newBlockingV2Stub(cluster.channel(follower)).execute();
+      Callable<Boolean> isSuspected =
+          () -> stream.write(read) && stream.read(10, TimeUnit.SECONDS).getSuspected();
+      cluster.server(follower).node().monitor().canaryTimedOut();
+      cluster.server(follower).node().monitor().canaryTimedOut();
+      Awaitility.await("the mark").atMost(Duration.ofSeconds(40)).until(isSuspected);
+      cluster.server(follower).node().monitor().canaryAnswered();
+      Awaitility.await("its end").atMost(Duration.ofSeconds(40)).until(() -> !isSuspected.call());
+    }
+  }
+
+  /** The queues of the edge are not thread-safe. */
+  @Test
+  void aCanaryEntersTheEdgeOnlyOnTheThreadOfTheClients() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    try (ServerCluster cluster = ServerCluster.of(folder)) {
+      PalisadeServer leader = cluster.server(cluster.leader());
+      Awaitility.await("the last entry of a new cluster")
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () ->
+                  leader.node().replica().membership().featureLevel() == FeatureLevel.newest()
+                      && leader.node().status().appliedIndex()
+                          == leader.node().status().lastIndex());
+      cluster
+          .kv(cluster.leader())
+          .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+      long lastIndex = leader.node().status().lastIndex();
+      leader.clients().run(() -> Uninterruptibles.awaitUninterruptibly(released));
+      try {
+        assertThat(leader.canary().check().passed()).isFalse();
+        assertThat(leader.node().status().lastIndex()).isEqualTo(lastIndex);
+      } finally {
+        released.countDown();
       }
     }
   }

@@ -7,12 +7,16 @@ import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.Event;
+import dev.palisade.raft.replica.SparePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
@@ -67,6 +71,22 @@ class EvictionHookTest {
       NodeId evicted = cluster.follower();
       decide(cluster, evicted);
       await("the answer", () -> state(cluster, evicted).startsWith("answered with exit code 0"));
+    }
+  }
+
+  @Test
+  void aReplacementThatIsRefusedLeavesNoDecisionBehind() throws Exception {
+    try (ServerCluster cluster = ServerCluster.of(folder)) {
+      NodeId leader = cluster.leader();
+      NodeId dead = cluster.follower();
+      Membership outdated = Membership.ofVoters(List.of(leader, dead));
+      Event.MembershipRequested request =
+          new Event.MembershipRequested(
+              outdated, Membership.ofVoters(List.of(leader)), Event.Caution.WAIT_FOR_MAJORITIES);
+      new SpareReplacement(cluster.server(leader).node(), 1)
+          .carryOut(
+              new SparePolicy.Plan(dead, leader, "it is silent", request), cluster.kv(leader));
+      assertThat(state(cluster, dead)).isEmpty();
     }
   }
 

@@ -100,6 +100,7 @@ final class ServerCluster implements AutoCloseable {
     flags.putIfAbsent(ELECTION_TIMEOUT, id.equals(IMPATIENT) ? "600" : "5000");
     flags.putIfAbsent("disk-deadline-millis", "20000");
     flags.putIfAbsent("evacuate-leader", "false");
+    flags.putIfAbsent("canary-seconds", "0"); // Tests count entries and calls.
     flags.put("node-id", String.valueOf(id.value()));
     flags.put("cluster-id", "7");
     flags.put("data", directory.resolve(id.toString()).toString());

@@ -1,6 +1,7 @@
 package dev.palisade.raft.clock;
 
 import dev.palisade.raft.Invariant;
+import java.util.OptionalLong;
 
 /**
  * A hybrid logical clock: its timestamps follow the wall clock, and rise strictly even if the wall
@@ -9,6 +10,11 @@ import dev.palisade.raft.Invariant;
  *
  * <p>Example: at wall time 1000 ms, {@code now()} gives (1000, 0) and then (1000, 1). The wall
  * clock steps back to 400 ms: (1000, 2). It reaches 1001 ms again: (1001, 0).
+ *
+ * <p>Once the clock knows the time on which a majority of the nodes {@linkplain #agree agrees}, it
+ * quarantines a wall clock that differs from it by more than half of the maximum offset. It then
+ * counts on from that time with the monotonic clock. So a wall clock that jumps by an hour changes
+ * no timestamp, even before any peer has noticed the jump.
  *
  * <p>Invariants: each new timestamp is higher than every one issued or merged before (C1), and
  * higher than the floor (C2); a merged timestamp was at most {@code maxOffsetMillis} ahead of the
@@ -22,6 +28,9 @@ public final class HybridClock {
   private final long maxOffsetMillis;
   // The highest timestamp issued or merged.
   private long last;
+
+  /** What the majority's clocks showed when the monotonic clock showed 0; empty while unknown. */
+  private OptionalLong agreedOriginMillis = OptionalLong.empty();
 
   /** The result of merging a remote timestamp. */
   public sealed interface Observed {
@@ -101,7 +110,23 @@ public final class HybridClock {
     return Math.max(0, Hlc.millis(last + 1) - wallMillis());
   }
 
+  /**
+   * Sets the time on which a majority agrees; it counts until the next call.
+   *
+   * @param originMillis what their wall clocks showed when this node's monotonic clock showed 0
+   */
+  public synchronized void agree(long originMillis) {
+    agreedOriginMillis = OptionalLong.of(originMillis);
+  }
+
+  /** The wall clock, or the majority's time while the wall clock is quarantined. */
   private long wallMillis() {
-    return Math.clamp(time.wallMillis(), 0, Hlc.MAX_MILLIS);
+    long millis = time.wallMillis();
+    if (agreedOriginMillis.isPresent()) {
+      long agreed =
+          agreedOriginMillis.getAsLong() + Math.floorDiv(time.monotonicNanos(), 1_000_000);
+      millis = Math.abs(millis - agreed) > maxOffsetMillis / 2 ? agreed : millis;
+    }
+    return Math.clamp(millis, 0, Hlc.MAX_MILLIS);
   }
 }

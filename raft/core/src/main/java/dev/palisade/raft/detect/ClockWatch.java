@@ -1,12 +1,16 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.detect.Report.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Compares a peer's wall clock with this node's, from the four times of each round trip (Mills, RFC
- * 5905, §8). The error of one comparison is at most half of the round trip. Blocks of ten are
- * averaged; two blocks that are seconds apart show how much too fast the clock runs. Not
- * thread-safe.
+ * 5905, §8). The error of one comparison is at most half of the round trip. Of each block of ten,
+ * the five with the shortest round trips are averaged; two blocks that are seconds apart show how
+ * much too fast the clock runs. Not thread-safe.
  */
 final class ClockWatch {
   /** Ten comparisons take two seconds. */
@@ -15,7 +19,7 @@ final class ClockWatch {
   /** A minute. */
   private static final int BLOCKS = 30;
 
-  /** Times are whole milliseconds, so the mean of ten comparisons may be wrong by this much. */
+  /** Times are whole milliseconds, so the mean of five comparisons may be wrong by this much. */
   private static final double ROUNDING_MILLIS = 0.4;
 
   /** A clock that jumps by more was set. */
@@ -27,9 +31,10 @@ final class ClockWatch {
   private final long[] atNanos = new long[BLOCKS];
   private int blocks;
 
-  private double offsetSum;
-  private double roundTripSum;
-  private int count;
+  private record Comparison(double aheadMillis, double roundTripMillis, long atNanos) {}
+
+  /** Those of the block that is not complete yet, the shortest round trip first. */
+  private final List<Comparison> block = new ArrayList<>();
 
   /**
    * One comparison.
@@ -38,41 +43,51 @@ final class ClockWatch {
    * @param roundTripMillis how long both ways took together
    */
   void compared(double aheadMillis, double roundTripMillis, long nowNanos) {
-    double before = blocks > 0 ? offsets[last()] : count > 0 ? offsetSum / count : aheadMillis;
+    double before =
+        blocks > 0 ? offsets[last()] : block.isEmpty() ? aheadMillis : block.getFirst().aheadMillis;
     if (Math.abs(aheadMillis - before) > STEP_MILLIS + roundTripMillis) {
       forget();
     }
-    offsetSum += aheadMillis;
-    roundTripSum += roundTripMillis;
-    if (++count == BLOCK) {
+    block.add(new Comparison(aheadMillis, roundTripMillis, nowNanos));
+    block.sort(Comparator.comparingDouble(Comparison::roundTripMillis));
+    if (block.size() == BLOCK) {
       int at = blocks++ % BLOCKS;
-      offsets[at] = offsetSum / BLOCK;
-      errors[at] = roundTripSum / BLOCK / 2 + ROUNDING_MILLIS;
-      atNanos[at] = nowNanos;
-      startBlock();
+      offsets[at] = meanOfBest(Comparison::aheadMillis);
+      errors[at] = meanOfBest(Comparison::roundTripMillis) / 2 + ROUNDING_MILLIS;
+      atNanos[at] = nowNanos + Math.round(meanOfBest(each -> each.atNanos - nowNanos));
+      block.clear();
     }
+  }
+
+  private double meanOfBest(ToDoubleFunction<Comparison> figure) {
+    return block.stream().limit(BLOCK / 2).mapToDouble(figure).average().orElseThrow();
   }
 
   void forget() {
     blocks = 0;
-    startBlock();
+    block.clear();
   }
 
   Clock clock() {
-    if (blocks == 0) {
-      return count == 0
-          ? Clock.UNKNOWN
-          : new Clock(
-              Math.round(offsetSum / count), (long) Math.ceil(roundTripSum / count / 2 + 1), 0);
+    if (blocks > 0) {
+      return new Clock(
+          Math.round(offsets[last()]), (long) Math.ceil(errors[last()]), certainDrift());
     }
-    return new Clock(Math.round(offsets[last()]), (long) Math.ceil(errors[last()]), certainDrift());
+    if (block.isEmpty()) {
+      return Clock.UNKNOWN;
+    }
+    Comparison best = block.getFirst();
+    return new Clock(
+        Math.round(best.aheadMillis), (long) Math.ceil(best.roundTripMillis / 2 + 1), 0);
   }
 
-  /** The highest drift that is certain despite the errors, over any span of at least 8 seconds. */
+  /**
+   * The highest drift that is certain despite the errors, over any span of about 6 seconds or more.
+   */
   private long certainDrift() {
     int newest = last();
     double certain = 0;
-    for (int age = 4; age < Math.min(blocks, BLOCKS); age++) {
+    for (int age = 3; age < Math.min(blocks, BLOCKS); age++) {
       int older = Math.floorMod(blocks - 1 - age, BLOCKS);
       double seconds = (atNanos[newest] - atNanos[older]) / 1e9;
       double change = offsets[newest] - offsets[older];
@@ -86,11 +101,5 @@ final class ClockWatch {
 
   private int last() {
     return (blocks - 1) % BLOCKS;
-  }
-
-  private void startBlock() {
-    offsetSum = 0;
-    roundTripSum = 0;
-    count = 0;
   }
 }

@@ -5,7 +5,9 @@ import dev.palisade.raft.detect.Evacuation.Advice;
 import dev.palisade.raft.detect.Report.Vitals;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,9 @@ public final class Detectors {
 
   /** After a standstill, messages that waited for this process still arrive for this long. */
   private static final long AFTERMATH_NANOS = 2_000_000_000;
+
+  /** Clocks cannot be compared more exactly than this on a busy network. */
+  private static final long LEAST_TOLERANCE_MILLIS = 25;
 
   /** Ten seconds. */
   private static final int TICKS_REMEMBERED = 100;
@@ -74,6 +79,7 @@ public final class Detectors {
   private final WorkWatch disk = new WorkWatch();
   private final WorkWatch apply = new WorkWatch();
   private final WorkWatch commit = new WorkWatch();
+  private final QueueTrend queue = new QueueTrend();
 
   /** How late the last ticks were, in nanoseconds. */
   private final long[] lateness = new long[TICKS_REMEMBERED];
@@ -81,6 +87,7 @@ public final class Detectors {
   private long ticks;
   private long dueNanos;
   private long version;
+  private int failedCanaries;
 
   /** Until then, late messages are the fault of this process. */
   private long ownFaultUntilNanos;
@@ -138,6 +145,23 @@ public final class Detectors {
     if (known != null && ReportBook.isNewer(known, version)) {
       version = known; // Others may still have reports of the process before a restart.
     }
+  }
+
+  /** This many of this node's last canaries in a row got no answer. */
+  public void canariesFailed(int inARow) {
+    failedCanaries = inARow;
+  }
+
+  /**
+   * What the wall clocks of a majority of the members showed when this node's monotonic clock
+   * showed 0, in milliseconds since 1970. Empty if no majority agrees now.
+   */
+  public OptionalLong agreedOriginMillis(Moment now) {
+    long tolerance = Math.max(LEAST_TOLERANCE_MILLIS, settings.maxClockOffsetMillis() / 2);
+    LongStream.Builder origins = LongStream.builder();
+    origins.add(ClockSamples.originMillis(now.wallMillis(), now.nanos()));
+    links.values().forEach(link -> link.clockOriginMillis(tolerance, now).ifPresent(origins));
+    return MajorityTime.of(origins.build().toArray(), links.size() + 1, tolerance);
   }
 
   /**
@@ -203,17 +227,17 @@ public final class Detectors {
   private Report report(Sample sample, long nowNanos) {
     List<Report.Link> seen = new ArrayList<>();
     links.forEach(
-        (peer, link) -> {
-          long nanos = sample.unacknowledgedNanos().getOrDefault(peer, 0L);
-          seen.add(link.report(nowNanos, nanos / 1_000_000));
-        });
+        (peer, link) ->
+            seen.add(link.report(nowNanos, sample.peers().getOrDefault(peer, Sample.Peer.NONE))));
     Vitals vitals =
         new Vitals(
             sample.leads(),
             disk.next(sample.disk()),
-            apply.next(sample.apply()),
+            apply.nextBySize(sample.apply()),
             commit.next(sample.commit()),
-            latePermille());
+            latePermille(),
+            queue.next(sample.queued()),
+            failedCanaries);
     return new Report(self, ++version, vitals, seen);
   }
 

@@ -1,7 +1,6 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.detect.Report.Link;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +18,6 @@ final class Evacuation {
 
   /** After a transfer that failed. */
   private static final long TRY_AGAIN_NANOS = 5_000_000_000L;
-
-  /** A voter that lacks entries for longer does not keep up. */
-  private static final long MOST_BEHIND_MILLIS = 500;
 
   /**
    * A leader should hand over.
@@ -62,8 +58,9 @@ final class Evacuation {
     for (Verdict verdict : health.verdicts()) {
       boolean isReason =
           switch (verdict.kind()) {
-            case NETWORK, DISK, PROCESS, APPLY, WORK -> true;
-            case DOWN, LINK, CLOCK -> false; // A leader decides nothing by its clock.
+            case NETWORK, DISK, PROCESS, APPLY, WORK, CANARY -> true;
+            case DOWN, LINK, REPLICATION -> false;
+            case CLOCK -> false; // A leader decides nothing by its clock.
           };
       if (isReason && verdict.node().equals(health.self())) {
         return verdict;
@@ -82,7 +79,7 @@ final class Evacuation {
           !voter.equals(health.self())
               && voters.contains(voter)
               && !health.isSuspected(voter)
-              && keepsUp(health, voter);
+              && health.keepsUp(voter);
       long micros = report.vitals().disk().micros();
       if (isFit && micros < fastest) {
         best = voter;
@@ -90,14 +87,5 @@ final class Evacuation {
       }
     }
     return best;
-  }
-
-  private static boolean keepsUp(Health health, NodeId voter) {
-    return health.reports().stream()
-        .filter(report -> report.observer().equals(health.self()))
-        .flatMap(report -> report.links().stream())
-        .filter(link -> link.peer().equals(voter))
-        .mapToLong(Link::unacknowledgedMillis)
-        .allMatch(millis -> millis <= MOST_BEHIND_MILLIS);
   }
 }

@@ -1,6 +1,7 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.detect.Finding.Urgency;
 import dev.palisade.raft.detect.Report.Clock;
 import dev.palisade.raft.detect.Report.Link;
 import dev.palisade.raft.detect.Verdict.Kind;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * reports comes to the same findings.
  */
 final class Judge {
-  /** A follower that acknowledges nothing for this long does no work. */
-  private static final long IDLE_MILLIS = 1_500;
-
   private static final long LEAST_DRIFT_PPM = 200;
 
   private final NodeId self;
@@ -51,7 +49,7 @@ final class Judge {
       TreeMap<NodeId, Report> reports) {
     Judge judge = new Judge(self, settings, members, new TreeMap<>(reports));
     judge.judge();
-    return judge.findings;
+    return judge.findings.stream().map(each -> withCause(each, reports)).toList();
   }
 
   private void judge() {
@@ -59,13 +57,23 @@ final class Judge {
       findIsolated();
       return;
     }
-    findDown();
-    for (Outliers each : Outliers.of(reports)) {
-      each.addTo(findings);
+    if (isAlone()) {
+      findIsolated(); // The last reports that it got are still fresh, but not all equally long.
+      return;
     }
+    findDown();
+    Outliers.find(reports, findings);
     new Links(settings, reports, findings).find();
-    findIdle();
+    new RequestEvidence(members.size(), reports, findings).find();
     findClocks();
+  }
+
+  /** Whether this node hears none of at least two others. */
+  private boolean isAlone() {
+    Report own = reports.get(self);
+    return own != null
+        && own.links().size() >= 2
+        && own.links().stream().allMatch(link -> link.phi() >= settings.phiThreshold());
   }
 
   /** Those who hear most of the others decide who is down. A node that starts accuses nobody. */
@@ -104,48 +112,34 @@ final class Judge {
         String evidence =
             String.format(
                 Locale.ROOT, "for %.1f s to %s", silentMillis / 1e3, Names.list(observers));
-        findings.add(new Finding(Kind.DOWN, node, null, evidence, observers, true));
+        findings.add(new Finding(Kind.DOWN, node, null, evidence, observers, Urgency.AT_ONCE));
       }
     }
     findings.forEach(finding -> reports.remove(finding.node()));
   }
 
-  /** Heartbeats pass, but the entries that the leader sends are not acknowledged. */
-  private void findIdle() {
-    for (Report leader : reports.values()) {
-      if (!leader.vitals().leads() || !isUnexplained(leader.observer())) {
-        continue;
-      }
-      List<Link> idle =
-          leader.links().stream()
-              .filter(link -> link.unacknowledgedMillis() >= IDLE_MILLIS)
-              .filter(link -> reports.containsKey(link.peer()))
-              .filter(link -> isUnexplained(link.peer()))
-              .toList();
-      List<NodeId> observers = List.of(leader.observer());
-      if (idle.size() > 1 && 2 * idle.size() >= members.size() - 1) {
-        add(
-            Kind.WORK,
-            leader.observer(),
-            "no follower has acknowledged its entries for %.1f s"
-                .formatted(idle.getFirst().unacknowledgedMillis() / 1e3),
-            observers);
-        continue;
-      }
-      for (Link link : idle) {
-        add(
-            Kind.WORK,
-            link.peer(),
-            "it has acknowledged no entries for %.1f s"
-                .formatted(link.unacknowledgedMillis() / 1e3),
-            observers);
+  /** Adds why connections fail, if a node knows more than that they break. */
+  private static Finding withCause(Finding finding, TreeMap<NodeId, Report> reports) {
+    if (!List.of(Kind.DOWN, Kind.NETWORK, Kind.LINK).contains(finding.kind())) {
+      return finding;
+    }
+    Finding best = finding;
+    LinkErrors.Cause known = LinkErrors.Cause.OTHER;
+    for (Report report : reports.values()) {
+      for (Link link : report.links()) {
+        List<NodeId> ends = List.of(report.observer(), link.peer());
+        boolean isConcerned =
+            ends.contains(finding.node()) && (finding.to() == null || ends.contains(finding.to()));
+        LinkErrors.Cause cause = link.requests().errors().cause();
+        if (isConcerned && cause.compareTo(known) > 0) {
+          known = cause;
+          best =
+              finding.and(
+                  "from %s to %s, %s".formatted(report.observer(), link.peer(), cause.says()));
+        }
       }
     }
-  }
-
-  /** Whether nothing else was found about the node and its links. */
-  private boolean isUnexplained(NodeId node) {
-    return findings.stream().noneMatch(each -> each.node().equals(node) || node.equals(each.to()));
+    return best;
   }
 
   /**
@@ -190,7 +184,7 @@ final class Judge {
   }
 
   private void add(Kind kind, NodeId node, String evidence, List<NodeId> observers) {
-    findings.add(new Finding(kind, node, null, evidence, observers, false));
+    findings.add(new Finding(kind, node, null, evidence, observers, Urgency.USUAL));
   }
 
   /** What the report says about the messages of the node; null if nothing. */

@@ -1,6 +1,7 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,8 @@ final class LinkWatch {
   private final NodeId peer;
   private final PhiAccrual phi;
   private final ClockWatch clock = new ClockWatch();
+  private final ClockSamples samples = new ClockSamples();
+  private final RequestWatch requests = new RequestWatch();
 
   private long run;
   private long highest;
@@ -66,6 +69,7 @@ final class LinkWatch {
       expected = 0;
       usualRoundTripNanos = 0;
       clock.forget();
+      requests.restarted();
     }
     phi.heard(at.nanos());
     long ahead = beat.number() - highest;
@@ -83,15 +87,18 @@ final class LinkWatch {
     }
     long bit = ahead > 0 ? 1 : -ahead < Long.SIZE ? 1L << -ahead : 0;
     arrived |= bit;
-    if (!isOwnFault && isLate(beat, at, ownRun, isFirst)) {
+    long roundTrip = roundTrip(beat, at, ownRun);
+    if (roundTrip >= 0) {
+      samples.add(beat.sentWallMillis(), roundTrip, at.nanos());
+    }
+    if (!isOwnFault && isLate(beat, at, roundTrip, isFirst)) {
       late |= bit;
     }
   }
 
   /** Whether the beat took much longer than usual; also learns what is usual. */
-  private boolean isLate(Beat beat, Moment at, long ownRun, boolean isFirst) {
+  private boolean isLate(Beat beat, Moment at, long roundTrip, boolean isFirst) {
     long transit = at.nanos() - beat.sentNanos();
-    long roundTrip = roundTrip(beat, at, ownRun);
     boolean isUsual = roundTrip >= 0 && roundTrip <= 3 * usualRoundTripNanos + LATE_NANOS / 2;
     if (roundTrip >= 0) {
       learn(beat, at, roundTrip);
@@ -142,7 +149,13 @@ final class LinkWatch {
     return echo;
   }
 
-  Report.Link report(long nowNanos, long unacknowledgedMillis) {
+  /** See {@link ClockSamples#originMillis(long, Moment)}. */
+  OptionalLong clockOriginMillis(long mostRoundTripMillis, Moment now) {
+    return samples.originMillis(mostRoundTripMillis, now);
+  }
+
+  /** Ends a window. */
+  Report.Link report(long nowNanos, Sample.Peer requested) {
     int counted = Math.min(BEATS, Math.max(0, expected - NEWEST));
     long window = counted == 0 ? 0 : -1L >>> (Long.SIZE - counted);
     int lost = Long.bitCount(~(arrived >>> NEWEST) & window);
@@ -154,6 +167,6 @@ final class LinkWatch {
         1_000 * Long.bitCount(late & -1L >>> (Long.SIZE - BEATS)) / BEATS,
         roundTripNanos / 1_000,
         clock.clock(),
-        unacknowledgedMillis);
+        requests.next(requested));
   }
 }

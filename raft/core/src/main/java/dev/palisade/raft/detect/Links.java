@@ -1,6 +1,7 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.detect.Finding.Urgency;
 import dev.palisade.raft.detect.Report.Link;
 import dev.palisade.raft.detect.Verdict.Kind;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class Links {
               each.to,
               describe(each.link) + reverse(each),
               List.of(each.to),
-              false));
+              Urgency.USUAL));
     }
   }
 
@@ -111,7 +112,12 @@ final class Links {
     String figures = first == null ? "" : ", for example " + describe(first.link);
     findings.add(
         new Finding(
-            Kind.NETWORK, node, null, ways + " fail" + figures, List.copyOf(observers), false));
+            Kind.NETWORK,
+            node,
+            null,
+            ways + " fail" + figures,
+            List.copyOf(observers),
+            Urgency.USUAL));
     failing.removeIf(each -> each.touches(node));
   }
 

@@ -1,19 +1,21 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.detect.Finding.Urgency;
 import dev.palisade.raft.detect.Report.Duration;
 import dev.palisade.raft.detect.Report.Vitals;
 import dev.palisade.raft.detect.Verdict.Kind;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
  * Finds nodes that are much slower than the others. A node is an outlier if it is beyond the median
  * of all plus four median absolute deviations, <em>and</em> takes twice as long as the median,
- * <em>and</em> three times as long as it usually does, <em>and</em> longer than an absolute floor.
- * So neither a busy cluster nor a machine that was always slower is accused.
+ * <em>and</em> three times as long as it usually does, <em>and</em> exceeds the median by an
+ * absolute floor. So neither a busy cluster nor a machine that was always slower is accused.
  */
 final class Outliers {
   private static final long DISK_FLOOR_MICROS = 10_000;
@@ -28,56 +30,68 @@ final class Outliers {
   private final Kind kind;
   private final TreeMap<NodeId, Duration> durations;
   private final long floorMicros;
-
-  private Outliers(Kind kind, TreeMap<NodeId, Duration> durations, long floorMicros) {
-    this.kind = kind;
-    this.durations = durations;
-    this.floorMicros = floorMicros;
-  }
-
-  /** One for each kind of work. */
-  static List<Outliers> of(TreeMap<NodeId, Report> reports) {
-    return List.of(
-        new Outliers(Kind.DISK, each(reports, Vitals::disk), DISK_FLOOR_MICROS),
-        new Outliers(Kind.APPLY, each(reports, Vitals::apply), APPLY_FLOOR_MICROS),
-        new Outliers(
-            Kind.PROCESS,
-            each(reports, vitals -> new Duration(1 + vitals.latePermille(), 0)),
-            LATE_FLOOR_PERMILLE));
-  }
+  private final long median;
+  private final long deviation;
 
   /** Nodes that had nothing to do are no measure for the others. */
+  Outliers(Kind kind, TreeMap<NodeId, Duration> cohort, long floorMicros) {
+    this.kind = kind;
+    this.floorMicros = floorMicros;
+    durations = new TreeMap<>(cohort);
+    durations.values().removeIf(Duration.NONE::equals);
+    long[] all = durations.values().stream().mapToLong(Duration::micros).toArray();
+    median = median(all);
+    deviation = deviation(all, median);
+  }
+
+  /** Adds the nodes that report slow work of their own. */
+  static void find(TreeMap<NodeId, Report> reports, List<Finding> findings) {
+    Function<Vitals, Duration> lateness = vitals -> new Duration(1 + vitals.latePermille(), 0);
+    for (Outliers each :
+        List.of(
+            new Outliers(Kind.DISK, each(reports, Vitals::disk), DISK_FLOOR_MICROS),
+            new Outliers(Kind.APPLY, each(reports, Vitals::apply), APPLY_FLOOR_MICROS),
+            new Outliers(Kind.PROCESS, each(reports, lateness), LATE_FLOOR_PERMILLE))) {
+      reports.values().forEach(report -> each.add(report, findings));
+    }
+  }
+
   private static TreeMap<NodeId, Duration> each(
       TreeMap<NodeId, Report> reports, Function<Vitals, Duration> figure) {
     TreeMap<NodeId, Duration> all = new TreeMap<>();
-    reports.forEach(
-        (node, report) -> {
-          Duration duration = figure.apply(report.vitals());
-          if (!duration.equals(Duration.NONE)) {
-            all.put(node, duration);
-          }
-        });
+    reports.forEach((node, report) -> all.put(node, figure.apply(report.vitals())));
     return all;
   }
 
-  void addTo(List<Finding> findings) {
-    long[] cohort = durations.values().stream().mapToLong(Duration::micros).toArray();
-    long median = median(cohort);
-    long deviation = deviation(cohort, median);
-    durations.forEach(
-        (node, duration) -> {
-          long micros = duration.micros();
-          boolean isOutlier =
-              micros > floorMicros
-                  && micros > 3 * duration.usualMicros()
-                  && isFar(micros, median, deviation);
-          if (isOutlier && !isExplained(node, findings)) {
-            boolean isStalled = kind == Kind.DISK && micros >= STALLED_MICROS;
-            findings.add(
-                new Finding(
-                    kind, node, null, describe(duration, median), List.of(node), isStalled));
-          }
-        });
+  /** Whether this node is an outlier. */
+  boolean includes(NodeId node) {
+    Duration duration = durations.get(node);
+    return duration != null
+        && duration.micros() > median + floorMicros
+        && duration.micros() > 3 * duration.usualMicros()
+        && isFar(duration.micros(), median, deviation);
+  }
+
+  private void add(Report report, List<Finding> findings) {
+    NodeId node = report.observer();
+    if (!includes(node) || isExplained(node, findings)) {
+      return;
+    }
+    Urgency urgency = kind == Kind.DISK ? urgencyOfDisk(report.vitals()) : Urgency.USUAL;
+    Finding finding = new Finding(kind, node, null, describe(node), List.of(node), urgency);
+    Report.Queue queue = report.vitals().queue();
+    findings.add(
+        queue.isGrowing()
+            ? finding.and("its queue has grown to %d entries".formatted(queue.entries()))
+            : finding);
+  }
+
+  /** A leader's growing queue shows early that its slow disk delays clients. */
+  private static Urgency urgencyOfDisk(Vitals vitals) {
+    if (vitals.disk().micros() >= STALLED_MICROS) {
+      return Urgency.AT_ONCE;
+    }
+    return vitals.queue().isGrowing() ? Urgency.EARLY : Urgency.USUAL;
   }
 
   /** Only entries that are durable are applied, so a slow disk also makes applying slow. */
@@ -86,10 +100,13 @@ final class Outliers {
         && findings.stream().anyMatch(each -> each.kind() == Kind.DISK && each.node().equals(node));
   }
 
-  private String describe(Duration duration, long median) {
+  /** The figures of an outlier. */
+  String describe(NodeId node) {
+    Duration duration = Objects.requireNonNull(durations.get(node));
     return switch (kind) {
       case DISK -> "a write takes " + compared(duration, median);
       case APPLY -> "an entry takes " + compared(duration, median);
+      case REPLICATION -> "an acknowledgement takes " + compared(duration, median);
       default ->
           "its threads were late for %.0f %% of the last ten seconds, and %.0f %% is normal here"
               .formatted(duration.micros() / 10.0, median / 10.0);

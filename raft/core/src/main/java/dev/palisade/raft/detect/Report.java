@@ -22,9 +22,36 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
    * @param apply for entries in the state machine
    * @param commit on a leader, from the proposal of an entry until a majority has it
    * @param latePermille for which share of the last ten seconds its threads ran too late
+   * @param queue on a leader, the entries that it has proposed and not applied yet
+   * @param failedCanaries how many of its last canaries in a row got no answer
    */
   public record Vitals(
-      boolean leads, Duration disk, Duration apply, Duration commit, int latePermille) {}
+      boolean leads,
+      Duration disk,
+      Duration apply,
+      Duration commit,
+      int latePermille,
+      Queue queue,
+      int failedCanaries) {
+    /** A follower that had nothing to do. */
+    public static final Vitals IDLE =
+        new Vitals(false, Duration.NONE, Duration.NONE, Duration.NONE, 0, Queue.EMPTY, 0);
+  }
+
+  /**
+   * The length of a queue and its trend.
+   *
+   * @param risingWindows for how many windows of half a second in a row it has grown
+   */
+  public record Queue(long entries, int risingWindows) {
+    /** Nothing waits. */
+    public static final Queue EMPTY = new Queue(0, 0);
+
+    /** Whether it has grown for a second or longer. */
+    public boolean isGrowing() {
+      return risingWindows >= 2;
+    }
+  }
 
   /**
    * How long something takes now, and how long it usually takes on this node.
@@ -47,8 +74,7 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
    * @param latePermille the share of them that arrived much later than usual
    * @param roundTripMicros from a beat to its echo, smoothed; 0 if unknown
    * @param clock of the peer, compared with that of the observer
-   * @param unacknowledgedMillis if the observer leads: for how long the peer's disk has
-   *     acknowledged none of the entries that it lacks
+   * @param requests of the observer to the peer
    */
   public record Link(
       NodeId peer,
@@ -58,7 +84,20 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
       int latePermille,
       long roundTripMicros,
       Clock clock,
-      long unacknowledgedMillis) {}
+      Requests requests) {}
+
+  /**
+   * The real requests to one peer.
+   *
+   * @param replication if the observer leads: from an entry until the peer's disk acknowledges it
+   * @param unacknowledgedMillis if the observer leads: for how long the peer has acknowledged none
+   *     of the entries that it lacks
+   * @param errors of the last five seconds
+   */
+  public record Requests(Duration replication, long unacknowledgedMillis, LinkErrors errors) {
+    /** There were none. */
+    public static final Requests NONE = new Requests(Duration.NONE, 0, LinkErrors.NONE);
+  }
 
   /**
    * A peer's wall clock, compared with the observer's.

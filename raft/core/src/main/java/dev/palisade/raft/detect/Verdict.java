@@ -39,6 +39,10 @@ public record Verdict(
     APPLY("applies entries too slowly", "check its disk and its processor"),
     /** It answers heartbeats, but acknowledges no entries. */
     WORK("answers, but does no work", "look at its log, and restart it"),
+    /** It acknowledges entries much later than usual, and than the other followers. */
+    REPLICATION("replicates too slowly", "check the bandwidth between it and the leader"),
+    /** Raft works on it, but its canary gets no answer. */
+    CANARY("does not serve clients", "look at its log and its /livez page, and restart it"),
     /** Its clock differs from those of a majority. */
     CLOCK("has a wrong clock", "check its time synchronisation");
 

@@ -60,8 +60,7 @@ final class VerdictBook {
           cases.computeIfAbsent(Key.of(finding), _ -> new Case(verdict(finding, nowNanos)));
       known.shown |= 1;
       known.verdict = verdict(finding, known.holds ? known.verdict.sinceNanos() : nowNanos);
-      boolean isProven =
-          finding.isUrgent() || Integer.bitCount(known.shown) >= needed(finding.kind());
+      boolean isProven = Integer.bitCount(known.shown) >= needed(finding);
       if (!known.holds && isProven) {
         known.holds = true;
         changes.add(new Change(known.verdict, true));
@@ -85,11 +84,20 @@ final class VerdictBook {
   }
 
   /** In how many windows a finding must show. */
+  private static int needed(Finding finding) {
+    return switch (finding.urgency()) {
+      case USUAL -> needed(finding.kind());
+      case EARLY -> needed(finding.kind()) - 1;
+      case AT_ONCE -> 1;
+    };
+  }
+
   private static int needed(Verdict.Kind kind) {
     return switch (kind) {
       case DOWN -> 1;
-      case NETWORK, LINK, PROCESS, WORK, CLOCK -> 2;
+      case NETWORK, LINK, PROCESS, WORK, CLOCK, CANARY -> 2;
       case DISK, APPLY -> 4;
+      case REPLICATION -> WINDOWS; // Its usual causes show sooner, and explain it.
     };
   }
 

@@ -9,38 +9,60 @@ import dev.palisade.raft.detect.Sample.Work;
  * less than a third is learned only if it lasts for about ten minutes. Not thread-safe.
  */
 final class WorkWatch {
-  /** The mean of fewer pieces says little. */
+  /** The mean of fewer pieces says little, unless they are so slow that no more fit a window. */
   private static final int LEAST_PIECES = 3;
+
+  private static final long HALF_A_WINDOW_NANOS = 250_000_000;
 
   private static final long LONG_PENDING_NANOS = 50_000_000;
 
   private Work before = Work.NONE;
   private long usualMicros;
+  private long usualEntryNanos;
 
   /** The window that ends now. */
   Duration next(Work now) {
+    if (now.count() < before.count()) {
+      before = Work.NONE; // A new leadership counts from 0.
+    }
     long pieces = now.count() - before.count();
     boolean isPending = now.pendingNanos() >= LONG_PENDING_NANOS;
-    if (pieces < LEAST_PIECES && !isPending) {
+    boolean isBusy = now.totalNanos() - before.totalNanos() >= HALF_A_WINDOW_NANOS;
+    if (pieces < LEAST_PIECES && !isPending && !isBusy) {
       return Duration.NONE; // The next window includes them.
     }
     long mean = pieces == 0 ? 0 : (now.totalNanos() - before.totalNanos()) / pieces / 1_000;
     before = now;
     long micros = Math.max(1, Math.max(mean, isPending ? now.pendingNanos() / 1_000 : 0));
     Duration window = new Duration(micros, usualMicros);
-    learn(micros);
+    usualMicros = learn(usualMicros, micros);
     return window;
   }
 
-  private void learn(long micros) {
-    if (usualMicros == 0) {
-      usualMicros = micros;
-    } else if (micros < usualMicros) {
-      usualMicros -= (usualMicros - micros) / 8;
-    } else if (micros <= 3 * usualMicros) {
-      usualMicros += (micros - usualMicros) / 32;
-    } else {
-      usualMicros += 1 + usualMicros / 1_024;
+  /**
+   * As {@link #next}, for work that takes longer the more entries a piece has. What is usual grows
+   * with them, so a node is not slow just because it has more to do.
+   */
+  Duration nextBySize(Work now) {
+    long pieces = now.count() - before.count();
+    long entries = now.entries() - before.entries();
+    long nanos = now.totalNanos() - before.totalNanos();
+    Duration window = next(now);
+    if (window.equals(Duration.NONE) || pieces <= 0 || entries <= 0) {
+      return window;
     }
+    long forThisSize = usualEntryNanos * entries / pieces / 1_000;
+    usualEntryNanos = learn(usualEntryNanos, Math.max(1, nanos / entries));
+    return new Duration(window.micros(), Math.max(window.usualMicros(), forThisSize));
+  }
+
+  private static long learn(long usual, long now) {
+    if (usual == 0) {
+      return now;
+    }
+    if (now < usual) {
+      return usual - (usual - now) / 8;
+    }
+    return usual + (now <= 3 * usual ? (now - usual) / 32 : 1 + usual / 1_024);
   }
 }

@@ -11,12 +11,15 @@ import dev.palisade.raft.detect.Detectors.Tick;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.detect.Moment;
 import dev.palisade.raft.replica.WaitingBeats.Arrival;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs the failure detectors of a replica ten times a second, beside its other actors. It reads the
- * replica's status and figures, and can ask for a leadership transfer as an operator can; there is
- * no other way from the detectors to the algorithm. A passive actor: only its own thread calls
- * {@link #runOnce}; any thread may call the other methods.
+ * replica's status and figures, tells its hybrid clock the time of the majority, and can ask for a
+ * leadership transfer as an operator can; there is no other way from the detectors to the
+ * algorithm. A passive actor: only its own thread calls {@link #runOnce}; any thread may call the
+ * other methods.
  */
 public final class HealthMonitor {
   private final Replica<?> replica;
@@ -25,6 +28,7 @@ public final class HealthMonitor {
   private final ReplicaListener listener;
   private final Detectors detectors;
   private final WaitingBeats arrivals = new WaitingBeats();
+  private final AtomicInteger failedCanaries = new AtomicInteger();
   private volatile Health health;
   private volatile long nextNanos;
 
@@ -63,6 +67,16 @@ public final class HealthMonitor {
     }
   }
 
+  /** A check of this node through the path of its clients got an answer, whatever it was. */
+  public void canaryAnswered() {
+    failedCanaries.set(0);
+  }
+
+  /** Such a check got no answer in time. */
+  public void canaryTimedOut() {
+    failedCanaries.incrementAndGet();
+  }
+
   /** The beats that wait for a turn, counted by the links in their reports. */
   public QueueUse queue() {
     return arrivals.use();
@@ -88,12 +102,15 @@ public final class HealthMonitor {
       detectors.received(next.from(), next.beat(), next.at());
     }
     Membership membership = replica.membership();
+    List<NodeId> members = membership.members().stream().sorted().toList();
+    detectors.canariesFailed(failedCanaries.get());
     Tick tick =
         detectors.tick(
             now,
-            replica.work().sample(now.nanos()),
-            membership.members().stream().sorted().toList(),
+            replica.work().sample(now.nanos(), members, transport::errors),
+            members,
             membership.voters());
+    detectors.agreedOriginMillis(now).ifPresent(replica.clock()::agree);
     tick.beats().forEach(each -> transport.beat(each.to(), each.beat()));
     health = detectors.health();
     nextNanos = detectors.dueNanos();

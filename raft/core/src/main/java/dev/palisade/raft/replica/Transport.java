@@ -3,6 +3,7 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.detect.LinkErrors;
 
 /**
  * Sends messages to peers; a port. Never blocks; a message that cannot be sent now may be dropped.
@@ -31,4 +32,9 @@ public interface Transport {
 
   /** Sends a part of a snapshot; dropped if the link cannot send it. */
   default void answer(NodeId to, SnapshotMessage.Answer answer) {}
+
+  /** The connections to a peer that have failed since the start. */
+  default LinkErrors errors(NodeId to) {
+    return LinkErrors.NONE;
+  }
 }

@@ -3,9 +3,12 @@ package dev.palisade.raft.replica;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.Sample;
 import dev.palisade.raft.detect.Sample.Work;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Measures how long a replica's disk, its state machine and its followers take, from the status
@@ -21,6 +24,8 @@ final class WorkTimes {
     private long sinceNanos;
     private long progressNanos;
     private long count;
+    private long entries;
+    private long entriesOfPiece;
     private long totalNanos;
 
     /** The stage has done everything up to one index, and is to do everything up to another. */
@@ -28,6 +33,7 @@ final class WorkTimes {
       if (isBusy && done >= Math.min(target, wanted)) {
         isBusy = false;
         count++;
+        entries += entriesOfPiece;
         totalNanos += nowNanos - sinceNanos;
       } else if (isBusy && done > reached) {
         progressNanos = nowNanos;
@@ -36,6 +42,7 @@ final class WorkTimes {
       if (!isBusy && wanted > done) {
         isBusy = true;
         target = wanted;
+        entriesOfPiece = wanted - done;
         sinceNanos = nowNanos;
         progressNanos = nowNanos;
       }
@@ -49,8 +56,15 @@ final class WorkTimes {
       return isBusy ? Math.max(0, nowNanos - progressNanos) : 0;
     }
 
+    /** A follower that acknowledges all the time may still fall further and further behind. */
+    Sample.Peer peer(long nowNanos, LinkErrors errors) {
+      long ageNanos = isBusy ? Math.max(0, nowNanos - sinceNanos) : 0;
+      return new Sample.Peer(
+          new Work(count, entries, totalNanos, ageNanos), pendingNanos(nowNanos), errors);
+    }
+
     Work work(long nowNanos) {
-      return new Work(count, totalNanos, pendingNanos(nowNanos));
+      return new Work(count, entries, totalNanos, pendingNanos(nowNanos));
     }
   }
 
@@ -59,9 +73,11 @@ final class WorkTimes {
   private final Stage commit = new Stage();
   private final TreeMap<NodeId, Stage> followers = new TreeMap<>();
   private boolean leads;
+  private long queued;
 
   synchronized void turnEnded(Status now, long nowNanos) {
     leads = now.role() == RoleName.LEADER;
+    queued = leads ? now.lastIndex() - now.appliedIndex() : 0;
     disk.turnEnded(now.durableIndex(), now.lastIndex(), nowNanos);
     apply.turnEnded(now.appliedIndex(), now.commitIndex(), nowNanos);
     if (leads) {
@@ -80,10 +96,21 @@ final class WorkTimes {
     }
   }
 
-  synchronized Sample sample(long nowNanos) {
-    TreeMap<NodeId, Long> unacknowledged = new TreeMap<>();
-    followers.forEach((node, stage) -> unacknowledged.put(node, stage.pendingNanos(nowNanos)));
+  /**
+   * @param errors of the connections to each member; called without this object's lock
+   */
+  Sample sample(long nowNanos, List<NodeId> members, Function<NodeId, LinkErrors> errors) {
+    TreeMap<NodeId, LinkErrors> failed = new TreeMap<>();
+    members.forEach(member -> failed.put(member, errors.apply(member)));
+    return sample(nowNanos, failed);
+  }
+
+  private synchronized Sample sample(long nowNanos, TreeMap<NodeId, LinkErrors> errors) {
+    TreeMap<NodeId, Sample.Peer> peers = new TreeMap<>();
+    errors.forEach(
+        (node, failed) ->
+            peers.put(node, followers.getOrDefault(node, new Stage()).peer(nowNanos, failed)));
     return new Sample(
-        leads, disk.work(nowNanos), apply.work(nowNanos), commit.work(nowNanos), unacknowledged);
+        leads, disk.work(nowNanos), apply.work(nowNanos), commit.work(nowNanos), queued, peers);
   }
 }

@@ -14,6 +14,7 @@ class HybridClockTest {
 
   private static final class SetTime implements TimeSource {
     long millis;
+    long nanos;
 
     SetTime(long millis) {
       this.millis = millis;
@@ -26,7 +27,7 @@ class HybridClockTest {
 
     @Override
     public long monotonicNanos() {
-      throw new AssertionError("the hybrid clock has no use for the monotonic clock");
+      return nanos;
     }
   }
 
@@ -137,5 +138,19 @@ class HybridClockTest {
     time.millis += HOUR_MILLIS + 1;
     assertThat(clock.now()).isEqualTo(Hlc.of(1_000_000 + HOUR_MILLIS + 1, 0));
     assertThat(clock.aheadMillis()).isZero();
+  }
+
+  @Test
+  void aWallClockThatLeavesTheTimeOfTheMajorityIsQuarantinedUntilItReturns() {
+    HybridClock clock = new HybridClock(time, 500, 0);
+    clock.agree(1_000_000);
+    time.nanos = 2_000_000_000;
+    time.millis = 1_002_000 + HOUR_MILLIS;
+    assertThat(clock.now()).isEqualTo(Hlc.of(1_002_000, 0));
+    assertThat(clock.observe(Hlc.of(time.millis, 0))).isEqualTo(new Observed.Refused(HOUR_MILLIS));
+    time.millis = 1_002_000 - HOUR_MILLIS;
+    assertThat(clock.observe(Hlc.of(1_002_100, 0))).isEqualTo(new Observed.Merged());
+    time.millis = 1_002_250;
+    assertThat(clock.now()).isEqualTo(Hlc.of(1_002_250, 0));
   }
 }

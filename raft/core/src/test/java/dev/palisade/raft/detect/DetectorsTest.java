@@ -33,10 +33,7 @@ class DetectorsTest {
   @ValueSource(longs = {1_000, 1L << 62, Long.MAX_VALUE})
   void aFalseVersionOfAReportSilencesNobody(long version) {
     ring.run(10);
-    Report.Vitals idle =
-        new Report.Vitals(
-            false, Report.Duration.NONE, Report.Duration.NONE, Report.Duration.NONE, 0);
-    List<Report> reports = List.of(new Report(N3, version, idle, List.of()));
+    List<Report> reports = List.of(new Report(N3, version, Report.Vitals.IDLE, List.of()));
     TreeMap<NodeId, Long> known = new TreeMap<>(Map.of(N1, version));
     ring.forge(N2, N1, new Beat(N2.value(), 1, 0, 0, null, known, reports));
     ring.run(10);
@@ -103,6 +100,18 @@ class DetectorsTest {
     assertThat(ring.verdicts(2))
         .extracting(Verdict::kind, Verdict::node)
         .containsExactly(tuple(Kind.DOWN, N1));
+  }
+
+  @Test
+  void aNodeThatLosesItsPeersOneAfterTheOtherNeverSaysThatTheLastOneIsDown() {
+    ring.run(20);
+    ring.paused.add(N2);
+    ring.run(1);
+    ring.weather = (_, to, _) -> to.equals(N1) ? -1 : 1;
+    for (int tick = 0; tick < 60; tick++) {
+      assertThat(ring.run(0.1).verdicts(1))
+          .noneMatch(each -> each.kind() == Kind.DOWN && each.node().equals(N3));
+    }
   }
 
   @Test

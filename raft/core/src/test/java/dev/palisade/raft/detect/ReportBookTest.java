@@ -47,7 +47,6 @@ class ReportBookTest {
   }
 
   private static Report reportOf(NodeId observer, long version) {
-    Report.Duration idle = new Report.Duration(0, 0);
-    return new Report(observer, version, new Report.Vitals(false, idle, idle, idle, 0), List.of());
+    return new Report(observer, version, Report.Vitals.IDLE, List.of());
   }
 }

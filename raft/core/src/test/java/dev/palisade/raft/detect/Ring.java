@@ -6,12 +6,17 @@ import dev.palisade.raft.detect.Sample.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Detectors of a few nodes, whose beats take a millisecond. Tests break what they like. */
 final class Ring {
   private static final long MILLI = 1_000_000;
+  private static final long ORIGIN_MILLIS = 1_700_000_000_000L;
 
   /** One way to lose or delay a beat. */
   interface Weather {
@@ -26,11 +31,20 @@ final class Ring {
   final TreeSet<NodeId> paused = new TreeSet<>();
   final TreeMap<NodeId, Long> writeMicros = new TreeMap<>();
   final TreeMap<NodeId, Long> aheadMillis = new TreeMap<>();
+
+  /** How long the leader waits for each follower's acknowledgement. */
+  final TreeMap<NodeId, Long> acknowledgeMicros = new TreeMap<>();
+
+  /** Why the connections of one node to another fail, once a tick; null if they work. */
+  BiFunction<NodeId, NodeId, LinkErrors.@Nullable Cause> failing = (_, _) -> null;
+
+  LongSupplier queued = () -> 0;
   final List<NodeId> handedOverTo = new ArrayList<>();
   Weather weather = (_, _, _) -> 1;
   NodeId leader;
 
   private final TreeMap<NodeId, Work> work = new TreeMap<>();
+  private final TreeMap<NodeId, TreeMap<NodeId, Sample.Peer>> peers = new TreeMap<>();
   private List<Flight> flights = new ArrayList<>();
   private long nowNanos = 1;
 
@@ -92,15 +106,37 @@ final class Ring {
 
   /** Ten writes a tick. */
   private Sample sample(NodeId node) {
-    Work before = work.getOrDefault(node, Work.NONE);
-    long nanos = 1_000 * writeMicros.getOrDefault(node, 500L);
-    Work now = new Work(before.count() + 10, before.totalNanos() + 10 * nanos, 0);
+    Work now = after(work.getOrDefault(node, Work.NONE), writeMicros.getOrDefault(node, 500L));
     work.put(node, now);
-    return new Sample(node.equals(leader), now, Work.NONE, Work.NONE, new TreeMap<>());
+    TreeMap<NodeId, Sample.Peer> own = peers.computeIfAbsent(node, _ -> new TreeMap<>());
+    members.forEach(
+        peer -> own.put(peer, requests(node, peer, own.getOrDefault(peer, Sample.Peer.NONE))));
+    boolean leads = node.equals(leader);
+    return new Sample(leads, now, Work.NONE, Work.NONE, leads ? queued.getAsLong() : 0, own);
+  }
+
+  private Sample.Peer requests(NodeId from, NodeId to, Sample.Peer before) {
+    LinkErrors.Cause cause = failing.apply(from, to);
+    return new Sample.Peer(
+        from.equals(leader)
+            ? after(before.replication(), acknowledgeMicros.getOrDefault(to, 900L))
+            : Work.NONE,
+        0,
+        cause == null ? before.errors() : new LinkErrors(before.errors().count() + 1, cause));
+  }
+
+  private static Work after(Work before, long micros) {
+    return new Work(
+        before.count() + 10, before.entries() + 10, before.totalNanos() + 10_000 * micros, 0);
+  }
+
+  /** How far the time on which this node finds a majority to agree is ahead of the true time. */
+  OptionalLong agreedAheadMillis(NodeId node) {
+    OptionalLong origin = of(node).agreedOriginMillis(moment(node, nowNanos));
+    return origin.isEmpty() ? origin : OptionalLong.of(origin.getAsLong() - ORIGIN_MILLIS);
   }
 
   private Moment moment(NodeId node, long nanos) {
-    return new Moment(
-        nanos, 1_700_000_000_000L + nanos / MILLI + aheadMillis.getOrDefault(node, 0L));
+    return new Moment(nanos, ORIGIN_MILLIS + nanos / MILLI + aheadMillis.getOrDefault(node, 0L));
   }
 }

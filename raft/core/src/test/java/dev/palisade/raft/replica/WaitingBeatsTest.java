@@ -42,11 +42,9 @@ class WaitingBeatsTest {
   }
 
   private static Beat beat(int reports, int links) {
-    Report.Link link = new Report.Link(LOUD, 0, 0, 0, 0, 0, Report.Clock.UNKNOWN, 0);
-    Report.Vitals idle =
-        new Report.Vitals(
-            false, Report.Duration.NONE, Report.Duration.NONE, Report.Duration.NONE, 0);
-    Report report = new Report(LOUD, 1, idle, Collections.nCopies(links, link));
+    Report.Link link =
+        new Report.Link(LOUD, 0, 0, 0, 0, 0, Report.Clock.UNKNOWN, Report.Requests.NONE);
+    Report report = new Report(LOUD, 1, Report.Vitals.IDLE, Collections.nCopies(links, link));
     List<Report> all = Collections.nCopies(reports, report);
     return new Beat(1, 1, 0, 0, null, new TreeMap<>(), all);
   }

@@ -203,6 +203,11 @@ public final class RaftNode<R> implements AutoCloseable {
     return replica;
   }
 
+  /** Its failure detectors. */
+  public HealthMonitor monitor() {
+    return monitor;
+  }
+
   /** The status of the replica after its last turn. */
   public Status status() {
     return replica.status();

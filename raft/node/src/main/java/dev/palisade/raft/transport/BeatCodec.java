@@ -9,6 +9,7 @@ import dev.palisade.proto.raft.WorkDuration;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.PhiAccrual;
 import dev.palisade.raft.detect.Report;
 import java.util.ArrayList;
@@ -88,7 +89,10 @@ final class BeatCodec {
             .setDisk(encode(vitals.disk()))
             .setApply(encode(vitals.apply()))
             .setCommit(encode(vitals.commit()))
-            .setLatePermille(vitals.latePermille());
+            .setLatePermille(vitals.latePermille())
+            .setQueueEntries(vitals.queue().entries())
+            .setQueueRisingWindows(vitals.queue().risingWindows())
+            .setFailedCanaries(vitals.failedCanaries());
     for (Report.Link link : report.links()) {
       wire.addLinks(
           LinkReport.newBuilder()
@@ -101,7 +105,10 @@ final class BeatCodec {
               .setClockOffsetMillis(link.clock().offsetMillis())
               .setClockErrorMillis(link.clock().errorMillis())
               .setClockDriftPpm(link.clock().driftPpm())
-              .setUnacknowledgedMillis(link.unacknowledgedMillis()));
+              .setUnacknowledgedMillis(link.requests().unacknowledgedMillis())
+              .setReplication(encode(link.requests().replication()))
+              .setErrors(link.requests().errors().count())
+              .setErrorCause(link.requests().errors().cause().ordinal()));
     }
     return wire.build();
   }
@@ -121,7 +128,7 @@ final class BeatCodec {
               link.getRoundTripMicros(),
               new Report.Clock(
                   link.getClockOffsetMillis(), link.getClockErrorMillis(), link.getClockDriftPpm()),
-              link.getUnacknowledgedMillis()));
+              requests(link)));
     }
     return new Report(
         new NodeId(wire.getObserver()),
@@ -131,8 +138,19 @@ final class BeatCodec {
             decode(wire.getDisk()),
             decode(wire.getApply()),
             decode(wire.getCommit()),
-            wire.getLatePermille()),
+            wire.getLatePermille(),
+            new Report.Queue(wire.getQueueEntries(), wire.getQueueRisingWindows()),
+            wire.getFailedCanaries()),
         links);
+  }
+
+  private static Report.Requests requests(LinkReport link) {
+    LinkErrors.Cause[] causes = LinkErrors.Cause.values();
+    int cause = link.getErrorCause();
+    return new Report.Requests(
+        decode(link.getReplication()),
+        link.getUnacknowledgedMillis(),
+        new LinkErrors(link.getErrors(), causes[cause > 0 && cause < causes.length ? cause : 0]));
   }
 
   private static WorkDuration encode(Report.Duration duration) {

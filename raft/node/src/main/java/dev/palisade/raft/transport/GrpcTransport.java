@@ -4,18 +4,15 @@ import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.SnapshotMessage;
 import dev.palisade.raft.replica.StateReport;
 import dev.palisade.raft.replica.TracedEntry;
 import dev.palisade.raft.replica.Transport;
-import io.grpc.ManagedChannel;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +45,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** If a peer does not answer for this long, it gets a new connection. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
-
   private static final long HEARD = 0;
 
   /** Links to a node that is not a peer are closed this long after its last message. */
@@ -72,10 +67,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** How many nodes that are not peers may have links. */
   private static final int MOST_STRANGERS = 8;
 
-  private final PeerSecurity security;
+  private final PeerChannels channels;
   private final LinkIdentity identity;
   private final NonMemberAddresses strangers = new NonMemberAddresses();
-  private final EventLoopGroup eventLoops;
   private final PeerLink.Shared shared;
   private final InboundStreams inbound = new InboundStreams(this::isWanted);
 
@@ -105,11 +99,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    */
   public GrpcTransport(
       Addresses addresses, Wal wal, EventLoopGroup eventLoops, PeerSecurity security) {
-    this.security = security;
+    channels = new PeerChannels(security, eventLoops);
     identity =
         new LinkIdentity(
             addresses.clusterId(), addresses.self(), addresses.own(), addresses.featureLevel());
-    this.eventLoops = eventLoops;
     shared = new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect);
     wanted = new TreeSet<>(addresses.peers().keySet());
     addresses.peers().forEach(this::open);
@@ -139,9 +132,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       peer =
           new PeerLinks(
               address,
-              new PeerLink(node, PeerLink.Kind.REPLICATE, channel(node, address, traffic), shared),
-              new PeerLink(node, PeerLink.Kind.HEARTBEAT, channel(node, address, traffic), shared),
-              new SnapshotLink(node, channel(node, address, traffic), identity),
+              new PeerLink(
+                  node, PeerLink.Kind.REPLICATE, channels.to(node, address, traffic), shared),
+              new PeerLink(
+                  node, PeerLink.Kind.HEARTBEAT, channels.to(node, address, traffic), shared),
+              new SnapshotLink(node, channels.to(node, address, traffic), identity),
               new AtomicLong(),
               new AtomicLong(System.nanoTime()),
               traffic);
@@ -306,6 +301,12 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   @Override
+  public LinkErrors errors(NodeId to) {
+    PeerLinks peer = peers.get(to);
+    return peer == null ? LinkErrors.NONE : peer.errors();
+  }
+
+  @Override
   public void ask(NodeId to, SnapshotMessage.Question question) {
     sendAboutSnapshot(to, question);
   }
@@ -376,19 +377,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
               }
               return isOver;
             });
-  }
-
-  private ManagedChannel channel(NodeId node, InetSocketAddress address, PeerTraffic traffic) {
-    return security
-        .dialling(node, NettyChannelBuilder.forAddress(address.getHostString(), address.getPort()))
-        .directExecutor()
-        .intercept(traffic)
-        .eventLoopGroup(eventLoops)
-        .channelType(NioSocketChannel.class)
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-        .maxInboundMessageSize(MAX_FRAME_BYTES)
-        .disableRetry()
-        .build();
   }
 
   private static ScheduledExecutorService executor(String name) {

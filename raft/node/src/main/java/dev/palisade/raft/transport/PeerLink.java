@@ -5,6 +5,8 @@ import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.detect.LinkErrors;
+import dev.palisade.raft.detect.LinkErrors.Cause;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.TracedEntry;
@@ -16,7 +18,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -56,20 +57,6 @@ final class PeerLink {
   /** Messages that may wait for the stream. They hold ids, no bytes. */
   static final int MAX_WAITING = 1024;
 
-  private static final long MIN_BACKOFF_MILLIS = 50;
-  private static final long MAX_BACKOFF_MILLIS = 1_000;
-
-  /**
-   * If the peer does not send its greeting within this time, the stream gets a new connection. The
-   * connect timeout covers only TCP's handshake. Packets lost right after it depend on TCP's
-   * retransmission, which after a partition may wait about as long as the partition lasted. The
-   * time doubles with each attempt, since on an overloaded machine the greeting itself may take
-   * longer.
-   */
-  private static final long MIN_GREETING_MILLIS = 2_000;
-
-  private static final long MAX_GREETING_MILLIS = 8_000;
-
   private static final EntryBatch NO_ENTRIES = EntryBatch.none(1);
 
   private final NodeId peer;
@@ -79,6 +66,7 @@ final class PeerLink {
   private final ArrayDeque<Message> waiting = new ArrayDeque<>();
   private final TraceNotes notes = new TraceNotes();
   private final AtomicLong dropped = new AtomicLong();
+  private final LinkAttempts attempts = new LinkAttempts();
   private final RoundTrips roundTrips = new RoundTrips();
 
   /** Null while there is no stream with a greeting. */
@@ -92,8 +80,6 @@ final class PeerLink {
 
   private boolean readingDisk;
   private boolean closed;
-  private long backoffMillis = MIN_BACKOFF_MILLIS;
-  private long greetingMillis = MIN_GREETING_MILLIS;
 
   /** Why there is no link; empty while there is one. */
   private String failure = "";
@@ -111,7 +97,9 @@ final class PeerLink {
     }
     Stream stream = new Stream();
     current = stream;
-    shared.timer().schedule(() -> resetUngreeted(stream), greetingMillis, TimeUnit.MILLISECONDS);
+    shared
+        .timer()
+        .schedule(() -> resetUngreeted(stream), attempts.greetingMillis(), TimeUnit.MILLISECONDS);
     try {
       // Each stream has its own connection. After a failed attempt, a channel answers each call
       // with that failure until an attempt succeeds, even while the next attempt hangs forever.
@@ -134,8 +122,8 @@ final class PeerLink {
       if (closed || stream != current || open != null) {
         return;
       }
-      reason = "no greeting for " + greetingMillis + " ms";
-      greetingMillis = Math.min(2 * greetingMillis, MAX_GREETING_MILLIS);
+      reason = "no greeting for " + attempts.greetingMillis() + " ms";
+      attempts.wasNotGreeted();
       ended(stream, reason);
     }
     stream.cancel(reason);
@@ -166,6 +154,10 @@ final class PeerLink {
   /** How many messages were not sent, because there was no link or too many waited. */
   long dropped() {
     return dropped.get();
+  }
+
+  LinkErrors errors() {
+    return attempts.errors();
   }
 
   synchronized int waiting() {
@@ -300,8 +292,7 @@ final class PeerLink {
     }
     open = stream.requests;
     changedNanos = System.nanoTime();
-    backoffMillis = MIN_BACKOFF_MILLIS;
-    greetingMillis = MIN_GREETING_MILLIS;
+    attempts.succeeded();
     if (kind == Kind.REPLICATE) {
       LOG.info("linked to {}", peer);
     }
@@ -338,8 +329,7 @@ final class PeerLink {
       LOG.info("no link to {}: {}", peer, reason);
     }
     failure = reason;
-    long delay = ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis + 1);
-    backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
+    long delay = attempts.failed(stream.cause);
     shared.timer().schedule(this::connect, delay, TimeUnit.MILLISECONDS);
   }
 
@@ -352,6 +342,7 @@ final class PeerLink {
   /** One stream of this link, from its opening to its end. */
   private final class Stream implements ClientResponseObserver<PeerFrame, PeerFrame> {
     private @Nullable ClientCallStreamObserver<PeerFrame> requests;
+    private volatile Cause cause = Cause.OTHER;
 
     @Override
     public void beforeStart(ClientCallStreamObserver<PeerFrame> requestStream) {
@@ -366,6 +357,7 @@ final class PeerLink {
 
     @Override
     public void onError(Throwable error) {
+      cause = LinkAttempts.causeOf(error);
       Status status = Status.fromThrowable(error);
       String description = status.getDescription();
       broke(this, description == null ? status.getCode().toString() : description);

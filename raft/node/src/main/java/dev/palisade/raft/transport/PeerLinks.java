@@ -1,5 +1,6 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.raft.detect.LinkErrors;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -25,6 +26,14 @@ record PeerLinks(
         traffic.sentBytes(),
         traffic.receivedBytes(),
         Math.max(heartbeat.waiting(), replicate.waiting()));
+  }
+
+  /** The failures of the links for entries and heartbeats, with the cause of the worse one. */
+  LinkErrors errors() {
+    LinkErrors entries = replicate.errors();
+    LinkErrors heartbeats = heartbeat.errors();
+    LinkErrors worse = entries.count() >= heartbeats.count() ? entries : heartbeats;
+    return new LinkErrors(entries.count() + heartbeats.count(), worse.cause());
   }
 
   void connect() {

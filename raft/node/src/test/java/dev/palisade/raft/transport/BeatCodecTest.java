@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.palisade.proto.raft.HealthReport;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.Report;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,22 @@ class BeatCodecTest {
   void aBeatArrivesAsItWasSent() {
     Report.Duration disk = new Report.Duration(812, 700);
     Report.Link link =
-        new Report.Link(N2, 1.25, 90, 20, 60, 410, new Report.Clock(-12, 1, -430), 1_700);
+        new Report.Link(
+            N2,
+            1.25,
+            90,
+            20,
+            60,
+            410,
+            new Report.Clock(-12, 1, -430),
+            new Report.Requests(disk, 1_700, new LinkErrors(4, LinkErrors.Cause.TLS)));
     Report report =
         new Report(
-            N1, 77, new Report.Vitals(true, disk, Report.Duration.NONE, disk, 31), List.of(link));
+            N1,
+            77,
+            new Report.Vitals(
+                true, disk, Report.Duration.NONE, disk, 31, new Report.Queue(90, 2), 3),
+            List.of(link));
     Beat beat =
         new Beat(
             -5,

@@ -1,0 +1,28 @@
+package dev.palisade.raft.transport;
+
+import dev.palisade.raft.NodeId;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
+
+/** Creates the connections to peers. */
+record PeerChannels(PeerSecurity security, EventLoopGroup eventLoops) {
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+
+  /** A channel that connects with its first call. */
+  ManagedChannel to(NodeId node, InetSocketAddress address, PeerTraffic traffic) {
+    return security
+        .dialling(node, NettyChannelBuilder.forAddress(address.getHostString(), address.getPort()))
+        .directExecutor()
+        .intercept(traffic)
+        .eventLoopGroup(eventLoops)
+        .channelType(NioSocketChannel.class)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+        .maxInboundMessageSize(GrpcTransport.MAX_FRAME_BYTES)
+        .disableRetry()
+        .build();
+  }
+}

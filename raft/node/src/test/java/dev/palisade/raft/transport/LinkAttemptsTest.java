@@ -1,0 +1,25 @@
+package dev.palisade.raft.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.raft.detect.LinkErrors.Cause;
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.Test;
+
+class LinkAttemptsTest {
+  @Test
+  void theCauseOfAFailedCallIsFoundBelowItsStatus() {
+    assertThat(causeOf(new UnknownHostException("n2"))).isEqualTo(Cause.DNS);
+    assertThat(causeOf(new IOException(new SSLHandshakeException("expired")))).isEqualTo(Cause.TLS);
+    assertThat(causeOf(new ConnectException("Connection refused"))).isEqualTo(Cause.REFUSED);
+    assertThat(causeOf(new ConnectException("connection timed out"))).isEqualTo(Cause.OTHER);
+  }
+
+  private static Cause causeOf(Exception cause) {
+    return LinkAttempts.causeOf(Status.UNAVAILABLE.withCause(cause).asRuntimeException());
+  }
+}
