@@ -63,6 +63,8 @@ class ChaosIT {
     assertThat(again.out()).startsWith("verified: ");
     Run report = Run.in(folder).palisade("chaos", "report", directory.toString());
     assertThat(report.out().strip()).isEqualTo(directory.resolve("report.html").toString());
+    assertThat(Run.in(folder).palisade("chaos", "trace", directory.toString()).out())
+        .containsPattern("^0  process \\d+ invoke .*  L1 \\[[01, ]+]\n");
   }
 
   private Path verifiedRun(int seconds) throws Exception {

@@ -1,11 +1,17 @@
 package dev.palisade.cli.chaos;
 
+import dev.palisade.checker.causal.HistoryStamps;
+import dev.palisade.checker.format.HistoryFormat;
+import dev.palisade.checker.history.History;
+import dev.palisade.checker.history.Op;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.local.ServerProgram;
+import dev.palisade.cli.storm.DetectCommand;
+import dev.palisade.cli.storm.EvacuateCommand;
 import dev.palisade.cli.storm.StormCommand;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.ClusterException;
@@ -22,10 +28,12 @@ import dev.palisade.harness.run.RunFile;
 import dev.palisade.harness.workload.Workload;
 import dev.palisade.harness.workload.Workloads;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine;
@@ -54,6 +62,7 @@ import picocli.CommandLine.Spec;
       "  palisade chaos run --workload fenced-register,bank --nemesis partition,kill,pause",
       "  palisade chaos run --nodes 5 --workload all --nemesis all --minutes 30",
       "  palisade chaos storm --trigger load,leader",
+      "  palisade chaos detect --failure slow-disk,lossy-link",
       "  palisade chaos list",
       "",
       "Exit codes of run, check and storm: 0 verified, 7 violation, 8 undecided."
@@ -75,6 +84,8 @@ public final class ChaosCommand implements Runnable {
   public static CommandLine commandLine(GlobalOptions options) {
     CommandLine command = new CommandLine(new ChaosCommand(options));
     command.addSubcommand(new StormCommand(options));
+    command.addSubcommand(new DetectCommand(options));
+    command.addSubcommand(new EvacuateCommand(options));
     return command;
   }
 
@@ -170,6 +181,36 @@ public final class ChaosCommand implements Runnable {
     Path page = ChaosReport.write(run.path());
     options.environment().out().println(page);
     options.environment().out().flush();
+  }
+
+  @Command(
+      name = "trace",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Print the history of a run with the Lamport stamp and the vector clock of each event.",
+        "",
+        "The vector has one number for each worker. An event happened before another if none of its"
+            + " numbers is higher."
+      })
+  void trace(@Parameters(paramLabel = "DIR", description = DIRECTORY_TEXT) String directory)
+      throws IOException {
+    RunDirectory run = RunDirectory.of(options.environment().path(directory));
+    HistoryStamps stamps = new HistoryStamps(RunFile.read(run.run()).workers());
+    History history = HistoryFormat.readUnfinished(run.history());
+    PrintStream out = options.environment().out();
+    for (int position = 0; position < history.size(); position++) {
+      Op op = history.op(position);
+      out.printf(
+          "%d  process %d %s %s %s %s  %s%n",
+          op.index(),
+          op.process(),
+          op.type().name().toLowerCase(Locale.ROOT),
+          op.f(),
+          op.key() == null ? "-" : op.key(),
+          op.value(),
+          stamps.next(op.process(), op.type()));
+    }
+    out.flush();
   }
 
   private static ResultsPrinter text(RunDirectory directory, JsonFields results)

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Preloaded.Disk;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.etcd.EtcdSystem;
 import io.grpc.MethodDescriptor;
@@ -42,6 +44,12 @@ final class EtcdStormTarget implements StormTarget {
   @Override
   public SystemUnderTest system() {
     return system;
+  }
+
+  @Override
+  public Runnable failDisk(Cluster cluster, int node, Disk how) throws InterruptedException {
+    Duration delay = how == Disk.STALLED ? Duration.ofMinutes(10) : Duration.ofMillis(100);
+    return DelayedSyncs.of(cluster.pid(node).orElseThrow(), delay);
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.palisade.cli.storm;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.cli.local.ServerProgram;
+import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Preloaded.Disk;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.palisade.PalisadeSystem;
 import dev.palisade.proto.kv.GrantLeaseRequest;
@@ -21,22 +23,51 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-/** Palisade with default settings. */
+/** Palisade as the target of a drill. */
 final class PalisadeStormTarget implements StormTarget {
   private static final long SESSION_MILLIS = 1_000;
 
   private final PalisadeSystem system;
 
+  /** With default settings. */
   PalisadeStormTarget() throws IOException {
+    this(server(), Map.of());
+  }
+
+  /**
+   * @param settings those that differ from the defaults
+   */
+  PalisadeStormTarget(List<String> server, Map<String, String> settings) {
+    long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    system = new PalisadeSystem(server, clusterId, settings);
+  }
+
+  /**
+   * The command of a server for a light load. It uses only the JVM's quick compiler, because the
+   * other one would take most of the processors from several new clusters.
+   */
+  static List<String> lightServer() throws IOException {
+    List<String> server = server();
+    server.add(1, "-XX:TieredStopAtLevel=1");
+    return server;
+  }
+
+  /** The command of a server that ends with this process. */
+  static List<String> server() throws IOException {
     List<String> server = new ArrayList<>(ServerProgram.command());
     server.add("--until-stdin-closes");
-    long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    system = new PalisadeSystem(server, clusterId, Map.of());
+    return server;
   }
 
   @Override
   public SystemUnderTest system() {
     return system;
+  }
+
+  @Override
+  public Runnable failDisk(Cluster cluster, int node, Disk how) {
+    cluster.preloaded(node).setDisk(how);
+    return () -> cluster.preloaded(node).setDisk(Disk.FINE);
   }
 
   @Override

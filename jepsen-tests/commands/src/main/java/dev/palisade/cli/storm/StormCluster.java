@@ -10,33 +10,28 @@ import dev.palisade.harness.cluster.Preloaded.Disk;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.net.NetKind;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Three processes in a temporary folder. Closing it removes everything. */
 final class StormCluster implements AutoCloseable {
   private static final Duration START = Duration.ofMinutes(3);
   private static final long LOOK_MILLIS = 100;
 
-  private final Path folder;
+  private final TemporaryFolder folder;
   private final Cluster nodes;
 
-  private StormCluster(Path folder, Cluster nodes) {
+  private StormCluster(TemporaryFolder folder, Cluster nodes) {
     this.folder = folder;
     this.nodes = nodes;
   }
 
-  /** Starts the nodes with what the triggers need. */
-  static StormCluster start(SystemUnderTest system, List<Trigger> triggers)
+  /** Starts the nodes with these libraries. */
+  static StormCluster start(SystemUnderTest system, Set<Preload> preloads)
       throws IOException, InterruptedException {
     system
         .unavailableReason()
@@ -45,16 +40,20 @@ final class StormCluster implements AutoCloseable {
               throw new CommandFailed(ExitCode.ERROR, why);
             });
     ThreadLocalRandom random = ThreadLocalRandom.current();
-    Path folder = Files.createTempDirectory("palisade-");
-    Set<Preload> preloads = triggers.contains(Trigger.disk) ? Set.of(Preload.DISK) : Set.of();
-    ClusterShape shape = new ClusterShape(3, NetKind.PROXY, folder, preloads, random.nextLong());
-    StormCluster started = new StormCluster(folder, Cluster.start(new DirectLinks(system), shape));
+    TemporaryFolder folder = new TemporaryFolder();
+    ClusterShape shape =
+        new ClusterShape(3, NetKind.PROXY, folder.path(), preloads, random.nextLong());
+    StormCluster started = new StormCluster(folder, Cluster.start(system, shape));
     if (!started.nodes.awaitReady(START)) {
       started.close();
       throw new CommandFailed(
           ExitCode.UNHEALTHY, "the cluster did not start within " + START.toSeconds() + " s");
     }
     return started;
+  }
+
+  Cluster nodes() {
+    return nodes;
   }
 
   List<String> endpoints() {
@@ -80,11 +79,17 @@ final class StormCluster implements AutoCloseable {
     nodes.revive();
     if (!nodes.awaitReady(START)) {
       throw new CommandFailed(
-          ExitCode.UNHEALTHY, "not all nodes served again within " + START.toSeconds() + " s");
+          ExitCode.UNHEALTHY,
+          "not all nodes served again within %d s: %s %s"
+              .formatted(
+                  START.toSeconds(),
+                  nodes.nodes().stream().map(nodes::observe).toList(),
+                  nodes.unexpectedExits()));
     }
   }
 
-  private int awaitLeader() throws InterruptedException {
+  /** The number of the leader; waits until there is one. */
+  int awaitLeader() throws InterruptedException {
     long end = System.nanoTime() + START.toNanos();
     Optional<Integer> leader = nodes.leader();
     while (leader.isEmpty()) {
@@ -103,7 +108,7 @@ final class StormCluster implements AutoCloseable {
    *
    * @return heals it
    */
-  Runnable disturb(Trigger trigger) throws InterruptedException {
+  Runnable disturb(Trigger trigger, StormTarget target) throws InterruptedException {
     int leader = awaitLeader();
     switch (trigger) {
       case load, ranges, sessions -> {}
@@ -118,8 +123,7 @@ final class StormCluster implements AutoCloseable {
         return () -> nodes.start(follower);
       }
       case disk -> {
-        nodes.preloaded(leader).setDisk(Disk.SLOW);
-        return () -> nodes.preloaded(leader).setDisk(Disk.FINE);
+        return target.failDisk(nodes, leader, Disk.SLOW);
       }
       case restart -> {
         nodes.nodes().forEach(nodes::kill);
@@ -132,12 +136,6 @@ final class StormCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.close();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("could not remove " + folder, e);
-    }
+    folder.close();
   }
 }

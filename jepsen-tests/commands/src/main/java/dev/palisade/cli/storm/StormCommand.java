@@ -9,6 +9,7 @@ import dev.palisade.cli.output.Table;
 import dev.palisade.cli.storm.StormResult.Judgement;
 import dev.palisade.cli.storm.StormResult.Verdict;
 import dev.palisade.harness.cluster.ClusterException;
+import dev.palisade.harness.cluster.Preload;
 import dev.palisade.harness.net.NetException;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -139,8 +141,9 @@ public final class StormCommand implements Callable<Integer> {
       throws IOException, InterruptedException, TimeoutException {
     Consumer<String> progress = options::progress;
     progress.accept("starting three nodes …");
+    Set<Preload> preloads = triggers.contains(Trigger.disk) ? Set.of(Preload.DISK) : Set.of();
     try (StormTarget target = system.open();
-        StormCluster cluster = StormCluster.start(target.system(), triggers);
+        StormCluster cluster = StormCluster.start(new DirectLinks(target.system()), preloads);
         StormLoad load = new StormLoad(target, cluster.endpoints(), kind);
         NodeGauges gauges =
             system == StormTarget.Kind.palisade ? new NodeGauges(cluster.endpoints()) : null) {

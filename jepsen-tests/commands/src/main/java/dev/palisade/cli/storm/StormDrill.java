@@ -89,7 +89,7 @@ final class StormDrill {
       Optional<NodeGauges.Sample> first = sample();
       sleepUntil(TRIGGER);
       stage.progress().accept("the trigger begins …");
-      Runnable heal = stage.cluster().disturb(trigger);
+      Runnable heal = stage.cluster().disturb(trigger, stage.target());
       long neededTerm =
           switch (trigger) {
             case leader, restart -> stage.cluster().term();

@@ -1,6 +1,8 @@
 package dev.palisade.cli.storm;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Preloaded.Disk;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +20,13 @@ interface StormTarget extends AutoCloseable {
   }
 
   SystemUnderTest system();
+
+  /**
+   * Makes a node's disk slow or stalled.
+   *
+   * @return heals it
+   */
+  Runnable failDisk(Cluster cluster, int node, Disk how) throws InterruptedException;
 
   PlainCall<?> put(ByteString key, ByteString value);
 

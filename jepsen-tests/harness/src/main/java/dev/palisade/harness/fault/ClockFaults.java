@@ -81,14 +81,6 @@ final class ClockFaults {
 
   private static Injection undone(Cluster cluster, int node, Repeating moving, String text) {
     return Injected.nodes(
-        text,
-        List.of(node),
-        () -> {
-          try {
-            moving.stop();
-          } finally {
-            cluster.preloaded(node).setClock(0);
-          }
-        });
+        text, List.of(node), () -> moving.stopAnd(() -> cluster.preloaded(node).setClock(0)));
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
@@ -42,6 +43,11 @@ final class DiskFaults {
             "Each sync of one node takes 100 ms longer.",
             Disk.SLOW,
             "syncs of n%d take 100 ms longer"),
+        new NodeFault(
+            "disk-stalling",
+            "One node's disk hangs for 0.2 to 5 s, again and again.",
+            SHIM.lasting(Span.SHORT),
+            NodeFault.toOne(DiskFaults::stalling)),
         shim("disk-sync-fails", "One node's syncs fail.", Disk.SYNC_FAILS, "syncs of n%d fail"),
         new NodeFault(
             "disk-torn-tail",
@@ -70,17 +76,36 @@ final class DiskFaults {
         name,
         explanation,
         SHIM,
-        NodeFault.toOne(
-            (cluster, node, rng) -> {
-              cluster.preloaded(node).setDisk(what);
-              return Injected.nodes(
-                  text.formatted(node),
-                  List.of(node),
-                  () -> {
-                    cluster.preloaded(node).setDisk(Disk.FINE);
-                    cluster.start(node); // It may have stopped itself, which is correct.
-                  });
-            }));
+        NodeFault.toOne((cluster, node, _) -> set(cluster, node, what, text.formatted(node))));
+  }
+
+  static Injection set(Cluster cluster, int node, Disk what, String text) {
+    cluster.preloaded(node).setDisk(what);
+    return Injected.nodes(text, List.of(node), () -> heal(cluster, node));
+  }
+
+  static Injection stalling(Cluster cluster, int node, RandomGenerator rng) {
+    RandomGenerator own = new SplittableRandom(rng.nextLong());
+    Repeating stalls =
+        Repeating.inTurns(
+            "disk-stalling",
+            () -> {
+              cluster.preloaded(node).setDisk(Disk.STALLED);
+              return Math.round(200 * Math.pow(25, own.nextDouble()));
+            },
+            () -> {
+              cluster.preloaded(node).setDisk(Disk.FINE);
+              return own.nextLong(200, 1_500);
+            });
+    return Injected.nodes(
+        "disk of n%d stalls again and again".formatted(node),
+        List.of(node),
+        () -> stalls.stopAnd(() -> heal(cluster, node)));
+  }
+
+  private static void heal(Cluster cluster, int node) {
+    cluster.preloaded(node).setDisk(Disk.FINE);
+    cluster.start(node); // It may have stopped itself, which is correct.
   }
 
   private static Injection tornTail(Cluster cluster, int node, RandomGenerator rng) {

@@ -52,6 +52,12 @@ record LinkFault(String name, String explanation, Obstacle obstacle, Injector ac
             LinkFault::none,
             LinkFault::bandwidth),
         new LinkFault(
+            "mtu",
+            "Large packets are lost, so heartbeats pass and large entries do not.",
+            LinkFault::none,
+            (net, links, _) ->
+                impair(net, links, "large packets lost", new Impairment.LargePacketsLost())),
+        new LinkFault(
             "reset",
             "Open connections are reset once.",
             Nets::resetUnavailableReason,

@@ -1,10 +1,13 @@
 package dev.palisade.harness.fault;
 
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Life;
 import dev.palisade.harness.fault.Fault.Exclusive;
 import dev.palisade.harness.fault.Fault.Span;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** Processes that are killed, restarted, frozen or throttled. */
@@ -40,6 +43,11 @@ final class ProcessFaults {
             "Fewer than half of the nodes are paused for 1 to 60 seconds.",
             PAUSES.lasting(PAUSE),
             ProcessFaults::pause),
+        new NodeFault(
+            "gc-pauses",
+            "One node is paused for 200 to 600 ms every second or two, as by a garbage collector.",
+            PAUSES.lasting(Span.SHORT),
+            NodeFault.toOne(ProcessFaults::gcPauses)),
         new NodeFault(
             "slow-cpu",
             "One node is throttled to 5 to 33 % of its running time.",
@@ -81,33 +89,42 @@ final class ProcessFaults {
             Victims.show(paused) + " paused", paused, () -> paused.forEach(cluster::resume));
   }
 
-  private static Injection slowCpu(Cluster cluster, int node, RandomGenerator rng) {
+  static Injection gcPauses(Cluster cluster, int node, RandomGenerator rng) {
+    RandomGenerator own = new SplittableRandom(rng.nextLong());
+    return pauseOften(
+        cluster,
+        node,
+        () -> own.nextLong(200, 601),
+        () -> own.nextLong(800, 1_401),
+        "n%d paused again and again".formatted(node));
+  }
+
+  static Injection slowCpu(Cluster cluster, int node, RandomGenerator rng) {
     int runs = rng.nextInt(SLOW_PERIOD_MILLIS / 20, SLOW_PERIOD_MILLIS / 3 + 1);
-    if (!cluster.pause(node)) {
+    String text = "n%d runs %d %% of the time".formatted(node, 100 * runs / SLOW_PERIOD_MILLIS);
+    return pauseOften(cluster, node, () -> SLOW_PERIOD_MILLIS - runs, () -> runs, text);
+  }
+
+  private static Injection pauseOften(
+      Cluster cluster,
+      int node,
+      LongSupplier pausedMillis,
+      LongSupplier runningMillis,
+      String text) {
+    if (cluster.life(node) != Life.UP) {
       return Injected.missed("n" + node + " was not running");
     }
-    boolean[] still = {true};
-    Repeating slow =
-        Repeating.start(
-            "slow-cpu",
+    Repeating pauses =
+        Repeating.inTurns(
+            "pauses",
             () -> {
-              if (still[0]) {
-                cluster.resume(node);
-                still[0] = false;
-                return runs;
-              }
-              still[0] = cluster.pause(node);
-              return SLOW_PERIOD_MILLIS - runs;
+              cluster.pause(node);
+              return pausedMillis.getAsLong();
+            },
+            () -> {
+              cluster.resume(node);
+              return runningMillis.getAsLong();
             });
-    return Injected.nodes(
-        "n%d runs %d %% of the time".formatted(node, 100 * runs / SLOW_PERIOD_MILLIS),
-        List.of(node),
-        () -> {
-          try {
-            slow.stop();
-          } finally {
-            cluster.resume(node);
-          }
-        });
+    return Injected.nodes(text, List.of(node), () -> pauses.stopAnd(() -> cluster.resume(node)));
   }
 }

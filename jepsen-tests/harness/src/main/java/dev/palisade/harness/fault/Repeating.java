@@ -1,6 +1,7 @@
 package dev.palisade.harness.fault;
 
 import dev.palisade.harness.cluster.ClusterException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Runs an action once, and then repeatedly on a separate thread until it is stopped or fails. */
@@ -27,6 +28,12 @@ final class Repeating {
     Repeating repeating = new Repeating(name, step, step.run());
     repeating.thread.start();
     return repeating;
+  }
+
+  /** The same with two steps that take turns. */
+  static Repeating inTurns(String name, Step first, Step second) {
+    AtomicLong rounds = new AtomicLong();
+    return start(name, () -> (rounds.getAndIncrement() % 2 == 0 ? first : second).run());
   }
 
   private void run(long firstMillis) {
@@ -77,6 +84,15 @@ final class Repeating {
       throw new ClusterException("the thread '" + thread.getName() + "' does not stop");
     }
     throwFailure();
+  }
+
+  /** Stops, and undoes the rounds even if one of them failed. */
+  void stopAnd(Runnable undo) {
+    try {
+      stop();
+    } finally {
+      undo.run();
+    }
   }
 
   private synchronized void throwFailure() {

@@ -34,6 +34,15 @@ public sealed interface Impairment {
   }
 
   /**
+   * Packets of more than {@link #BYTES} are lost, as behind a tunnel with a wrong MTU. A connection
+   * hangs at its first large message; connections with only small ones keep working.
+   */
+  record LargePacketsLost() implements Impairment {
+    /** The largest packet that passes. */
+    public static final int BYTES = 1_400;
+  }
+
+  /**
    * Limited throughput.
    *
    * @param bytesPerSecond at least 1,000

@@ -23,6 +23,7 @@ final class LinkState {
     private Sum and(Impairment impairment) {
       return switch (impairment) {
         case Impairment.Cut() -> new Sum(true, delayMillis, jitterMillis, loss, bytesPerSecond);
+        case Impairment.LargePacketsLost() -> this; // Depends on each piece; see awaitRoomFor.
         case Impairment.Delay(int millis, int jitter) ->
             new Sum(cut, delayMillis + millis, jitterMillis + jitter, loss, bytesPerSecond);
         case Impairment.Loss(double fraction) ->
@@ -65,6 +66,17 @@ final class LinkState {
     if (sum.cut()) {
       synchronized (this) {
         while (sum.cut()) {
+          wait();
+        }
+      }
+    }
+  }
+
+  /** Blocks until the link lets a piece of this size pass. */
+  void awaitRoomFor(int bytes) throws InterruptedException {
+    if (bytes > Impairment.LargePacketsLost.BYTES) {
+      synchronized (this) {
+        while (impairments.contains(new Impairment.LargePacketsLost())) {
           wait();
         }
       }

@@ -145,6 +145,8 @@ public final class NetnsNet implements Net {
               Locale.ROOT, "numgen random mod 1000 < %d drop", Math.round(fraction * 1000));
       case Impairment.Bandwidth(int bytes) ->
           "limit rate over %d bytes/second burst %d bytes drop".formatted(bytes, bytes / 4);
+      case Impairment.LargePacketsLost() ->
+          "meta length > %d drop".formatted(Impairment.LargePacketsLost.BYTES);
       case Impairment.Delay delay -> throw new NetException("no filter for " + delay);
     };
   }

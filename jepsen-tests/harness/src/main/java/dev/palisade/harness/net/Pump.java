@@ -69,6 +69,7 @@ final class Pump {
           to.shutdownOutput();
           return;
         }
+        link.awaitRoomFor(count);
         carry(buffer, count, out);
       }
     } catch (IOException e) {

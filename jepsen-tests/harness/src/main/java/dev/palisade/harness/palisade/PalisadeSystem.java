@@ -2,6 +2,7 @@ package dev.palisade.harness.palisade;
 
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.harness.cluster.Attacks;
 import dev.palisade.harness.cluster.Membership;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private final List<String> server;
   private final long clusterId;
   private final Map<String, String> settings;
+  private final UnaryOperator<PalisadeClientBuilder> observing;
   private @Nullable PalisadeClient observer;
 
   /**
@@ -38,6 +41,20 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
    * @param settings by the name of the server's flag
    */
   public PalisadeSystem(List<String> server, long clusterId, Map<String, String> settings) {
+    this(server, clusterId, settings, UnaryOperator.identity());
+  }
+
+  /**
+   * The same for nodes that not every client may ask.
+   *
+   * @param observing configures the client that observes the nodes, for example its certificate
+   */
+  public PalisadeSystem(
+      List<String> server,
+      long clusterId,
+      Map<String, String> settings,
+      UnaryOperator<PalisadeClientBuilder> observing) {
+    this.observing = observing;
     this.server = List.copyOf(server);
     this.clusterId = clusterId;
     this.settings = Map.copyOf(settings);
@@ -139,7 +156,12 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
 
   private synchronized PalisadeClient observer(NodePlan any) {
     if (observer == null) {
-      observer = PalisadeClient.builder().endpoints(any.client().toString()).timeout(LOOK).build();
+      observer =
+          observing
+              .apply(PalisadeClient.builder())
+              .endpoints(any.client().toString())
+              .timeout(LOOK)
+              .build();
     }
     return observer;
   }
