@@ -3,7 +3,6 @@ package dev.palisade.cli.storm;
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.harness.cluster.Libraries;
 import dev.palisade.harness.cluster.NodePlan;
-import dev.palisade.harness.cluster.NodeView;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.fault.PartialFault;
 import dev.palisade.harness.net.Address;
@@ -27,7 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * certificates, and for {@link PartialFault#DNS} they dial each other by name; one node at a time
  * can start with a foreign certificate, or without the names. Thread-safe.
  */
-final class BreakableNodes implements SystemUnderTest, PartialFault.Configuration, AutoCloseable {
+final class BreakableNodes implements ForwardingSystem, PartialFault.Configuration, AutoCloseable {
   private static final int NODES = 3;
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -80,8 +79,8 @@ final class BreakableNodes implements SystemUnderTest, PartialFault.Configuratio
   }
 
   @Override
-  public String name() {
-    return system.name();
+  public SystemUnderTest system() {
+    return system;
   }
 
   @Override
@@ -125,21 +124,6 @@ final class BreakableNodes implements SystemUnderTest, PartialFault.Configuratio
 
   private static String hostOf(int node) {
     return "n" + node + ".palisade.test";
-  }
-
-  @Override
-  public NodeView observe(NodePlan node) {
-    return system.observe(node);
-  }
-
-  @Override
-  public Path logDirectory(NodePlan node) {
-    return system.logDirectory(node);
-  }
-
-  @Override
-  public Path stateDirectory(NodePlan node) {
-    return system.stateDirectory(node);
   }
 
   @Override

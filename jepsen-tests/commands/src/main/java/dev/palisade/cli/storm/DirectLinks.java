@@ -1,9 +1,7 @@
 package dev.palisade.cli.storm;
 
 import dev.palisade.harness.cluster.NodePlan;
-import dev.palisade.harness.cluster.NodeView;
 import dev.palisade.harness.cluster.SystemUnderTest;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +10,7 @@ import java.util.Optional;
  * A system whose nodes connect to each other without the proxies of the harness. These run in the
  * process of the clients, so a storm of clients would delay the heartbeats there.
  */
-record DirectLinks(SystemUnderTest system) implements SystemUnderTest {
+record DirectLinks(SystemUnderTest system) implements ForwardingSystem {
   private static NodePlan direct(NodePlan node) {
     return new NodePlan(
         node.number(),
@@ -22,11 +20,6 @@ record DirectLinks(SystemUnderTest system) implements SystemUnderTest {
         node.peerBind(),
         Map.of(),
         Optional.empty());
-  }
-
-  @Override
-  public String name() {
-    return system.name();
   }
 
   @Override
@@ -42,20 +35,5 @@ record DirectLinks(SystemUnderTest system) implements SystemUnderTest {
   @Override
   public Map<String, String> environment(NodePlan node) {
     return system.environment(direct(node));
-  }
-
-  @Override
-  public NodeView observe(NodePlan node) {
-    return system.observe(node);
-  }
-
-  @Override
-  public Path logDirectory(NodePlan node) {
-    return system.logDirectory(node);
-  }
-
-  @Override
-  public Path stateDirectory(NodePlan node) {
-    return system.stateDirectory(node);
   }
 }

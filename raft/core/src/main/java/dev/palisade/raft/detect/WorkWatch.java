@@ -9,7 +9,7 @@ import dev.palisade.raft.detect.Sample.Work;
  * less than a third is learned only if it lasts for about ten minutes. Not thread-safe.
  */
 final class WorkWatch {
-  /** The mean of fewer pieces says little, unless they are so slow that no more fit a window. */
+  /** A mean needs this many pieces, unless fewer already took half a window. */
   private static final int LEAST_PIECES = 3;
 
   private static final long HALF_A_WINDOW_NANOS = 250_000_000;
