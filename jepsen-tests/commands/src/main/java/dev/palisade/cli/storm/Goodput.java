@@ -1,11 +1,13 @@
 package dev.palisade.cli.storm;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -71,6 +73,18 @@ final class Goodput {
       Optional.ofNullable(latencies.get(second)).ifPresent(all::add);
     }
     return all.getValueAtPercentile(99) / 1e3;
+  }
+
+  /** The calls that began in one second and were answered in time: how many, and their p99. */
+  record Second(long answered, double p99Millis) {}
+
+  /** Each whole second before this time. */
+  List<Second> seconds(long toNanos) {
+    return LongStream.range(0, toNanos / SECOND_NANOS)
+        .map(second -> second * SECOND_NANOS)
+        .mapToObj(
+            at -> new Second(sum(inTime, at, at + SECOND_NANOS), p99Millis(at, at + SECOND_NANOS)))
+        .toList();
   }
 
   /**

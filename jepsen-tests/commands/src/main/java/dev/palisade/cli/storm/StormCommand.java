@@ -151,8 +151,8 @@ public final class StormCommand implements Callable<Integer> {
       if (gauges != null) {
         gauges.sample(); // A node's first scrape loads many classes.
       }
-      load.warmUp(warmUp.toNanos());
       StormDrill.Stage stage = new StormDrill.Stage(target, cluster, load, gauges, progress);
+      StormDrill.warmUp(stage, warmUp.toNanos());
       List<StormResult> results = new ArrayList<>();
       for (Trigger trigger : triggers) {
         for (int run = 1; run <= runs; run++) {

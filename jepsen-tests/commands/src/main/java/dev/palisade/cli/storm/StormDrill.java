@@ -70,6 +70,17 @@ final class StormDrill {
     renewals = new Goodput(() -> System.nanoTime() - beganNanos, stopNanos);
   }
 
+  /** Makes puts and renews leases, so that no drill is the first to run this code. */
+  static void warmUp(Stage stage, long nanos) throws InterruptedException, TimeoutException {
+    try (LeaseHolders holders = new LeaseHolders(stage.target(), stage.cluster().endpoints())) {
+      holders.grant();
+      CompletableFuture<Void> renewals =
+          inParallel(() -> holders.renew(nanos, new Goodput(() -> 0, 0)));
+      stage.load().warmUp(nanos);
+      renewals.join();
+    }
+  }
+
   StormResult run() throws InterruptedException, TimeoutException {
     stage.cluster().awaitReady();
     stage.progress().accept("measuring the capacity …");
@@ -152,7 +163,8 @@ final class StormDrill {
         before,
         puts.perSecond(TRIGGER, endNanos),
         puts.perSecond(endNanos + RECOVERY, stopNanos - SECOND),
-        recovery < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(recovery));
+        recovery < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(recovery),
+        puts.seconds(stopNanos - SECOND));
   }
 
   private double renewedShare() {

@@ -28,6 +28,7 @@ record StormResult(
    * @param before answered in time, like {@code during} and {@code after}
    * @param recoveryMillis from the end of the trigger until the cluster answered 90 % as many calls
    *     in time as before; negative if it did not
+   * @param seconds from the beginning of the drill
    */
   record Rates(
       double capacity,
@@ -36,7 +37,8 @@ record StormResult(
       double before,
       double during,
       double after,
-      long recoveryMillis) {}
+      long recoveryMillis,
+      List<Goodput.Second> seconds) {}
 
   /**
    * What happened to leadership and leases.
@@ -173,6 +175,8 @@ record StormResult(
         .put("recovery_ms", rates.recoveryMillis())
         .put("unloaded_p99_ms", unloadedP99Millis)
         .put("p99_ms", p99Millis)
+        .put("answered_by_second", rates.seconds().stream().map(Goodput.Second::answered).toList())
+        .put("p99_ms_by_second", rates.seconds().stream().map(Goodput.Second::p99Millis).toList())
         .put("renewed", harm.renewed())
         .put("extra_elections", harm.extraElections())
         .put("leases_lost", harm.leasesLost())

@@ -14,6 +14,12 @@ final class StormVerdict {
   /** The nodes apply as many in half a second; then their callers have gone. */
   private static final int WAITING = StormRun.CAPACITY / 2;
 
+  /**
+   * Under overload. The pipeline and the windows of ten clients hold about 200 ms of work even at
+   * their lowest limits, since the simulated applier is slow.
+   */
+  private static final double P99_MILLIS = 300;
+
   private StormVerdict() {}
 
   /** The reason why a result is bad; null if it is good. */
@@ -26,6 +32,10 @@ final class StormVerdict {
     if (isOverload && result.during() < OF_CAPACITY * StormRun.CAPACITY) {
       return "during 3 times the load, %.0f calls per second are answered in time, of %d possible"
           .formatted(result.during(), StormRun.CAPACITY);
+    }
+    if (isOverload && result.p99MillisDuring() > P99_MILLIS) {
+      return "during 3 times the load, the p99 of the answered calls is %.0f ms; at most %.0f are allowed"
+          .formatted(result.p99MillisDuring(), P99_MILLIS);
     }
     if (result.waiting() > WAITING) {
       return "13 s after %s with %s clients, the nodes still hold %,d operations; at most %d are in time"

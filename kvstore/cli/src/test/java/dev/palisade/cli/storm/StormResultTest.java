@@ -19,7 +19,7 @@ class StormResultTest {
   private static final Nodes CALM = new Nodes(List.of(250L, 300L, 330L), 0, 0);
 
   private static Rates rates(double before, double during, double after) {
-    return new Rates(1_000, 700, 3_000, before, during, after, 1_200);
+    return new Rates(1_000, 700, 3_000, before, during, after, 1_200, List.of());
   }
 
   private static StormResult result(Trigger trigger, Rates rates, Harm harm, Nodes nodes) {
@@ -82,7 +82,7 @@ class StormResultTest {
 
   @Test
   void aClusterThatAnswersNextToNothingProvesNothing() {
-    StormResult starved = overload(new Rates(0, 1, 1, 1, 1, 1, 0));
+    StormResult starved = overload(new Rates(0, 1, 1, 1, 1, 1, 0, List.of()));
     assertThat(starved.judge().verdict()).isEqualTo(Verdict.UNDECIDED);
   }
 
@@ -101,6 +101,9 @@ class StormResultTest {
     assertThat(goodput.perSecond(2 * SECOND, 4 * SECOND)).isEqualTo(10);
     assertThat(goodput.p99Millis(0, 4 * SECOND)).isBetween(500.0, 505.0);
     assertThat(goodput.nanosUntil(9, SECOND, 4 * SECOND)).isEqualTo(SECOND * 9 / 10);
+    assertThat(goodput.seconds(4 * SECOND))
+        .extracting(Goodput.Second::answered)
+        .containsExactly(0L, 0L, 10L, 10L);
     assertThat(goodput.nanosUntil(11, 0, 4 * SECOND)).isNegative();
   }
 }

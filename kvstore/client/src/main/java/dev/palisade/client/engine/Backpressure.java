@@ -38,7 +38,7 @@ final class Backpressure {
     if (isOverload) {
       window.refused(link.leaderCalls + 1, timers.nanoTime());
     } else {
-      window.accepted();
+      window.accepted(timers.nanoTime());
     }
   }
 

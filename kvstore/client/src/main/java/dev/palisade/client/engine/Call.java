@@ -184,6 +184,11 @@ public abstract class Call {
     place = Place.ENDED;
   }
 
+  /** The time from its arrival in the engine to its deadline. */
+  final long timeoutNanos() {
+    return deadlineNanos - addedNanos;
+  }
+
   final boolean hasEnded() {
     return place == Place.ENDED;
   }

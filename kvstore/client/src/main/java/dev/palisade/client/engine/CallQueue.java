@@ -8,13 +8,18 @@ import org.jspecify.annotations.Nullable;
  * Calls of one kind that wait to be sent, in order. It skips calls that have ended in the meantime.
  *
  * <p>If many wait, and the oldest has used up a quarter of its time, more are made than can be
- * sent. Then the newest goes first: in order, each would leave when it is almost too late.
+ * sent. Then the newest goes first: in order, each would leave when it is almost too late. If the
+ * calls that were overtaken never get their turn, the queue has an {@link Overflow}.
  */
 final class CallQueue {
   /** Fewer calls are not a backlog. */
   private static final int MANY = 64;
 
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
+  private final Overflow overflow = new Overflow();
+
+  /** The {@link Call#order} of the last call that was sent before older ones. */
+  private long overtakingOrder;
 
   void addLast(Call call) {
     call.enter(Call.Place.QUEUE);
@@ -50,6 +55,9 @@ final class CallQueue {
     if (oldest == null || calls.size() <= MANY || !isGettingLate(oldest, nowNanos)) {
       return oldest;
     }
+    if (oldest.sequence != 0) {
+      return oldest; // Until it ends, the session has room for only so many newer calls.
+    }
     Call newest = calls.getLast();
     while (newest.hasEnded()) {
       calls.removeLast();
@@ -59,14 +67,42 @@ final class CallQueue {
   }
 
   private static boolean isGettingLate(Call call, long nowNanos) {
-    return nowNanos - call.addedNanos > (call.deadlineNanos - call.addedNanos) / 4;
+    return nowNanos - call.addedNanos > call.timeoutNanos() / 4;
   }
 
   /** Removes the call that {@link #next} returned. */
   void remove(Call next) {
+    if (next != calls.peekFirst()) {
+      overtakingOrder = next.order;
+    }
     Call removed = next == calls.peekFirst() ? calls.removeFirst() : calls.removeLast();
     Invariant.check(removed == next, "the next call is at an end", next.order, removed.order);
     removed.leave(Call.Place.QUEUE);
+  }
+
+  /**
+   * Removes a call that should be refused instead of waiting; null if there is none.
+   *
+   * @param isOverloaded whether the leader has lately refused calls for overload
+   */
+  @Nullable Call takeExcess(boolean isOverloaded, long nowNanos) {
+    Call oldest = peek();
+    if (oldest == null) {
+      return null;
+    }
+    if (isOverloaded && oldest.order < overtakingOrder) {
+      overflow.overtaken(oldest, nowNanos);
+    }
+    if (!overflow.refuses(oldest, nowNanos)) {
+      return null;
+    }
+    removeFirst();
+    return oldest;
+  }
+
+  /** Whether the queue refuses calls like this one, because more are made than can be sent. */
+  boolean overflows(Call call, long nowNanos) {
+    return overflow.affects(call, nowNanos);
   }
 
   /** Removes the calls that have ended. */

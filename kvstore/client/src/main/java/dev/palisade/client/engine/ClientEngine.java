@@ -2,14 +2,12 @@ package dev.palisade.client.engine;
 
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls to the leader and passes their answers back.
@@ -29,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe: one thread brings calls, timers and the events of streams.
  */
 public final class ClientEngine {
-  private static final int CLOSE_TIMEOUT_MILLIS = 1_000;
-
   private final Timers timers;
   private final LeaderTracker tracker;
   private final SessionKeeper sessions;
@@ -49,11 +45,6 @@ public final class ClientEngine {
   private boolean ticking;
   private long arrivals;
   private boolean closed;
-
-  /** The link on which the session is being closed, and what runs once it is. */
-  private @Nullable Link closingLink;
-
-  private Runnable whenClosed = () -> {};
 
   public ClientEngine(
       EngineSettings settings, Timers timers, RandomGenerator random, Streams streams) {
@@ -143,17 +134,7 @@ public final class ClientEngine {
         "a closed client has no calls: arrivals, returned",
         arrivals,
         returned.size());
-    Link link = tracker.current();
-    Operation.Builder closing = sessions.close();
-    if (link != null && link.isReady() && closing != null) {
-      closingLink = link;
-      this.whenClosed = whenClosed;
-      closing.setTimeoutMillis(CLOSE_TIMEOUT_MILLIS);
-      link.send(OperationBatch.newBuilder().addOperations(closing).build());
-      link.halfClose();
-    } else {
-      whenClosed.run();
-    }
+    sessions.close(tracker.current(), whenClosed);
   }
 
   /**
@@ -251,9 +232,7 @@ public final class ClientEngine {
     }
     putBack(again);
     flush();
-    if (link == closingLink) {
-      whenClosed.run();
-    }
+    sessions.onBroken(link);
   }
 
   private void putBack(List<Call> calls) {
@@ -279,8 +258,9 @@ public final class ClientEngine {
 
   /** The server is overloaded: the call is sent again later, or ends. */
   private void park(Call call, Error error) {
-    if (backpressure.postpone(call, error)) {
+    if (!outbox.overflows(call, timers.nanoTime()) && backpressure.postpone(call, error)) {
       counts = counts.withRetries(1);
+      sessions.onParked(call);
       outbox.park(call);
     } else {
       endWith(call, error, call.maybeApplied);
@@ -356,6 +336,12 @@ public final class ClientEngine {
     outbox.unpark(nowNanos);
     tracker.checkForSilence(nowNanos);
     flush();
+    outbox.shed(backpressure.window().hasShrunkLately(nowNanos), nowNanos, this::shed);
+  }
+
+  private void shed(Call call) {
+    counts = counts.withThrottled();
+    endWith(call, Overflow.REFUSAL, call.maybeApplied);
   }
 
   private void expire(Call call) {

@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.OperationBatch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that wait to be sent for the first time or again. Builds batches of them. */
@@ -79,9 +80,35 @@ final class Outbox {
       parked.remove();
       if (!call.hasEnded()) {
         call.leave(Call.Place.PARKED);
-        add(call);
+        if (call.sequence == 0) {
+          add(call);
+        } else {
+          queueOf(call).addFirst(List.of(call)); // The others may be waiting for its sequence.
+        }
       }
     }
+  }
+
+  /**
+   * Removes the calls that should be refused instead of waiting for the leader; see {@link
+   * Overflow}.
+   *
+   * @param isOverloaded whether the leader has lately refused calls for overload
+   * @param refuse ends a call
+   */
+  void shed(boolean isOverloaded, long nowNanos, Consumer<Call> refuse) {
+    for (CallQueue queue : List.of(repeatable, mutations)) {
+      for (Call call = queue.takeExcess(isOverloaded, nowNanos);
+          call != null;
+          call = queue.takeExcess(isOverloaded, nowNanos)) {
+        refuse.accept(call);
+      }
+    }
+  }
+
+  /** Whether calls like this one are being refused; a retry would only displace another call. */
+  boolean overflows(Call call, long nowNanos) {
+    return queueOf(call).overflows(call, nowNanos);
   }
 
   boolean hasStaleRead() {

@@ -15,11 +15,19 @@ final class SendWindow {
   private static final double SHRINK = 0.7;
   private static final double GROWTH_PER_ANSWER = 0.25;
 
+  /**
+   * Shortly after a refusal, the window is near what the leader can take. CoDel needs 100 ms to
+   * report a queue; a window that doubled in that time would make every call wait in it.
+   */
+  private static final double CAREFUL_GROWTH = 1.0 / 32;
+
+  private static final long LATELY_NANOS = 1_000_000_000;
+
   private double calls = MOST;
   private long shrunkNanos;
 
   SendWindow(long nowNanos) {
-    shrunkNanos = nowNanos - PAUSE_NANOS;
+    shrunkNanos = nowNanos - LATELY_NANOS;
   }
 
   int calls() {
@@ -39,9 +47,15 @@ final class SendWindow {
   }
 
   /** The leader accepted a call. */
-  void accepted() {
+  void accepted(long nowNanos) {
     if (calls < MOST) {
-      calls = Math.min(MOST, calls + GROWTH_PER_ANSWER);
+      calls =
+          Math.min(MOST, calls + (hasShrunkLately(nowNanos) ? CAREFUL_GROWTH : GROWTH_PER_ANSWER));
     }
+  }
+
+  /** Whether the leader refused a call for overload within about the last second. */
+  boolean hasShrunkLately(long nowNanos) {
+    return nowNanos - shrunkNanos < LATELY_NANOS;
   }
 }

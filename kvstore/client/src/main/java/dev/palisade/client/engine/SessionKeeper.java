@@ -8,6 +8,7 @@ import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.OpenSessionRequest;
 import dev.palisade.proto.kv.OpenSessionResponse;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionKeeper {
   private static final long OPEN_TIMEOUT_NANOS = 10_000_000_000L;
+  private static final int CLOSE_TIMEOUT_MILLIS = 1_000;
   private static final int CALL_BYTES = 64;
 
   private final Timers timers;
@@ -30,6 +32,11 @@ final class SessionKeeper {
 
   private AckWindow window = new AckWindow();
   private long lastUseNanos;
+
+  /** The link on which the session is being closed, and what runs once it is. */
+  private @Nullable Link closingLink;
+
+  private Runnable whenClosed = () -> {};
 
   SessionKeeper(Timers timers, long ttlMillis, ClientEngine engine) {
     this.timers = timers;
@@ -83,6 +90,17 @@ final class SessionKeeper {
     }
   }
 
+  /**
+   * The mutation was refused and pauses. Unless an earlier attempt may be applied, it gives its
+   * sequence back: the {@link AckWindow} would otherwise fill up, and stop all other mutations.
+   */
+  void onParked(Call mutation) {
+    if (!mutation.maybeApplied) {
+      onEnded(mutation);
+      mutation.sequence = 0;
+    }
+  }
+
   void onExpired(long expiredSession) {
     if (session == expiredSession) {
       session = 0;
@@ -90,15 +108,32 @@ final class SessionKeeper {
   }
 
   /**
-   * Forgets the session and returns the call that closes it at the server; null if none is open.
+   * Forgets the session, and closes it at the server if this link is ready.
+   *
+   * @param whenClosed runs when there is nothing more to send or to wait for
    */
-  Operation.@Nullable Builder close() {
+  void close(@Nullable Link link, Runnable whenClosed) {
     long closed = session;
     session = 0;
-    return closed == 0
-        ? null
-        : Operation.newBuilder()
-            .setCloseSession(CloseSessionRequest.newBuilder().setSession(closed));
+    if (closed == 0 || link == null || !link.isReady()) {
+      whenClosed.run();
+      return;
+    }
+    closingLink = link;
+    this.whenClosed = whenClosed;
+    Operation.Builder closing =
+        Operation.newBuilder()
+            .setCloseSession(CloseSessionRequest.newBuilder().setSession(closed))
+            .setTimeoutMillis(CLOSE_TIMEOUT_MILLIS);
+    link.send(OperationBatch.newBuilder().addOperations(closing).build());
+    link.halfClose();
+  }
+
+  /** The stream of this link ended. */
+  void onBroken(Link link) {
+    if (link == closingLink) {
+      whenClosed.run();
+    }
   }
 
   private void open() {

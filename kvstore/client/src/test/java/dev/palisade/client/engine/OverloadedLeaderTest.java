@@ -178,6 +178,11 @@ class OverloadedLeaderTest {
     assertThat(newest).isSameAs(waiting.get(99));
     queue.remove(waiting.get(99));
     assertThat(queue.next(now + 300_000_000)).isSameAs(waiting.get(98));
+
+    waiting.get(0).sequence = 1;
+    assertThat(queue.next(now + 300_000_000))
+        .as("the session waits for its sequence")
+        .isSameAs(waiting.get(0));
   }
 
   @Test

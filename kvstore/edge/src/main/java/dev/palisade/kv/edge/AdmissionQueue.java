@@ -41,7 +41,7 @@ final class AdmissionQueue {
   AdmissionQueue(Replica<Outcome> replica, Ports ports) {
     this.replica = replica;
     this.ports = ports;
-    pipeline = new Pipeline(() -> replica.figures().toDurable(), ports.time().monotonicNanos());
+    pipeline = new Pipeline(replica::figures, ports.time().monotonicNanos());
     for (WorkClass _ : WorkClass.values()) {
       flows.add(new ArrayDeque<>());
     }

@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.replica.ReplicaFigures;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
@@ -19,7 +19,7 @@ final class Pipeline {
 
   private static final int CLASSES = WorkClass.values().length;
 
-  private final Supplier<DurationCounts> toDurable;
+  private final Supplier<ReplicaFigures> figures;
 
   // By class.
   private final AtomicLongArray used = new AtomicLongArray(CLASSES);
@@ -33,17 +33,12 @@ final class Pipeline {
   // At the last decision; used by one thread at a time.
   private final long[] endedBefore = new long[CLASSES];
   private final long[] nanosBefore = new long[CLASSES];
-  private final DiskTime disk = new DiskTime();
-  private double durableSecondsBefore;
-  private long durableBefore;
+  private final BaseTimes base = new BaseTimes();
   private long adaptNanos;
   private long stuckNanos;
 
-  /**
-   * @param toDurable how long commands took until they were durable in this node's own log
-   */
-  Pipeline(Supplier<DurationCounts> toDurable, long nowNanos) {
-    this.toDurable = toDurable;
+  Pipeline(Supplier<ReplicaFigures> figures, long nowNanos) {
+    this.figures = figures;
     adaptNanos = nowNanos + INTERVAL_NANOS;
   }
 
@@ -108,7 +103,8 @@ final class Pipeline {
       return false;
     }
     adaptNanos = nowNanos + INTERVAL_NANOS;
-    long durable = disk.fastest(durableSince());
+    ReplicaFigures replica = figures.get();
+    base.measure(replica.toDurable(), replica.toCommitted(), limit <= PipelineLimit.FIRST);
     stuckNanos = hasMoved() || used() == 0 ? 0 : stuckNanos + INTERVAL_NANOS;
     boolean full = wasFull;
     wasFull = false;
@@ -118,7 +114,8 @@ final class Pipeline {
             new PipelineLimit.Measured(
                 Math.max(stuckNanos, meanSince(WorkClass.WRITE)),
                 meanSince(WorkClass.READ),
-                durable,
+                base.durableNanos(),
+                base.distanceNanos(),
                 full));
     return true;
   }
@@ -141,17 +138,6 @@ final class Pipeline {
     long mean = count == 0 ? 0 : (allNanos - nanosBefore[i]) / count;
     endedBefore[i] = allEnded;
     nanosBefore[i] = allNanos;
-    return mean;
-  }
-
-  private long durableSince() {
-    DurationCounts counts = toDurable.get();
-    double seconds = counts.sumSeconds();
-    long all = counts.count();
-    long count = all - durableBefore;
-    long mean = count == 0 ? 0 : (long) (1e9 * (seconds - durableSecondsBefore) / count);
-    durableSecondsBefore = seconds;
-    durableBefore = all;
     return mean;
   }
 }

@@ -6,9 +6,10 @@ package dev.palisade.kv.edge;
  * where operations would wait until nobody wants them.
  *
  * <p>An operation should take at most {@link #SLACK_NANOS} longer than three writes to the leader's
- * disk: it may wait for the write before its own, and for a follower whose disk is slower. An
- * operation that takes longer is waiting for the replica or the applier, and admitting more would
- * only make it wait longer.
+ * disk: it may wait for the write before its own, and for a follower whose disk is slower. Distant
+ * followers add twice their distance: a read waits for two rounds of heartbeats, and commits arrive
+ * in bursts. An operation that takes longer is waiting for the replica or the applier, and
+ * admitting more would only make it wait longer.
  */
 final class PipelineLimit {
   static final long LEAST = 128;
@@ -26,10 +27,12 @@ final class PipelineLimit {
    *
    * @param writeNanos the mean time of mutations in the pipeline, or how long nothing has left it
    * @param readNanos the mean time of reads of single keys in the pipeline
-   * @param durableNanos how long a write to the leader's own log takes; see {@link DiskTime}
+   * @param durableNanos how long a write to the leader's own log takes; see {@link BaseTimes}
+   * @param distanceNanos how much longer a majority needs
    * @param wasFull whether an operation had to wait because of the limit
    */
-  record Measured(long writeNanos, long readNanos, long durableNanos, boolean wasFull) {}
+  record Measured(
+      long writeNanos, long readNanos, long durableNanos, long distanceNanos, boolean wasFull) {}
 
   private PipelineLimit() {}
 
@@ -38,8 +41,9 @@ final class PipelineLimit {
    * returns slowly to the first limit, because what was fast then may be slow now.
    */
   static long next(long limit, Measured measured) {
-    double writes = (double) measured.writeNanos() / (SLACK_NANOS + 3 * measured.durableNanos());
-    double reads = (double) measured.readNanos() / SLACK_NANOS;
+    long slack = SLACK_NANOS + 2 * measured.distanceNanos();
+    double writes = (double) measured.writeNanos() / (slack + 3 * measured.durableNanos());
+    double reads = (double) measured.readNanos() / slack;
     double load = Math.max(writes, reads);
     if (load > 1) {
       return Math.max(LEAST, (long) (limit / Math.min(load, 2)));

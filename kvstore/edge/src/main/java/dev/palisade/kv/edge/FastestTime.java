@@ -3,12 +3,12 @@ package dev.palisade.kv.edge;
 import java.util.Arrays;
 
 /**
- * Estimates how long the leader's disk takes for a write: the lowest of the last ten measurements,
- * as TCP Vegas does for the round-trip time. A single measurement also contains waiting, which
- * grows with the load; a limit that followed it would admit more the more overloaded the node is.
- * Not thread-safe.
+ * Estimates how long a step takes by itself, such as a write to the disk: the lowest of the last
+ * ten measurements, as TCP Vegas does for the round-trip time. A single measurement also contains
+ * waiting, which grows with the load; a limit that followed it would admit more the more overloaded
+ * the node is. Not thread-safe.
  */
-final class DiskTime {
+final class FastestTime {
   private static final int MEASUREMENTS = 10;
 
   private final long[] recentNanos = new long[MEASUREMENTS];
@@ -17,7 +17,7 @@ final class DiskTime {
   /**
    * Adds a measurement, and returns the estimate; 0 if nothing was measured yet.
    *
-   * @param nanos 0 if nothing was written since the last call
+   * @param nanos 0 if there is no new measurement
    */
   long fastest(long nanos) {
     if (nanos > 0) {

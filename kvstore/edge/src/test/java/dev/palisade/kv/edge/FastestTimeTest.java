@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class DiskTimeTest {
+class FastestTimeTest {
   @Test
   void aDiskCountsAsSlowOnlyAfterTenSlowMeasurementsAndAsFastAtOnce() {
-    DiskTime disk = new DiskTime();
+    FastestTime disk = new FastestTime();
     assertThat(disk.fastest(0)).isZero();
     assertThat(disk.fastest(2)).isEqualTo(2);
     for (int i = 0; i < 9; i++) {

@@ -1,0 +1,58 @@
+package dev.palisade.client.engine;
+
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.OverloadedDetail;
+
+/**
+ * Decides when a {@link CallQueue} refuses calls early. A burst is not an overflow: its calls wait
+ * for as long as their deadlines allow. But once a call is about to reach its deadline because
+ * newer ones overtook it, some calls will fail in any case. From then on, a call that has waited
+ * for a fiftieth of its time is refused. Its caller learns of it early, and the other calls do not
+ * wait behind it. The overflow ends when no call was refused for one timeout.
+ */
+final class Overflow {
+  /** The error of a call that is refused here. */
+  static final Error REFUSAL =
+      Error.newBuilder()
+          .setCode(ErrorCode.OVERLOADED)
+          .setMessage(
+              "this client makes more calls than the leader can answer; make fewer calls, or try"
+                  + " again later")
+          .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(1_000))
+          .build();
+
+  /** While it lasts, a call waits for at most its timeout divided by this. */
+  private static final int WAITS_OF_TIMEOUT = 50;
+
+  /** Of the call that began the overflow; 0 before the first. */
+  private long timeoutNanos;
+
+  private long refusedNanos;
+
+  /** Newer calls were sent before this one, which still waits. */
+  void overtaken(Call call, long nowNanos) {
+    if (call.deadlineNanos - nowNanos < call.timeoutNanos() / 10) {
+      timeoutNanos = call.timeoutNanos();
+      refusedNanos = nowNanos;
+    }
+  }
+
+  /** Whether it lasts, and concerns this call. Much more patient calls may still be in time. */
+  boolean affects(Call call, long nowNanos) {
+    return timeoutNanos > 0
+        && nowNanos - refusedNanos < timeoutNanos
+        && call.timeoutNanos() / 2 <= timeoutNanos;
+  }
+
+  /** Whether to refuse this waiting call now. */
+  boolean refuses(Call call, long nowNanos) {
+    boolean refuses =
+        affects(call, nowNanos)
+            && nowNanos - call.addedNanos > call.timeoutNanos() / WAITS_OF_TIMEOUT;
+    if (refuses) {
+      refusedNanos = nowNanos;
+    }
+    return refuses;
+  }
+}

@@ -1,0 +1,185 @@
+package dev.palisade.client.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.OpenSessionResponse;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.OverloadedDetail;
+import dev.palisade.proto.kv.PutResponse;
+import dev.palisade.proto.kv.Result;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a client with a session does with more calls than it can send. */
+class BacklogTest {
+  private static final long TIMEOUT_NANOS = 2_000_000_000;
+  private static final String REFUSED = "refused: OVERLOADED";
+
+  private final ManualTime time = new ManualTime();
+  private final ScriptedStreams streams = new ScriptedStreams();
+  private final ClientEngine engine =
+      new ClientEngine(
+          new EngineSettings(List.of("one:1"), 500, 250_000, 60_000), time, new Random(1), streams);
+
+  /** What the leader has received and not answered. */
+  private final ArrayDeque<Operation> received = new ArrayDeque<>();
+
+  @BeforeEach
+  void theSessionIsOpen() {
+    put(1);
+    time.passMillis(1);
+    OpenSessionResponse.Builder session =
+        OpenSessionResponse.newBuilder().setSession(7).setTtlMillis(60_000);
+    streams.last().answer(next(), Result.newBuilder().setOpenSession(session));
+    accept(1);
+  }
+
+  private List<RecordingCall> put(int count) {
+    return put(count, TIMEOUT_NANOS);
+  }
+
+  private List<RecordingCall> put(int count, long timeoutNanos) {
+    List<RecordingCall> calls = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      calls.add(RecordingCall.put("k", time.nanoTime() + timeoutNanos));
+    }
+    calls.forEach(engine::add);
+    engine.flush();
+    return calls;
+  }
+
+  private boolean hasNext() {
+    streams.last().batches.forEach(batch -> received.addAll(batch.getOperationsList()));
+    streams.last().batches.clear();
+    return !received.isEmpty();
+  }
+
+  private Operation next() {
+    assertThat(hasNext()).as("the client sent another operation").isTrue();
+    return received.removeFirst();
+  }
+
+  private void accept(int most) {
+    for (int i = 0; i < most && hasNext(); i++) {
+      streams.last().answer(next(), Result.newBuilder().setPut(PutResponse.getDefaultInstance()));
+    }
+  }
+
+  private void refuse(Operation operation) {
+    Error.Builder error =
+        Error.newBuilder()
+            .setCode(ErrorCode.OVERLOADED)
+            .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(20));
+    streams.last().answer(operation, Result.newBuilder().setError(error));
+  }
+
+  /** Every 10 ms, users make 30 calls and the leader answers 10. It refuses one each 100 ms. */
+  private List<RecordingCall> overload(int millis) {
+    List<RecordingCall> calls = new ArrayList<>();
+    for (int at = 0; at < millis; at += 10) {
+      calls.addAll(put(30));
+      if (at % 100 == 0) {
+        refuse(next());
+      }
+      accept(10);
+      time.passMillis(10);
+    }
+    return calls;
+  }
+
+  /** The leader answers 10 calls every 10 ms. */
+  private void workOff(int millis) {
+    for (int at = 0; at < millis; at += 10) {
+      accept(10);
+      time.passMillis(10);
+    }
+  }
+
+  @Test
+  void aRefusedMutationDoesNotStopTheOthersWhileItPauses() {
+    RecordingCall refused = put(1).get(0);
+    refuse(next());
+    List<RecordingCall> others = put(2 * AckWindow.SIZE);
+    accept(Integer.MAX_VALUE);
+    assertThat(others).allMatch(call -> call.end.equals("answered"));
+
+    time.passMillis(50);
+    accept(1);
+    assertThat(refused.end).isEqualTo("answered");
+  }
+
+  @Test
+  void aRefusedMutationThatMayBeAppliedKeepsItsSequenceAndIsSentBeforeThoseThatWaitForIt() {
+    put(1);
+    long sequence = next().getOnce().getSequence();
+    streams.say("one:1", "leader", 1);
+    streams.last().breakOff();
+    time.passMillis(600);
+    refuse(next());
+    List<RecordingCall> others = put(2 * AckWindow.SIZE);
+    accept(Integer.MAX_VALUE);
+    assertThat(others).anyMatch(call -> call.end.isEmpty());
+
+    time.passMillis(50);
+    assertThat(hasNext()).isTrue();
+    assertThat(received.getFirst().getOnce().getSequence()).isEqualTo(sequence);
+    accept(Integer.MAX_VALUE);
+    assertThat(others).allMatch(call -> call.end.equals("answered"));
+  }
+
+  @Test
+  void aBurstThatTheLeaderCanAnswerInTimeLosesNoCall() {
+    List<RecordingCall> first = put(20);
+    refuse(next());
+    List<RecordingCall> burst = put(1_500);
+    workOff(1_600);
+    assertThat(first).allMatch(call -> call.end.equals("answered"));
+    assertThat(burst).allMatch(call -> call.end.equals("answered"));
+  }
+
+  @Test
+  void onceOvertakenCallsRunOutOfTimeTheExcessIsRefusedEarlyAndNothingIsRepeated() {
+    overload(2_000);
+    long retries = engine.counts().retries();
+    List<RecordingCall> calls = overload(500);
+    overload(100);
+    assertThat(calls).allMatch(call -> call.end.equals("answered") || call.end.equals(REFUSED));
+    assertThat(calls).filteredOn(call -> call.end.equals("answered")).hasSizeGreaterThan(450);
+    assertThat(engine.counts().throttled()).isGreaterThan(900);
+    assertThat(engine.counts().retries()).isEqualTo(retries);
+  }
+
+  @Test
+  void anOverflowSparesMorePatientCalls() {
+    overload(2_000);
+    List<RecordingCall> patient = put(1_500, 10 * TIMEOUT_NANOS);
+    workOff(1_600);
+    assertThat(patient).allMatch(call -> call.end.equals("answered"));
+  }
+
+  @Test
+  void afterAnOverflowABurstWaitsAgain() {
+    overload(2_000);
+    workOff(2_100);
+    List<RecordingCall> burst = put(1_500);
+    workOff(1_600);
+    assertThat(burst).allMatch(call -> call.end.equals("answered"));
+  }
+
+  @Test
+  void theWindowGrowsSlowlyAfterARefusalAndQuicklyLater() {
+    SendWindow window = new SendWindow(0);
+    window.refused(1_000, 0);
+    IntStream.range(0, 640).forEach(answer -> window.accepted(999_000_000));
+    assertThat(window.calls()).isEqualTo(720);
+    IntStream.range(0, 640).forEach(answer -> window.accepted(1_000_000_000));
+    assertThat(window.calls()).isEqualTo(880);
+  }
+}
