@@ -3,8 +3,8 @@ package dev.palisade.client;
 import java.time.Duration;
 
 /**
- * Too many calls are in flight: the server refused the call until the deadline passed, or this
- * client reached its own limits ({@link #inClient()}).
+ * The call was not applied because there is too much to do. The server refused it, the client held
+ * it back from an overloaded server, or the client reached its own limits ({@link #inClient()}).
  */
 public final class OverloadedException extends RefusedException {
   private static final long serialVersionUID = 1L;
@@ -26,7 +26,7 @@ public final class OverloadedException extends RefusedException {
     return new OverloadedException(message, 0, true);
   }
 
-  /** How long to wait before another attempt; zero if the client itself refused. */
+  /** How long to wait before another attempt; zero if {@link #inClient()}. */
   public Duration retryAfter() {
     return Duration.ofMillis(retryAfterMillis);
   }

@@ -189,6 +189,15 @@ public abstract class Call {
     return deadlineNanos - addedNanos;
   }
 
+  /**
+   * Whether an overloaded client may delay or refuse this call in favour of newer ones. That would
+   * hold back the session if the call has a sequence, leave its outcome unknown if it may have been
+   * applied, and leave a lock unused if it waits for one.
+   */
+  boolean isExpendable() {
+    return sequence == 0 && !maybeApplied && patienceNanos == 0;
+  }
+
   final boolean hasEnded() {
     return place == Place.ENDED;
   }

@@ -55,8 +55,8 @@ final class CallQueue {
     if (oldest == null || calls.size() <= MANY || !isGettingLate(oldest, nowNanos)) {
       return oldest;
     }
-    if (oldest.sequence != 0) {
-      return oldest; // Until it ends, the session has room for only so many newer calls.
+    if (!oldest.isExpendable()) {
+      return oldest;
     }
     Call newest = calls.getLast();
     while (newest.hasEnded()) {
@@ -100,7 +100,10 @@ final class CallQueue {
     return oldest;
   }
 
-  /** Whether the queue refuses calls like this one, because more are made than can be sent. */
+  /**
+   * Whether the queue refuses calls like this one, because calls arrive faster than they can be
+   * sent.
+   */
   boolean overflows(Call call, long nowNanos) {
     return overflow.affects(call, nowNanos);
   }

@@ -258,9 +258,9 @@ public final class ClientEngine {
 
   /** The server is overloaded: the call is sent again later, or ends. */
   private void park(Call call, Error error) {
+    sessions.onOverloaded(call);
     if (!outbox.overflows(call, timers.nanoTime()) && backpressure.postpone(call, error)) {
       counts = counts.withRetries(1);
-      sessions.onParked(call);
       outbox.park(call);
     } else {
       endWith(call, error, call.maybeApplied);
@@ -336,7 +336,10 @@ public final class ClientEngine {
     outbox.unpark(nowNanos);
     tracker.checkForSilence(nowNanos);
     flush();
-    outbox.shed(backpressure.window().hasShrunkLately(nowNanos), nowNanos, this::shed);
+    Link link = tracker.current();
+    if (link != null && link.isServing(nowNanos) && !tracker.isSearching()) {
+      outbox.shed(backpressure.window().hasShrunkLately(nowNanos), nowNanos, this::shed);
+    }
   }
 
   private void shed(Call call) {

@@ -4,7 +4,7 @@ package dev.palisade.client.engine;
  * What an engine has done since its start, for observers. Immutable.
  *
  * @param retries calls that were sent again
- * @param throttled calls that were refused in the client, because the leader refuses most of them
+ * @param throttled calls that were refused in the client, because the leader is overloaded
  * @param sessions that were opened
  */
 public record EngineCounts(long retries, long throttled, long sessions) {

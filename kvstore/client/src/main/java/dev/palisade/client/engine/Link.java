@@ -7,6 +7,8 @@ import java.util.List;
 
 /** One stream to one endpoint, and the calls that wait for an answer on it. */
 final class Link implements OperationStream.Listener {
+  private static final long LATELY_NANOS = 1_000_000_000;
+
   final String endpoint;
 
   /** The term in which a node said that this endpoint leads; 0 for none. */
@@ -51,6 +53,11 @@ final class Link implements OperationStream.Listener {
 
   boolean isReady() {
     return open && !abandoned && stream.isReady();
+  }
+
+  /** Whether its endpoint has answered as leader, and has not been silent for a second. */
+  boolean isServing(long nowNanos) {
+    return confirmed && nowNanos - lastProgressNanos < LATELY_NANOS;
   }
 
   /** Adds a call and gives it an id; the caller then sends it in a batch. */

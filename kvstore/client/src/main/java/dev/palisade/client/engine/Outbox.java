@@ -83,7 +83,7 @@ final class Outbox {
         if (call.sequence == 0) {
           add(call);
         } else {
-          queueOf(call).addFirst(List.of(call)); // The others may be waiting for its sequence.
+          queueOf(call).addFirst(List.of(call)); // The others may be blocked until it ends.
         }
       }
     }

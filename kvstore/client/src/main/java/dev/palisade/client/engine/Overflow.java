@@ -7,11 +7,13 @@ import dev.palisade.proto.kv.OverloadedDetail;
 /**
  * Decides when a {@link CallQueue} refuses calls early. A burst is not an overflow: its calls wait
  * for as long as their deadlines allow. But once a call is about to reach its deadline because
- * newer ones overtook it, some calls will fail in any case. From then on, a call that has waited
- * for a fiftieth of its time is refused. Its caller learns of it early, and the other calls do not
- * wait behind it. The overflow ends when no call was refused for one timeout.
+ * newer ones overtook it, some calls will fail anyway. From then on, a call that has waited for 2 %
+ * of its timeout is refused. Its caller finds out early, and the other calls do not wait behind it.
+ * The overflow ends after a second without a refusal.
  */
 final class Overflow {
+  private static final int QUIET_MILLIS = 1_000;
+
   /** The error of a call that is refused here. */
   static final Error REFUSAL =
       Error.newBuilder()
@@ -19,13 +21,13 @@ final class Overflow {
           .setMessage(
               "this client makes more calls than the leader can answer; make fewer calls, or try"
                   + " again later")
-          .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(1_000))
+          .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(QUIET_MILLIS))
           .build();
 
-  /** While it lasts, a call waits for at most its timeout divided by this. */
+  /** During an overflow, a call waits for at most its timeout divided by this. */
   private static final int WAITS_OF_TIMEOUT = 50;
 
-  /** Of the call that began the overflow; 0 before the first. */
+  /** The timeout of the last call that nearly expired; 0 if none did. */
   private long timeoutNanos;
 
   private long refusedNanos;
@@ -38,10 +40,14 @@ final class Overflow {
     }
   }
 
-  /** Whether it lasts, and concerns this call. Much more patient calls may still be in time. */
+  /**
+   * Whether an overflow is in progress and applies to this call. Calls with much longer timeouts
+   * may still succeed.
+   */
   boolean affects(Call call, long nowNanos) {
     return timeoutNanos > 0
-        && nowNanos - refusedNanos < timeoutNanos
+        && nowNanos - refusedNanos < QUIET_MILLIS * 1_000_000L
+        && call.isExpendable()
         && call.timeoutNanos() / 2 <= timeoutNanos;
   }
 

@@ -17,7 +17,7 @@ final class SendWindow {
 
   /**
    * Shortly after a refusal, the window is near what the leader can take. CoDel needs 100 ms to
-   * report a queue; a window that doubled in that time would make every call wait in it.
+   * report a queue; a window that doubled in that time would make every call wait in that queue.
    */
   private static final double CAREFUL_GROWTH = 1.0 / 32;
 

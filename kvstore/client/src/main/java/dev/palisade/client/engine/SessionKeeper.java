@@ -91,10 +91,11 @@ final class SessionKeeper {
   }
 
   /**
-   * The mutation was refused and pauses. Unless an earlier attempt may be applied, it gives its
-   * sequence back: the {@link AckWindow} would otherwise fill up, and stop all other mutations.
+   * The leader refused the mutation for overload. Unless an earlier attempt may have been applied,
+   * it gives its sequence back. Otherwise the {@link AckWindow} could fill up before the retry, and
+   * stop all other mutations.
    */
-  void onParked(Call mutation) {
+  void onOverloaded(Call mutation) {
     if (!mutation.maybeApplied) {
       onEnded(mutation);
       mutation.sequence = 0;
@@ -222,6 +223,11 @@ final class SessionKeeper {
   private abstract class OwnCall extends Call {
     OwnCall(long timeoutNanos) {
       super(Kind.REPEATABLE, timers.nanoTime() + timeoutNanos, CALL_BYTES);
+    }
+
+    @Override
+    boolean isExpendable() {
+      return false; // All mutations depend on it.
     }
 
     @Override

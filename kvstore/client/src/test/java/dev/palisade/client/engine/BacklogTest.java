@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,9 +47,13 @@ class BacklogTest {
   }
 
   private List<RecordingCall> put(int count, long timeoutNanos) {
+    return add(count, () -> RecordingCall.put("k", time.nanoTime() + timeoutNanos));
+  }
+
+  private List<RecordingCall> add(int count, Supplier<RecordingCall> call) {
     List<RecordingCall> calls = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      calls.add(RecordingCall.put("k", time.nanoTime() + timeoutNanos));
+      calls.add(call.get());
     }
     calls.forEach(engine::add);
     engine.flush();
@@ -82,9 +87,13 @@ class BacklogTest {
 
   /** Every 10 ms, users make 30 calls and the leader answers 10. It refuses one each 100 ms. */
   private List<RecordingCall> overload(int millis) {
+    return overload(millis, () -> RecordingCall.put("k", time.nanoTime() + TIMEOUT_NANOS));
+  }
+
+  private List<RecordingCall> overload(int millis, Supplier<RecordingCall> call) {
     List<RecordingCall> calls = new ArrayList<>();
     for (int at = 0; at < millis; at += 10) {
-      calls.addAll(put(30));
+      calls.addAll(add(30, call));
       if (at % 100 == 0) {
         refuse(next());
       }
@@ -167,10 +176,51 @@ class BacklogTest {
   @Test
   void afterAnOverflowABurstWaitsAgain() {
     overload(2_000);
-    workOff(2_100);
+    workOff(1_100);
     List<RecordingCall> burst = put(1_500);
     workOff(1_600);
     assertThat(burst).allMatch(call -> call.end.equals("answered"));
+  }
+
+  @Test
+  void afterALostLeaderCallsWaitForTheNextOneAndThoseInFlightAreRepeated() {
+    overload(2_000);
+    accept(Integer.MAX_VALUE);
+    List<RecordingCall> inFlight = put(10);
+    streams.last().breakOff();
+    received.clear();
+    List<RecordingCall> later = put(100);
+    time.passMillis(300);
+    assertThat(later).allMatch(call -> call.end.isEmpty());
+
+    streams.say("one:1", "leader", 2);
+    time.passMillis(500);
+    refuse(next());
+    workOff(200);
+    assertThat(inFlight).allMatch(call -> call.end.equals("answered"));
+  }
+
+  @Test
+  void anOverflowOfReadsDoesNotGiveUpOpeningASession() {
+    overload(6_000, () -> RecordingCall.get("k", time.nanoTime() + 3 * TIMEOUT_NANOS));
+    accept(Integer.MAX_VALUE);
+    RecordingCall put = put(1).get(0);
+    streams.last().refuse(next(), ErrorCode.SESSION_EXPIRED, Error.Outcome.REFUSED);
+    time.passMillis(1);
+    refuse(next());
+    time.passMillis(50);
+    assertThat(put.end).isEmpty();
+    assertThat(next().hasOpenSession()).isTrue();
+  }
+
+  @Test
+  void anOverflowOfReadsDoesNotRefuseAWaitForALock() {
+    RecordingCall read = RecordingCall.get("k", TIMEOUT_NANOS);
+    Overflow overflow = new Overflow();
+    overflow.overtaken(read, TIMEOUT_NANOS - 1);
+    assertThat(overflow.refuses(read, TIMEOUT_NANOS - 1)).isTrue();
+    assertThat(overflow.refuses(RecordingCall.patientGet("k", TIMEOUT_NANOS, 5), TIMEOUT_NANOS - 1))
+        .isFalse();
   }
 
   @Test

@@ -5,9 +5,9 @@ import dev.palisade.raft.DurationCounts;
 /**
  * Estimates how long a command takes if it does not wait for other commands. Not thread-safe.
  *
- * <p>The time to a commit grows with what the leader admits if the followers are the bottleneck. So
- * a longer time counts only while the leader admits little, like the round-trip time of BBR
- * (Cardwell et al., 2016).
+ * <p>If the followers are the bottleneck, the time to a commit grows with the admitted load. So a
+ * longer time counts only while the pipeline is short, as BBR measures the round-trip time with an
+ * empty queue (Cardwell et al., 2016).
  */
 final class BaseTimes {
   private final Mean toDurable = new Mean();
@@ -20,12 +20,12 @@ final class BaseTimes {
   /**
    * Adds what the replica has counted since the last call.
    *
-   * @param admitsLittle whether the limit of the pipeline was low in that time
+   * @param isShort whether the pipeline holds few operations, and its limit is low
    */
-  void measure(DurationCounts durable, DurationCounts committed, boolean admitsLittle) {
+  void measure(DurationCounts durable, DurationCounts committed, boolean isShort) {
     durableNanos = disk.fastest(toDurable.since(durable));
     long nanos = toCommitted.since(committed);
-    committedNanos = majority.fastest(admitsLittle || nanos < committedNanos ? nanos : 0);
+    committedNanos = majority.fastest(isShort || nanos < committedNanos ? nanos : 0);
   }
 
   /** How long a write to the leader's own log takes; 0 if unknown. */
@@ -33,7 +33,7 @@ final class BaseTimes {
     return durableNanos;
   }
 
-  /** How much longer a majority needs, because of the network and of its disks; 0 if unknown. */
+  /** The extra time to reach a majority, for the network and its disks; 0 if unknown. */
   long distanceNanos() {
     return Math.max(0, committedNanos - durableNanos);
   }

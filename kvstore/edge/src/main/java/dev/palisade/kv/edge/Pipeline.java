@@ -104,7 +104,8 @@ final class Pipeline {
     }
     adaptNanos = nowNanos + INTERVAL_NANOS;
     ReplicaFigures replica = figures.get();
-    base.measure(replica.toDurable(), replica.toCommitted(), limit <= PipelineLimit.FIRST);
+    boolean isShort = Math.max(limit, used()) <= PipelineLimit.FIRST;
+    base.measure(replica.toDurable(), replica.toCommitted(), isShort);
     stuckNanos = hasMoved() || used() == 0 ? 0 : stuckNanos + INTERVAL_NANOS;
     boolean full = wasFull;
     wasFull = false;

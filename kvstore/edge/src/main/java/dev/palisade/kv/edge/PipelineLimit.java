@@ -6,10 +6,10 @@ package dev.palisade.kv.edge;
  * where operations would wait until nobody wants them.
  *
  * <p>An operation should take at most {@link #SLACK_NANOS} longer than three writes to the leader's
- * disk: it may wait for the write before its own, and for a follower whose disk is slower. Distant
- * followers add twice their distance: a read waits for two rounds of heartbeats, and commits arrive
- * in bursts. An operation that takes longer is waiting for the replica or the applier, and
- * admitting more would only make it wait longer.
+ * disk: it may wait for the write before its own, and for a follower whose disk is slower. The
+ * extra time to reach a majority is allowed twice, because a read waits for two rounds of
+ * heartbeats, and commits arrive in bursts. An operation that takes longer is waiting for the
+ * replica or the applier, and admitting more would only make it wait longer.
  */
 final class PipelineLimit {
   static final long LEAST = 128;
@@ -28,7 +28,7 @@ final class PipelineLimit {
    * @param writeNanos the mean time of mutations in the pipeline, or how long nothing has left it
    * @param readNanos the mean time of reads of single keys in the pipeline
    * @param durableNanos how long a write to the leader's own log takes; see {@link BaseTimes}
-   * @param distanceNanos how much longer a majority needs
+   * @param distanceNanos the extra time to reach a majority
    * @param wasFull whether an operation had to wait because of the limit
    */
   record Measured(

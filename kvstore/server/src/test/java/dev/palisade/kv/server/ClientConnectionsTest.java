@@ -14,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,6 +22,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +30,9 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,9 @@ class ClientConnectionsTest {
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final BlockingQueue<SocketAddress> opened = new LinkedBlockingQueue<>();
   private final BlockingQueue<SocketAddress> ended = new LinkedBlockingQueue<>();
+  private final Semaphore bytesRead = new Semaphore(0);
+  private final AtomicInteger reads = new AtomicInteger();
+  private final AtomicInteger mostReadsOfTurn = new AtomicInteger();
   private int port;
 
   @ChannelHandler.Sharable
@@ -52,6 +59,18 @@ class ClientConnectionsTest {
     @Override
     public void channelActive(ChannelHandlerContext context) {
       opened.add(context.channel().remoteAddress());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      mostReadsOfTurn.accumulateAndGet(reads.incrementAndGet(), Math::max);
+      bytesRead.release(((ByteBuf) message).readableBytes());
+      ReferenceCountUtil.release(message);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      reads.set(0);
     }
 
     @Override
@@ -95,6 +114,15 @@ class ClientConnectionsTest {
       }
       assertThat(second.isConnected()).isTrue();
     }
+  }
+
+  @Test
+  void aConnectionThatSendsMuchIsReadOnlyOnceInEachTurn() throws Exception {
+    try (Socket flood = connect()) {
+      flood.getOutputStream().write(new byte[1 << 20]);
+      bytesRead.acquire(1 << 20);
+    }
+    assertThat(mostReadsOfTurn).hasValue(1);
   }
 
   @Test
