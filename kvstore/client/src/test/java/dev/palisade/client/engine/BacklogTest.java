@@ -183,16 +183,22 @@ class BacklogTest {
   }
 
   @Test
-  void afterALostLeaderCallsWaitForTheNextOneAndThoseInFlightAreRepeated() {
+  void afterAnOverflowCallsStillWaitForANewLeader() {
+    overload(2_000);
+    accept(Integer.MAX_VALUE);
+    streams.last().breakOff();
+    List<RecordingCall> later = put(100);
+    time.passMillis(300);
+    assertThat(later).allMatch(call -> call.end.isEmpty());
+  }
+
+  @Test
+  void anOverflowDoesNotGiveUpMutationsThatMayHaveBeenApplied() {
     overload(2_000);
     accept(Integer.MAX_VALUE);
     List<RecordingCall> inFlight = put(10);
     streams.last().breakOff();
     received.clear();
-    List<RecordingCall> later = put(100);
-    time.passMillis(300);
-    assertThat(later).allMatch(call -> call.end.isEmpty());
-
     streams.say("one:1", "leader", 2);
     time.passMillis(500);
     refuse(next());
