@@ -191,7 +191,7 @@ final class OutcomesTest {
   }
 
   @Test
-  void overloadIsRetriedAfterTheHintWithTheSameSequence() {
+  void overloadIsRetriedAfterTheHintWithANewSequence() {
     long[] refusedAt = new long[1];
     long[] retriedAt = new long[1];
     node.follow(
@@ -210,7 +210,8 @@ final class OutcomesTest {
     assertThat(retriedAt[0] - refusedAt[0]).isGreaterThanOrEqualTo(60_000_000);
     assertThat(node.received(PUT))
         .extracting(operation -> operation.getOnce().getSequence())
-        .containsExactly(1L, 1L);
+        .containsExactly(1L, 2L);
+    assertThat(node.received(PUT).get(1).getOnce().getAcknowledgedBelow()).isEqualTo(2);
   }
 
   @Test
