@@ -193,6 +193,36 @@ class BacklogTest {
   }
 
   @Test
+  void callsAreNotRefusedForOverloadOnceTheLeaderIsSilent() {
+    overload(2_000);
+    for (int at = 0; at < 1_100; at += 10) {
+      put(30);
+      time.passMillis(10);
+    }
+    long refused = engine.counts().throttled();
+    put(100);
+    time.passMillis(300);
+    assertThat(engine.counts().throttled()).isEqualTo(refused);
+  }
+
+  @Test
+  void aLateCallBeginsAnOverflowOnlyIfItWasOvertakenAndTheLeaderRefusesCalls() {
+    CallQueue queue = new CallQueue();
+    List<RecordingCall> waiting = new ArrayList<>();
+    for (int order = 1; order <= 100; order++) {
+      RecordingCall call = RecordingCall.put("k", TIMEOUT_NANOS);
+      call.order = order;
+      queue.addLast(call);
+      waiting.add(call);
+    }
+    long late = TIMEOUT_NANOS - 1;
+    assertThat(queue.takeExcess(true, late)).as("not overtaken").isNull();
+    queue.remove(waiting.get(99));
+    assertThat(queue.takeExcess(false, late)).as("the leader refuses nothing").isNull();
+    assertThat(queue.takeExcess(true, late)).isSameAs(waiting.get(0));
+  }
+
+  @Test
   void anOverflowDoesNotGiveUpMutationsThatMayHaveBeenApplied() {
     overload(2_000);
     accept(Integer.MAX_VALUE);
