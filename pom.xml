@@ -6,7 +6,7 @@
 
   <groupId>dev.palisade</groupId>
   <artifactId>palisade-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Palisade</name>
   <description>A Raft-replicated key-value store that enforces fencing tokens</description>
@@ -62,6 +62,7 @@
     <module>kvstore/client-shaded</module>
     <module>kvstore/guards/boot</module>
     <module>kvstore/guards/examples</module>
+    <module>jepsen-tests/compatibility</module>
   </modules>
 
   <properties>
@@ -84,8 +85,8 @@
     <!-- Error Prone's errors fail the build. Its advice doubles the time to compile: -Padvice. -->
     <lint.warnings>-XepDisableAllWarnings</lint.warnings>
     <lint.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.warnings}</lint.plugin>
-    <!-- The profile full also checks the sources of tests. -->
-    <lint.tests>-nowarn</lint.tests>
+    <!-- Tests get Error Prone too, but not NullAway. -->
+    <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:OFF ${lint.warnings}</lint.tests>
     <!-- The java on the path may be an older one. -->
     <java.command>${java.home}/bin/java</java.command>
 
@@ -727,7 +728,6 @@
     <profile>
       <id>full</id>
       <properties>
-        <lint.tests>${lint.plugin}</lint.tests>
         <excludedGroups/>
         <tests.sizes>-Dmutants=all -Dsim.seeds=300 -Dsim.repeated.seeds=8 -Dsim.detected.seeds=8 -Dlog.seeds=4 -Draft.runs=8000 -Dpalisade.agreement.histories=50000 -Dpalisade.nil.histories=1500 -Droles.operations=100000</tests.sizes>
       </properties>
@@ -742,6 +742,7 @@
       </activation>
       <properties>
         <lint.plugin>-nowarn</lint.plugin>
+        <lint.tests>-nowarn</lint.tests>
       </properties>
     </profile>
     <!-- Also prints Error Prone's warnings. -->

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.palisade</groupId>
     <artifactId>palisade-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>palisade-kvstore-cli</artifactId>
@@ -126,6 +126,28 @@
   <build>
     <finalName>palisade-cli</finalName>
     <plugins>
+      <!-- Jars carry versions in their names: those of another commit would stay on the class path. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/lib holds the whole class path, for scripts/palisade. This jar is written last and
            anew each time: its age tells the script whether a build is needed. -->
       <plugin>
