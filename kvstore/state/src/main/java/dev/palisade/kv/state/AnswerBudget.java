@@ -21,6 +21,7 @@ final class AnswerBudget {
   /** Keys that the ranges of a transaction may still read or count. */
   private int leftKeys;
 
+  private final Bounds.Rules rules;
   private boolean isExceeded;
 
   /** The rest of {@link Limits#ANSWER_BYTES}. */
@@ -29,10 +30,11 @@ final class AnswerBudget {
   }
 
   AnswerBudget(long limitBytes) {
-    this(limitBytes, Limits.TXN_RANGE_KEYS, false);
+    this(limitBytes, Limits.TXN_RANGE_KEYS, false, Bounds.Rules.CURRENT);
   }
 
-  private AnswerBudget(long limitBytes, int mostKeys, boolean isShort) {
+  private AnswerBudget(long limitBytes, int mostKeys, boolean isShort, Bounds.Rules rules) {
+    this.rules = rules;
     this.limitBytes = limitBytes;
     this.isShort = isShort;
     leftBytes = limitBytes;
@@ -40,12 +42,15 @@ final class AnswerBudget {
   }
 
   /** Creates the budget of this request, whose session has room for this many bytes. */
-  static AnswerBudget of(Request request, long roomBytes) {
+  static AnswerBudget of(Request request, long roomBytes, Bounds.Rules rules) {
+    if (rules == Bounds.Rules.FORMAT_2) {
+      return new AnswerBudget(roomBytes, Integer.MAX_VALUE, false, rules);
+    }
     return switch (request.answer()) {
       case WHOLE -> new AnswerBudget(roomBytes);
       case SHORT ->
           new AnswerBudget(
-              Math.min(roomBytes, Limits.SMALL_ANSWER_BYTES), Limits.SHORT_RANGE_KEYS, true);
+              Math.min(roomBytes, Limits.SMALL_ANSWER_BYTES), Limits.SHORT_RANGE_KEYS, true, rules);
     };
   }
 
@@ -76,6 +81,16 @@ final class AnswerBudget {
     }
     leftBytes -= bytes;
     return true;
+  }
+
+  /** Reserves room for a value that a transaction compares by order; false if there is none. */
+  boolean takeCompared(Version version) {
+    return rules == Bounds.Rules.FORMAT_2 || take(version);
+  }
+
+  /** How long the keys that a command deletes may be together. */
+  long bytesToDelete() {
+    return rules == Bounds.Rules.FORMAT_2 ? Long.MAX_VALUE : Limits.DELETED_KEY_BYTES;
   }
 
   /** How many keys a deletion may read. */

@@ -17,6 +17,7 @@ package dev.palisade.kv.state;
  * @param leases the limit of leases
  * @param placeBytes of all places in locks, each counted as {@link Place#costBytes}
  * @param handovers locks that one command may grant to those who wait; later ones grant the others
+ * @param rules what else differs between the programs that wrote a log
  */
 public record Bounds(
     int sessions,
@@ -27,7 +28,19 @@ public record Bounds(
     long protectionBytes,
     int leases,
     long placeBytes,
-    int handovers) {
+    int handovers,
+    Rules rules) {
+  /** The program whose rules give a log its meaning. */
+  public enum Rules {
+    CURRENT,
+    /**
+     * That of state format 2. It drops the least recently used sessions instead of refusing, and
+     * does not limit how many keys a transaction reads, how many bytes it compares, or how long
+     * deleted keys are together.
+     */
+    FORMAT_2
+  }
+
   private static final int STANDARD_LEASES = 100_000;
   private static final long STANDARD_PLACE_BYTES = 8 << 20;
 
@@ -37,6 +50,44 @@ public record Bounds(
   /** The limits of a cluster. docs/operations.md lists how much heap they allow. */
   public static final Bounds STANDARD =
       new Bounds(10_000, 8 << 20, 64 << 20, 24_576, 100_000, 4 << 20);
+
+  /** For the log of a converted state, when it is applied outside of a cluster. */
+  public static final Bounds FORMAT_2 =
+      new Bounds(
+          10_000,
+          8 << 20,
+          64 << 20,
+          Integer.MAX_VALUE,
+          100_000,
+          Long.MAX_VALUE,
+          0,
+          0,
+          STANDARD_HANDOVERS,
+          Rules.FORMAT_2);
+
+  /** Uses the current rules. */
+  public Bounds(
+      int sessions,
+      long sessionAnswerBytes,
+      long totalAnswerBytes,
+      int answers,
+      int fences,
+      long protectionBytes,
+      int leases,
+      long placeBytes,
+      int handovers) {
+    this(
+        sessions,
+        sessionAnswerBytes,
+        totalAnswerBytes,
+        answers,
+        fences,
+        protectionBytes,
+        leases,
+        placeBytes,
+        handovers,
+        Rules.CURRENT);
+  }
 
   /** Uses the defaults for leases and locks. */
   public Bounds(
@@ -69,7 +120,8 @@ public record Bounds(
         protectionBytes,
         leases,
         placeBytes,
-        most);
+        most,
+        rules);
   }
 
   /** Uses the defaults for the number of answers, the bytes of prefixes, leases and locks. */

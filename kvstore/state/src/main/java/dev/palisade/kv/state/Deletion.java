@@ -25,7 +25,7 @@ final class Deletion {
     this.keyspace = keyspace;
     this.budget = budget;
     mostKeys = budget.keysToDelete(Limits.DELETED_KEYS - keysBefore);
-    mostBytes = Limits.DELETED_KEY_BYTES - bytesBefore;
+    mostBytes = budget.bytesToDelete() - bytesBefore;
   }
 
   long deleted() {

@@ -31,7 +31,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private static final Outcome NO_COMMAND = new Outcome.Invalid("the entry holds no command");
 
   private final Store store;
-  private final AppliedPosition position;
+  private final Bounds bounds;
+  private final AppliedPosition position = new AppliedPosition();
   private final StateHash hash;
   private final Keyspace keyspace;
   private final RevisionLog log;
@@ -67,7 +68,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    */
   public KvStateMachine(Store store, Bounds bounds) {
     this.store = store;
-    position = new AppliedPosition();
+    this.bounds = bounds;
     hash = position.open(store);
     log = new RevisionLog(hash);
     keyspace = new Keyspace(store, hash, log);
@@ -334,7 +335,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   }
 
   private Outcome run(Request request, EntryId at, long hlc, long answerBytes) {
-    AnswerBudget answer = AnswerBudget.of(request, answerBytes);
+    AnswerBudget answer = AnswerBudget.of(request, answerBytes, bounds.rules());
     Outcome outcome = executor.run(request, batch, at, hlc, answer);
     answeredBytes += answer.takenBytes();
     if (!answer.isTooShort()) {

@@ -1,7 +1,6 @@
 package dev.palisade.kv.state;
 
 import java.util.Arrays;
-import java.util.Locale;
 
 /**
  * The layout of the state in the store's single key space: the first byte of a row's key is its
@@ -65,24 +64,23 @@ final class Layout {
   }
 
   /**
+   * Reads the row of {@link #FORMAT_KEY}.
+   *
+   * @throws StateDamagedException if it is malformed
+   */
+  static int formatOf(byte[] row) {
+    RowDamage.requireLength("the format", row, Integer.BYTES);
+    return BigEndian.getInt(row, 0);
+  }
+
+  /**
    * Checks the row of {@link #FORMAT_KEY}.
    *
-   * @throws IllegalStateException if it has another format
+   * @throws StateFormatException if it has another format
    */
   static void requireFormat(byte[] row) {
-    if (!Arrays.equals(row, formatRow())) {
-      String found =
-          row.length == Integer.BYTES
-              ? Integer.toUnsignedString(BigEndian.getInt(row, 0))
-              : Arrays.toString(row);
-      throw new IllegalStateException(
-          String.format(
-                  Locale.ROOT,
-                  "the store holds a state of format %s, but this program reads format %d; run the"
-                      + " version",
-                  found,
-                  FORMAT_VERSION)
-              + " of palisade that wrote it, or replace this node with an empty one");
+    if (formatOf(row) != FORMAT_VERSION) {
+      throw new StateFormatException(formatOf(row));
     }
   }
 

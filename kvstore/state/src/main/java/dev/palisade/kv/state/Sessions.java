@@ -91,7 +91,8 @@ final class Sessions {
    * acknowledge answers first.
    */
   long roomFor(Session session) {
-    if (totalAnswers < bounds.answers() && totalAnswerBytes < bounds.totalAnswerBytes()) {
+    if (dropsOldest()
+        || (totalAnswers < bounds.answers() && totalAnswerBytes < bounds.totalAnswerBytes())) {
       return session.answerBytes() <= bounds.sessionAnswerBytes() ? Limits.ANSWER_BYTES : -1;
     }
     return session.answers() == 0 ? Limits.SMALL_ANSWER_BYTES : -1;
@@ -105,6 +106,9 @@ final class Sessions {
     count(session, -1);
     session.remember(sequence, outcome);
     count(session, 1);
+    while (dropsOldest() && totalAnswerBytes > bounds.totalAnswerBytes()) {
+      remove(byUse.firstEntry().getValue());
+    }
   }
 
   /** The limit of open sessions. */
@@ -113,11 +117,19 @@ final class Sessions {
   }
 
   boolean isFull() {
-    return byUse.size() >= bounds.sessions();
+    return !dropsOldest() && byUse.size() >= bounds.sessions();
+  }
+
+  /** Only a log of format 2 makes room in this way. */
+  private boolean dropsOldest() {
+    return bounds.rules() == Bounds.Rules.FORMAT_2;
   }
 
   /** Opens a session of this principal for an entry at this index; there must be room. */
   void open(long id, long ttlMillis, long atIndex, String owner) {
+    while (dropsOldest() && byUse.size() >= bounds.sessions()) {
+      remove(byUse.firstEntry().getValue());
+    }
     Invariant.check(
         byUse.size() < bounds.sessions(),
         "S3: a session opens only if there is room: %d of %d",

@@ -66,7 +66,7 @@ final class Transaction {
         }
         // A value that equals one in the request is already counted there; any other counts as
         // read.
-        if (isOrder && !budget.take(version)) {
+        if (isOrder && !budget.takeCompared(version)) {
           comparesTooMuch = true;
           yield false;
         }
