@@ -2,6 +2,7 @@ package dev.palisade.cli;
 
 import dev.palisade.cli.audit.AuditCommand;
 import dev.palisade.cli.auth.AuthCommand;
+import dev.palisade.cli.backup.ConvertCommand;
 import dev.palisade.cli.backup.RecoverCommand;
 import dev.palisade.cli.backup.SnapshotCommand;
 import dev.palisade.cli.base.CommandEnvironment;
@@ -207,6 +208,7 @@ public final class Palisade implements Runnable {
     all.put("debug", DebugCommand::commandLine);
     all.put("snapshot", SnapshotCommand::new);
     all.put("recover", RecoverCommand::new);
+    all.put("convert", ConvertCommand::new);
     all.put("inspect", InspectCommand::new);
     all.put("demo", Palisade::demo);
     all.put("bench", Palisade::bench);

@@ -44,7 +44,8 @@ final class NewCluster {
     }
   }
 
-  private static Membership membership(String text) {
+  /** Reads the value of --members. */
+  static Membership membership(String text) {
     List<NodeId> voters = new ArrayList<>();
     TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
     for (MemberEndpoints member : MemberEndpoints.parseAll(text)) {

@@ -13,6 +13,7 @@ import dev.palisade.client.TimedOutException;
 import dev.palisade.client.UnguardedException;
 import dev.palisade.client.UnknownOutcomeException;
 import dev.palisade.kv.server.NodeFailedException;
+import dev.palisade.kv.state.StateFormatException;
 import dev.palisade.kv.state.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,6 +43,8 @@ public final class Failures {
       case OutOfMemoryError tooLarge -> new CommandFailed(ExitCode.ERROR, Reasons.of(tooLarge));
       case NodeFailedException node ->
           new CommandFailed(ExitCode.ERROR, String.valueOf(node.getMessage()));
+      case StateFormatException format ->
+          new CommandFailed(ExitCode.ERROR, String.valueOf(format.getMessage()));
       case StoreException store -> new CommandFailed(ExitCode.ERROR, Reasons.of(store));
       case RocksDBException rocks -> new CommandFailed(ExitCode.ERROR, Reasons.of(rocks));
       default ->

@@ -153,6 +153,25 @@ public final class LocalCluster {
     return folder;
   }
 
+  /** The data folders of the nodes that have run and were not removed. */
+  public synchronized List<Path> dataFolders() throws IOException {
+    List<Path> folders = new ArrayList<>();
+    for (ClusterFile.Node node : file.there()) {
+      if (launch.hasLog(node.number())) {
+        folders.add(launch.nodeFolder(node.number()).resolve("data"));
+      }
+    }
+    return folders;
+  }
+
+  /** Makes another folder, which has the data of the nodes, that of this cluster. */
+  public synchronized void copyRecordTo(Path other) throws IOException {
+    if (Files.exists(folder.resolve(NodeLaunch.SETTINGS))) {
+      Files.copy(folder.resolve(NodeLaunch.SETTINGS), other.resolve(NodeLaunch.SETTINGS));
+    }
+    file.write(other);
+  }
+
   /** The file that a node's process writes its output to. */
   public Path logFile(int node) {
     return launch.logFile(node);

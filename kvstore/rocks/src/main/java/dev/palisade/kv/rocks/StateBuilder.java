@@ -1,6 +1,10 @@
 package dev.palisade.kv.rocks;
 
+import dev.palisade.kv.state.Format2State;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.Scrub;
+import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.StateFormatException;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.StoreException;
 import dev.palisade.raft.Membership;
@@ -8,6 +12,8 @@ import dev.palisade.raft.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Creates the folder of a state for a new cluster, from a backup or from the database of a
@@ -30,22 +36,65 @@ public final class StateBuilder {
   }
 
   /**
-   * Extracts the state from a backup.
+   * Extracts the state from a backup, and converts it if it has format 2.
    *
    * @return a summary of it; its hash was recomputed from every row
-   * @throws IOException if the disk fails, or the backup is damaged
+   * @throws IOException if the disk fails, or the backup is damaged or has an unknown format
    */
   public StateSummary unpack(BackupFile backup) throws IOException {
     backup.unpack(database);
-    try (RocksStore view = RocksStore.view(database)) {
-      StateSummary found = StateSummary.of(view);
-      SnapshotManifest manifest = backup.header().manifest();
-      requireSame("entry", manifest.snapshot().lastIncluded(), found.applied());
-      requireSame("state hash", manifest.state().hash(), found.stateHash());
-      requireSame("state hash", found.stateHash(), StateSummary.recomputedHash(view));
-      return found;
+    SnapshotManifest manifest = backup.header().manifest();
+    try {
+      Optional<String> oldHash = isOld() ? Optional.of(convert()) : Optional.empty();
+      try (RocksStore view = RocksStore.view(database)) {
+        StateSummary found = StateSummary.of(view);
+        requireSame("entry", manifest.snapshot().lastIncluded(), found.applied());
+        requireSame("state hash", manifest.state().hash(), oldHash.orElse(found.stateHash()));
+        requireSame("state hash", found.stateHash(), StateSummary.recomputedHash(view));
+        return found;
+      }
+    } catch (StateFormatException e) {
+      throw new IOException("the backup is intact, but " + e.getMessage(), e);
     } catch (StoreException | IllegalStateException e) {
       throw new IOException("the backup is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Converts the result of {@link #copy} if it has format 2, and checks every converted row.
+   *
+   * @return whether it had that format
+   * @throws StoreException if it is damaged
+   */
+  public boolean convertIfOld() throws IOException {
+    if (!isOld()) {
+      return false;
+    }
+    convert();
+    try (RocksStore view = RocksStore.view(database)) {
+      String defect = Scrub.defectOf(view);
+      if (defect != null) {
+        throw new StateDamagedException(defect, null);
+      }
+    }
+    return true;
+  }
+
+  private boolean isOld() {
+    return StoredFormat.ofDatabase(database).equals(OptionalInt.of(Format2State.FORMAT));
+  }
+
+  /** Replaces the database; returns the state hash that it had. */
+  private String convert() throws IOException {
+    Path before = folder.resolve("format-2.tmp");
+    DurableFiles.rename(database, before);
+    try (RocksStore view = RocksStore.view(before);
+        RocksStore store = new RocksStore(database)) {
+      Format2State old = Format2State.open(view);
+      old.convertInto(store);
+      return old.stateHash();
+    } finally {
+      DurableFiles.delete(before);
     }
   }
 

@@ -2,6 +2,8 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksState;
+import dev.palisade.kv.rocks.StoredFormat;
+import dev.palisade.kv.state.StateFormatException;
 import dev.palisade.kv.state.StoreException;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.log.LoggedMembership;
@@ -82,6 +84,7 @@ public final class NodeSupervisor {
   public synchronized void start() throws IOException {
     boolean isStarted = false;
     try {
+      requireCurrentFormat();
       openOperatorPort();
       startNode();
       isStarted = true;
@@ -89,6 +92,16 @@ public final class NodeSupervisor {
       if (!isStarted) {
         closeOperatorPort();
       }
+    }
+  }
+
+  /** This comes before anything writes to the node's folder. */
+  private void requireCurrentFormat() {
+    try {
+      StoredFormat.requireCurrent(stateFolder);
+    } catch (StateFormatException e) {
+      throw new NodeFailedException(
+          "cannot use %s, which is unchanged: %s".formatted(config.data(), e.getMessage()), e);
     }
   }
 

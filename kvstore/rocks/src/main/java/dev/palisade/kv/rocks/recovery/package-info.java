@@ -1,5 +1,6 @@
 /**
- * Creates new clusters from a backup, or from the only surviving node.
+ * Creates new clusters from a backup, or from the only surviving node, and converts the folders of
+ * a cluster from an earlier format.
  *
  * <p>May import the state in RocksDB, the log and its files. Start with {@code NewNodeTest}.
  */
