@@ -1,8 +1,10 @@
 package dev.palisade.checker.check;
 
 import dev.palisade.checker.model.Model;
+import dev.palisade.checker.model.Register;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,32 @@ public final class Checks {
    * @param total over all accounts of a bank; null for other checks
    * @param model the object's model, for sequential consistency
    */
-  public record Parameters(@Nullable Long total, Model<?> model) {}
+  public record Parameters(@Nullable Long total, Model<?> model) {
+    public Parameters {
+      // A literal null that was written for the initial value selects this constructor.
+      model = Objects.requireNonNullElseGet(model, () -> new Register(null));
+    }
+
+    /**
+     * Parameters whose model is a register with this initial value.
+     *
+     * @deprecated pass the model
+     */
+    @Deprecated
+    public Parameters(@Nullable Long total, @Nullable Object initialValue) {
+      this(total, new Register(initialValue));
+    }
+
+    /**
+     * The initial value of the model if it is a register; otherwise null.
+     *
+     * @deprecated use {@link #model}
+     */
+    @Deprecated
+    public @Nullable Object initialValue() {
+      return model instanceof Register register ? register.initialValue() : null;
+    }
+  }
 
   /** The check that needs a model. */
   public static final String SEQUENTIAL_CONSISTENCY = "sequential-consistency";
@@ -86,6 +113,16 @@ public final class Checks {
     HistoryCheck check = rule.make.apply(parameters);
     return HistoryCheck.demanding(
         perKey ? HistoryCheck.independent(check, HistoryCheck.Keyless.NOTED) : check, rule.wants);
+  }
+
+  /**
+   * Creates a check that judges all keys together.
+   *
+   * @deprecated use {@link #named(String, Parameters, boolean)}
+   */
+  @Deprecated
+  public static HistoryCheck named(String name, Parameters parameters) {
+    return named(name, parameters, false);
   }
 
   private static HistoryCheck sequential(Parameters of) {

@@ -42,6 +42,11 @@ public record Call(
     return new Call(invokedAt, NEVER, process, f, key, argument, null, Outcome.UNKNOWN);
   }
 
+  /** The same call with another argument. */
+  public Call withArgument(@Nullable Object other) {
+    return new Call(invokedAt, completedAt, process, f, key, other, result, outcome);
+  }
+
   /**
    * Whether this call ended before the other one started, so that it must come first in any order.
    */

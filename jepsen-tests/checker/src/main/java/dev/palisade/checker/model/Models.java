@@ -56,6 +56,16 @@ public final class Models {
      */
     public static final Parameters STANDARD =
         new Parameters(null, NilRead.ABSENT, FailedCas.DROPPED, 1);
+
+    /**
+     * Parameters with which a read of null means that there is no value.
+     *
+     * @deprecated use the constructor that also takes {@code nilRead}
+     */
+    @Deprecated
+    public Parameters(@Nullable Object initialValue, FailedCas failedCas, int permits) {
+      this(initialValue, NilRead.ABSENT, failedCas, permits);
+    }
   }
 
   private record Maker(Function<Parameters, Model<?>> make, Set<Parameter> knows) {

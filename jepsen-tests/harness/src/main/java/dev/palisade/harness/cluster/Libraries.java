@@ -21,6 +21,14 @@ public final class Libraries {
   }
 
   /**
+   * @deprecated renamed to {@link #unavailableReason}
+   */
+  @Deprecated
+  public static Optional<String> whyNotHere(Preload preload) {
+    return unavailableReason(preload);
+  }
+
+  /**
    * The compiled library.
    *
    * @throws ClusterException if it cannot be compiled
