@@ -44,6 +44,7 @@
     <module>kvstore/server</module>
     <module>kvstore/client</module>
     <module>kvstore/client-micrometer</module>
+    <module>kvstore/client-relocation</module>
     <module>kvstore/bom</module>
     <module>kvstore/guards/jdbc</module>
     <module>kvstore/guards/kafka</module>
@@ -332,6 +333,22 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>4.3.0</version>
+      </dependency>
+      <!-- Compares the Java libraries with those of earlier releases; its XML reports are not used. -->
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>0.27.0</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.glassfish.jaxb</groupId>
+            <artifactId>jaxb-runtime</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>jakarta.xml.bind</groupId>
+            <artifactId>jakarta.xml.bind-api</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- The arrows between the rooms, as tests. -->
       <dependency>
@@ -790,45 +807,6 @@
                 <id>documentation</id>
                 <goals>
                   <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Refuses changes that would break users of an earlier version: -Dapi.previous=0.1.0 -->
-    <profile>
-      <id>api</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.23.1</version>
-            <configuration>
-              <skip>${module.internal}</skip>
-              <oldVersion>
-                <dependency>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>${project.artifactId}</artifactId>
-                  <version>${api.previous}</version>
-                  <type>jar</type>
-                </dependency>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <skipHtmlReport>true</skipHtmlReport>
-                <skipXmlReport>true</skipXmlReport>
-                <ignoreMissingClasses>true</ignoreMissingClasses>
-              </parameter>
-            </configuration>
-            <executions>
-              <execution>
-                <id>api</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
                 </goals>
               </execution>
             </executions>

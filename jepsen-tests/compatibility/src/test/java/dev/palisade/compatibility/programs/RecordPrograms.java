@@ -1,0 +1,21 @@
+package dev.palisade.compatibility.programs;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Records what a release offers to programs; {@code scripts/freeze-release} runs it. */
+public final class RecordPrograms {
+  private RecordPrograms() {}
+
+  /** Arguments: BUILT_CHECKOUT OUTPUT_FOLDER SCRATCH_FOLDER. The output folder must not exist. */
+  public static void main(String[] args) throws IOException, InterruptedException {
+    if (args.length != 3) {
+      throw new IllegalArgumentException("expected BUILT_CHECKOUT OUTPUT_FOLDER SCRATCH_FOLDER");
+    }
+    Checkout release = new Checkout(Path.of(args[0]).toAbsolutePath());
+    Path into = Files.createDirectory(Path.of(args[1]));
+    JavaApi.of(release).write(into.resolve("java"));
+    Description.write(release, into, Path.of(args[2]).toAbsolutePath());
+  }
+}
