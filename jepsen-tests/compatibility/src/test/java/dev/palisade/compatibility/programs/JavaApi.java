@@ -87,8 +87,10 @@ record JavaApi(Map<String, Signatures> artifacts) {
         breaks.add(id + ": no longer in the BOM");
         continue;
       }
-      for (JApiClass type :
-          new JarArchiveComparator(options).compare(archive(id, before), archive(id, after))) {
+      // The other classes are on the class paths, and most are unchanged.
+      JApiCmpArchive changedFrom = archive(id, before.affectedBy(after));
+      JApiCmpArchive changedTo = archive(id, after.affectedBy(before));
+      for (JApiClass type : new JarArchiveComparator(options).compare(changedFrom, changedTo)) {
         breaksOf(type, before, after).forEach(each -> breaks.add(id + ": " + each));
       }
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,10 +30,12 @@ class ProgramsIT {
   private static final String BEFORE_THE_PROMISE = "8373886";
 
   @TempDir private static Path described;
+  private static JavaApi libraries = new JavaApi(Map.of());
 
   @BeforeAll
   static void describeToday(@TempDir Path scratch) throws IOException, InterruptedException {
     Description.write(TODAY, described, scratch);
+    libraries = JavaApi.of(TODAY);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -40,7 +43,7 @@ class ProgramsIT {
   void javaProgramsStillLinkAndCompile(String release, @TempDir Path scratch) throws IOException {
     JavaApi earlier = JavaApi.read(programs(release).resolve("java"));
     assertThat(earlier.artifacts()).isNotEmpty();
-    assertBreaksNothing(release, "java", earlier.breaksIn(JavaApi.of(TODAY), scratch));
+    assertBreaksNothing(release, "java", earlier.breaksIn(libraries, scratch));
   }
 
   @ParameterizedTest(name = "{0}: {1}")

@@ -23,6 +23,7 @@ import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -115,6 +117,25 @@ final class Signatures {
     return bytes.toByteArray();
   }
 
+  /** The classes that differ in another version or are missing there, and their subtypes. */
+  Signatures affectedBy(Signatures other) {
+    SortedMap<String, byte[]> affected = new TreeMap<>(classes);
+    affected.keySet().removeIf(type -> isSameIn(other, type));
+    return new Signatures(affected);
+  }
+
+  private boolean isSameIn(Signatures other, String type) {
+    return Arrays.equals(classes.get(type), other.classes.get(type))
+        && find(type).stream()
+            .flatMap(Signatures::supertypes)
+            .allMatch(parent -> isSameIn(other, parent));
+  }
+
+  private static Stream<String> supertypes(ClassModel model) {
+    return Stream.concat(model.superclass().stream(), model.interfaces().stream())
+        .map(ClassEntry::asInternalName);
+  }
+
   /** The class with this name, which may contain dots or slashes. */
   Optional<ClassModel> find(String type) {
     return Optional.ofNullable(classes.get(type.replace('.', '/'))).map(FORMAT::parse);
@@ -143,10 +164,7 @@ final class Signatures {
     }
     ClassModel model = found.get();
     kept.put(type, FORMAT.transformClass(model, (into, part) -> copy(model, part, into)));
-    model.superclass().ifPresent(parent -> keep(parent.asInternalName(), kept));
-    for (ClassEntry parent : model.interfaces()) {
-      keep(parent.asInternalName(), kept);
-    }
+    supertypes(model).forEach(parent -> keep(parent, kept));
   }
 
   private static void copy(ClassModel model, ClassElement part, ClassBuilder into) {
