@@ -1,0 +1,32 @@
+package dev.palisade.compatibility.stored;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+
+/** The ports of a node on the loopback address. */
+record Address(int node, int peerPort, int clientPort) {
+  static final String HOST = "127.0.0.1";
+
+  /** Two ports that are free now. */
+  static Address free(int node) throws IOException {
+    InetAddress loopback = InetAddress.ofLiteral(HOST);
+    try (ServerSocket peers = new ServerSocket(0, 1, loopback);
+        ServerSocket clients = new ServerSocket(0, 1, loopback)) {
+      return new Address(node, peers.getLocalPort(), clients.getLocalPort());
+    }
+  }
+
+  String peers() {
+    return HOST + ":" + peerPort;
+  }
+
+  String clients() {
+    return HOST + ":" + clientPort;
+  }
+
+  /** As in the setting {@code members}. */
+  String member() {
+    return node + "=" + peers() + "," + clients();
+  }
+}

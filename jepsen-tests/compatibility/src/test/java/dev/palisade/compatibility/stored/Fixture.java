@@ -1,0 +1,113 @@
+package dev.palisade.compatibility.stored;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/** The folder {@code released/VERSION/stored} of one release. */
+record Fixture(Path folder) {
+  /** The files that a user of the release keeps. */
+  static final String FILES = "files.zip";
+
+  /** The descriptor of the release's {@code kv.proto}. */
+  static final String SCHEMA = "kv.descriptor";
+
+  /** The {@link RecordedLog} of a cluster from its start to its backup. */
+  static final String FIRST_LOG = "first-cluster.log.gz";
+
+  /** The same for the cluster that was restored from that backup, and left the data folder. */
+  static final String RESTORED_LOG = "restored-cluster.log.gz";
+
+  /** The script of the {@link GeneratedLog}s. */
+  static final String LIMITS = "limits.script";
+
+  static final String LIMITS_RESULTS = "limits.results";
+
+  /** The {@link Internals#kinds} of the release. */
+  static final String KINDS = "kinds.txt";
+
+  /** The {@link Internals#localCluster} of the release. */
+  static final String LOCAL_CLUSTER = "local-cluster.txt";
+
+  /** The {@link Report}s of the commands that read files. */
+  static final String REPORTS = "reports.jsonl.gz";
+
+  /** The fixtures of all releases, the oldest first. */
+  static List<Fixture> all() throws IOException {
+    try (Stream<Path> releases = Files.list(Path.of("released").toAbsolutePath())) {
+      return releases
+          .map(release -> new Fixture(release.resolve("stored")))
+          .filter(fixture -> Files.isDirectory(fixture.folder))
+          .sorted(Comparator.comparing(Fixture::versionNumbers, Arrays::compare))
+          .toList();
+    }
+  }
+
+  private int[] versionNumbers() {
+    return Arrays.stream(toString().split("\\D+")).mapToInt(Integer::parseInt).toArray();
+  }
+
+  List<String> read(String name) throws IOException {
+    try (InputStream file = Files.newInputStream(folder.resolve(name));
+        InputStream in = name.endsWith(".gz") ? new GZIPInputStream(file) : file) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    }
+  }
+
+  void write(String name, List<String> lines) throws IOException {
+    try (OutputStream file = Files.newOutputStream(folder.resolve(name));
+        OutputStream out = name.endsWith(".gz") ? new GZIPOutputStream(file) : file) {
+      out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Creates a copy of the user's files in this folder. */
+  void unpack(Path target) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve(FILES)))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path path = target.resolve(entry.getName());
+        if (entry.isDirectory()) {
+          Files.createDirectories(path);
+        } else {
+          Files.copy(zip, path);
+        }
+      }
+    }
+  }
+
+  /** Freezes the contents of this folder as the user's files. */
+  void pack(Path source) throws IOException {
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(folder.resolve(FILES)));
+        Stream<Path> paths = Files.walk(source)) {
+      zip.setLevel(Deflater.BEST_COMPRESSION);
+      for (Path path : paths.sorted().toList()) {
+        String name = source.relativize(path).toString();
+        if (Files.isRegularFile(path)) {
+          zip.putNextEntry(new ZipEntry(name));
+          Files.copy(path, zip);
+        } else if (!name.isEmpty()) {
+          zip.putNextEntry(new ZipEntry(name + "/"));
+        }
+      }
+    }
+  }
+
+  /** The version of the release. */
+  @Override
+  public String toString() {
+    return String.valueOf(folder.getName(folder.getNameCount() - 2));
+  }
+}

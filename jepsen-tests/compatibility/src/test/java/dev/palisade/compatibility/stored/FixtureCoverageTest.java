@@ -1,0 +1,102 @@
+package dev.palisade.compatibility.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The fixtures of the newest release contain everything that this release could store, by the lists
+ * in its own code. If a test fails for a new release, extend {@code round.script} and record it
+ * again before you commit it.
+ */
+class FixtureCoverageTest {
+  /**
+   * Outcome 16, a compacted revision, answers only reads: no entry has it. The leader refuses an
+   * unknown caller (reason 0) before it writes an entry, unless the credential is revoked just
+   * between the two, which the recorder cannot arrange; the generated log "callers" has such
+   * entries.
+   */
+  private static final Set<String> NOT_IN_A_REAL_RUN = Set.of("outcome 16", "denied for reason 0");
+
+  /** Rows that the code has in no list. Meta row 2 is reserved; no release writes it. */
+  private static final List<String> OTHER_ROWS =
+      List.of(
+          "meta row 0",
+          "meta row 1",
+          "meta row 3",
+          "live version",
+          "tombstone",
+          "head of a session",
+          "kept answers",
+          "place that holds",
+          "place that waits",
+          "row of access of kind 0",
+          "row of access of kind 1",
+          "row of access of kind 2");
+
+  @Test
+  void theLogsHaveEveryKindOfEntryOutcomeAndRowThatARealRunCanProduce() throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    RecordedLog log = RecordedLog.parse(newest.read(Fixture.RESTORED_LOG));
+
+    Set<String> found = Coverage.of(log.lastRows());
+    log.steps().forEach(step -> found.addAll(Coverage.of(step)));
+    RecordedLog.parse(newest.read(Fixture.FIRST_LOG))
+        .steps()
+        .forEach(step -> found.addAll(Coverage.of(step)));
+
+    Set<String> expected = new TreeSet<>(newest.read(Fixture.KINDS));
+    expected.addAll(OTHER_ROWS);
+    expected.removeAll(NOT_IN_A_REAL_RUN);
+    assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @Test
+  void everyCommandAlsoComesAfterTheLastFlush() throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    long flushedIndex =
+        newest.read(Fixture.REPORTS).stream()
+            .map(Report::parse)
+            .filter(report -> report.command().startsWith("inspect state"))
+            .mapToLong(report -> Long.parseLong(report.values().get("/0/applied_index")))
+            .findFirst()
+            .orElseThrow();
+
+    Set<String> found = new TreeSet<>();
+    RecordedLog.parse(newest.read(Fixture.RESTORED_LOG)).steps().stream()
+        .filter(step -> step.entry().index() > flushedIndex)
+        .forEach(step -> found.addAll(Coverage.of(step)));
+
+    assertThat(found)
+        .containsAll(
+            newest.read(Fixture.KINDS).stream()
+                .filter(kind -> kind.startsWith("command"))
+                .toList());
+  }
+
+  @Test
+  void theRestoredLogStartsFromTheRowThatBeginsAnEpoch() throws IOException {
+    RecordedLog log = RecordedLog.parse(Fixture.all().getLast().read(Fixture.RESTORED_LOG));
+
+    assertThat(Coverage.of(log.firstRows())).contains("meta row 4");
+  }
+
+  @Test
+  void aGeneratedLogDeniesAnUnknownCaller() throws IOException {
+    List<String> results = Fixture.all().getLast().read(Fixture.LIMITS_RESULTS);
+
+    // Version 1, outcome 41, reason 0.
+    assertThat(results).anyMatch(result -> result.contains("last \"\\001)\\000"));
+  }
+
+  @Test
+  void todaysCodeKnowsEveryKindOfEveryRelease() throws IOException {
+    for (Fixture release : Fixture.all()) {
+      assertThat(Internals.kinds()).containsAll(release.read(Fixture.KINDS));
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.palisade.compatibility.stored;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The {@code palisade} command of a built checkout, as real processes.
+ *
+ * @param folder in which they run; relative paths start here
+ */
+record Program(Path checkout, Path folder) {
+  private static final long MOST_SECONDS = 300;
+
+  /** How a command ended. */
+  record Ended(int exitCode, String out, String err) {}
+
+  /** Runs a command, given as words with spaces between them. */
+  Ended run(String command) throws IOException, InterruptedException {
+    Path out = Files.createTempFile("palisade", ".out");
+    Path err = Files.createTempFile("palisade", ".err");
+    Process process =
+        builder(command).redirectOutput(out.toFile()).redirectError(err.toFile()).start();
+    try {
+      if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS)) {
+        throw new IOException("'%s' did not end within %d s".formatted(command, MOST_SECONDS));
+      }
+      return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+    } finally {
+      process.destroyForcibly();
+      Files.delete(out);
+      Files.delete(err);
+    }
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  String require(String command) throws IOException, InterruptedException {
+    Ended ended = run(command);
+    if (ended.exitCode() != 0) {
+      throw new IOException("'%s' failed: %s".formatted(command, ended));
+    }
+    return ended.out();
+  }
+
+  ProcessBuilder builder(String command) {
+    List<String> words = new ArrayList<>(List.of(checkout.resolve("scripts/palisade").toString()));
+    words.addAll(List.of(command.split(" ")));
+    ProcessBuilder builder = new ProcessBuilder(words).directory(folder.toFile());
+    // A setting in the environment would win over the settings file.
+    builder.environment().keySet().removeIf(name -> name.matches("PALISADE_(?!JVM$).*"));
+    builder.environment().put("PALISADE_BUILD", "never");
+    builder.environment().put("PALISADE_JAVA", System.getProperty("java.home"));
+    return builder;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.palisade.compatibility.stored;
+
+/** The frozen files from which a node can start. */
+enum Source {
+  DATA_FOLDER("data-folder", ""),
+  BACKUP("backup", "backup"),
+
+  /** Its node also uses the frozen certificates. */
+  ENCRYPTED_BACKUP("encrypted-backup", "backup.encrypted --key-file backup.key");
+
+  private final String label;
+  private final String backupArguments;
+
+  Source(String label, String backupArguments) {
+    this.label = label;
+    this.backupArguments = backupArguments;
+  }
+
+  /**
+   * The file with the release's answers. Its first line is the last frozen timestamp. Every other
+   * line has a login, a question and the answer, with tabs between them.
+   */
+  String answersFile() {
+    return label + ".answers.gz";
+  }
+
+  /** What names the backup for the {@code snapshot} commands. */
+  String backupArguments() {
+    return backupArguments;
+  }
+}

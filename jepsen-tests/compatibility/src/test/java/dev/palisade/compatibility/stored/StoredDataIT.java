@@ -1,0 +1,100 @@
+package dev.palisade.compatibility.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Today's program opens the files of every release, and answers as that release did. */
+class StoredDataIT {
+  private static final String RELEASES = "dev.palisade.compatibility.stored.Fixture#all";
+
+  private final Path folder;
+  private final Program today;
+
+  StoredDataIT(@TempDir Path folder) {
+    this.folder = folder;
+    today = new Program(Path.of("../..").toAbsolutePath().normalize(), folder);
+  }
+
+  static List<Arguments> sources() throws IOException {
+    List<Arguments> sources = new ArrayList<>();
+    for (Fixture release : Fixture.all()) {
+      for (Source source : Source.values()) {
+        sources.add(Arguments.of(release, source));
+      }
+    }
+    return sources;
+  }
+
+  @ParameterizedTest(name = "{0}: {1}")
+  @MethodSource("sources")
+  void aNodeStartsFromTheFilesAndGivesTheRecordedAnswers(Fixture release, Source source)
+      throws Exception {
+    List<String> lines = release.read(source.answersFile());
+
+    try (OpenedCopy node =
+        OpenedCopy.of(today, release, source, Long.parseLong(lines.getFirst()))) {
+      for (String line : lines.subList(1, lines.size())) {
+        String[] recorded = line.split("\t", 3);
+        assertThat(node.answer(recorded[0], recorded[1]))
+            .as("%s of release %s, asked by %s: %s", source, release, recorded[0], recorded[1])
+            .isEqualTo(recorded[2]);
+      }
+    }
+
+    if (source == Source.DATA_FOLDER) {
+      assertThat(today.run("audit verify data/audit"))
+          .as("the node continues the chain of the old audit log")
+          .returns(0, Program.Ended::exitCode);
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource(RELEASES)
+  void commandsReportTheSameAboutLogStateBackupsAuditLogAndHistory(Fixture release)
+      throws Exception {
+    release.unpack(folder);
+
+    for (String line : release.read(Fixture.REPORTS)) {
+      Report then = Report.parse(line);
+      Report now = Report.of(today, then.command());
+
+      Map<String, String> values = now.values();
+      then.values()
+          .forEach(
+              (path, value) ->
+                  assertThat(values.get(path))
+                      .as("%s of '%s' on release %s", path, then.command(), release)
+                      .isEqualTo(value));
+      assertThat(now.exitCode()).as("exit code of '%s'", then.command()).isEqualTo(then.exitCode());
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource(RELEASES)
+  void theOldAuthorityRenewsItsCertificates(Fixture release) throws Exception {
+    release.unpack(folder);
+    CertificateDates.lift(folder.resolve("certs"));
+
+    String renewed = today.require("certs rotate --dir .");
+
+    assertThat(renewed).contains("node-1", "client-worker-1", "client-visitor");
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource(RELEASES)
+  void theFileOfALocalClusterNamesTheSameNodes(Fixture release) throws IOException {
+    release.unpack(folder);
+
+    assertThat(Internals.localCluster(folder.resolve("local")))
+        .isEqualTo(release.read(Fixture.LOCAL_CLUSTER));
+  }
+}
