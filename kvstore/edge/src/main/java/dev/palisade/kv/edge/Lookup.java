@@ -16,6 +16,7 @@ import java.util.List;
 /** A read of keys or fences. A range is read on another thread than the applying one. */
 final class Lookup extends Reading {
   private final WireQueries.Lookup lookup;
+  private final boolean needsWholeList;
 
   Lookup(
       Operation operation,
@@ -25,6 +26,7 @@ final class Lookup extends Reading {
       EdgeParts parts) {
     super(operation, deadlineNanos, reply, parts);
     this.lookup = lookup;
+    needsWholeList = EarlyRequests.needsWholeList(operation, reply);
   }
 
   @Override
@@ -91,6 +93,10 @@ final class Lookup extends Reading {
 
   /** Most answers are short. Whether one is long shows only when it is there. */
   private void read(Query.Answer found) {
+    if (needsWholeList && found instanceof Query.Answer.FencesListed page && page.more()) {
+      end(EarlyRequests.listTooLong());
+      return;
+    }
     if (!claim()) {
       return;
     }

@@ -39,7 +39,7 @@ final class Operations {
     for (Operation operation : operations) {
       parts.counts().arrived(operation.getRequestCase());
       try {
-        take(operation, batch);
+        take(EarlyRequests.translate(operation), batch);
       } catch (IllegalArgumentException e) {
         refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), reply);
       }
@@ -110,6 +110,10 @@ final class Operations {
     }
     if (!parts.leadership().isHere()) {
       refuse(operation, parts.leadership().refusal(batch.nowNanos()), batch.reply());
+      return;
+    }
+    if (EarlyRequests.isAmbiguousPut(operation)) {
+      refuse(operation, EarlyRequests.ambiguousPut(), batch.reply());
       return;
     }
     Error noRoom = parts.space().refusal(request.command());
