@@ -164,10 +164,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /** The links to a node; null if there are none and none may be opened. */
+  /** The links to a node; null if there are none and none may be opened, or it is refused. */
   private @Nullable PeerLinks linked(NodeId to) {
     PeerLinks peer = peers.get(to);
-    return peer == null ? openToStranger(to) : peer;
+    return peer == null ? openToStranger(to) : peer.isEarly() ? null : peer;
   }
 
   private synchronized @Nullable PeerLinks openToStranger(NodeId node) {
@@ -208,7 +208,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     PeerService.StreamHooks hooks =
         new PeerService.StreamHooks(
             this::greeted, this::heard, this::received, inbound, this::isWanted);
-    PeerService service = new PeerService(identity, hooks, listener);
+    PeerService service = new PeerService(identity, hooks, this::isEarly, listener);
     return ServerInterceptors.intercept(
         ServerInterceptors.useInputStreamMessages(service.bindService()),
         new PeerGuard(),
@@ -245,6 +245,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private @Nullable InetSocketAddress addressOf(NodeId node) {
     PeerLinks peer = peers.get(node);
     return peer == null ? null : peer.address();
+  }
+
+  boolean isEarly(NodeId node) {
+    PeerLinks peer = peers.get(node);
+    return peer != null && peer.isEarly();
   }
 
   private synchronized boolean isWanted(NodeId node) {

@@ -68,6 +68,7 @@ final class PeerLink {
   private final AtomicLong dropped = new AtomicLong();
   private final LinkAttempts attempts = new LinkAttempts();
   private final RoundTrips roundTrips = new RoundTrips();
+  private final EarlyPeer early;
 
   /** Null while there is no stream with a greeting. */
   private @Nullable ClientCallStreamObserver<PeerFrame> open;
@@ -89,6 +90,7 @@ final class PeerLink {
     this.kind = kind;
     this.channel = channel;
     this.shared = shared;
+    early = new EarlyPeer(peer);
   }
 
   synchronized void connect() {
@@ -160,6 +162,10 @@ final class PeerLink {
     return attempts.errors();
   }
 
+  boolean isToEarlyPeer() {
+    return early.isEarly();
+  }
+
   synchronized int waiting() {
     return waiting.size();
   }
@@ -173,8 +179,8 @@ final class PeerLink {
 
   /** Sends this at once, or drops it if the stream accepts nothing now. */
   synchronized void send(PeerFrame frame) {
-    if (open != null && open.isReady()) {
-      write(open, frame);
+    if (open != null && open.isReady() && write(open, frame) && frame.hasBeat()) {
+      early.beatWasSent();
     }
   }
 
@@ -359,6 +365,7 @@ final class PeerLink {
     public void onError(Throwable error) {
       cause = LinkAttempts.causeOf(error);
       Status status = Status.fromThrowable(error);
+      early.streamEnded(status);
       String description = status.getDescription();
       broke(this, description == null ? status.getCode().toString() : description);
     }

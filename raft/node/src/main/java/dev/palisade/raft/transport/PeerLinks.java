@@ -36,6 +36,11 @@ record PeerLinks(
     return new LinkErrors(entries.count() + heartbeats.count(), worse.cause());
   }
 
+  /** Whether the peer runs a program from before 0.1.0; see {@link EarlyPeer}. */
+  boolean isEarly() {
+    return heartbeat.isToEarlyPeer();
+  }
+
   void connect() {
     replicate.connect();
     heartbeat.connect();

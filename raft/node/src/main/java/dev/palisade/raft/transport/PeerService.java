@@ -27,6 +27,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
   private final LinkIdentity identity;
   private final StreamHooks door;
+  private final Predicate<NodeId> isEarly;
   private final PeerListener listener;
   private final LogLimiter malformed = new LogLimiter();
   private final LogLimiter refused = new LogLimiter();
@@ -53,9 +54,11 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       InboundStreams streams,
       Predicate<NodeId> isMember) {}
 
-  PeerService(LinkIdentity identity, StreamHooks door, PeerListener listener) {
+  PeerService(
+      LinkIdentity identity, StreamHooks door, Predicate<NodeId> isEarly, PeerListener listener) {
     this.identity = identity;
     this.door = door;
+    this.isEarly = isEarly;
     this.listener = listener;
   }
 
@@ -110,7 +113,11 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
   private @Nullable String defectOf(Hello hello) {
     String defect = identity.defectOf(hello);
-    return defect == null ? CertifiedPeer.defectOf(hello) : defect;
+    if (defect != null) {
+      return defect;
+    }
+    NodeId peer = new NodeId(hello.getFrom());
+    return isEarly.test(peer) ? EarlyPeer.refusalOf(peer) : CertifiedPeer.defectOf(hello);
   }
 
   /** One stream of a peer. gRPC uses one thread at a time for it. */
@@ -135,6 +142,10 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       NodeId peer = from;
       if (peer == null) {
         greet(frame);
+        return;
+      }
+      if (isEarly.test(peer)) {
+        close(Status.FAILED_PRECONDITION.withDescription(EarlyPeer.refusalOf(peer)));
         return;
       }
       door.received().accept(peer, frame.getSerializedSize());

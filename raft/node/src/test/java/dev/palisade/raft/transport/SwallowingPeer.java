@@ -5,6 +5,7 @@ import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.NodeId;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -18,6 +19,9 @@ final class SwallowingPeer extends PeerGrpc.PeerImplBase implements AutoCloseabl
   private final AtomicInteger heartbeatStreams = new AtomicInteger();
   private final AtomicInteger openStreams = new AtomicInteger();
   private final AtomicInteger heartbeats = new AtomicInteger();
+
+  /** If not, it answers a beat as the program from before 0.1.0 does. */
+  volatile boolean knowsBeats = true;
 
   private SwallowingPeer(Hello hello) throws IOException {
     this.hello = hello;
@@ -72,12 +76,20 @@ final class SwallowingPeer extends PeerGrpc.PeerImplBase implements AutoCloseabl
   private StreamObserver<PeerFrame> swallow(StreamObserver<PeerFrame> answers) {
     openStreams.incrementAndGet();
     return new StreamObserver<>() {
+      private boolean isClosed;
+
       @Override
       public void onNext(PeerFrame frame) {
         if (frame.hasHello()) {
           answers.onNext(PeerFrame.newBuilder().setHello(hello).build());
         } else if (frame.hasHeartbeat()) {
           heartbeats.incrementAndGet();
+        } else if (frame.hasBeat() && !knowsBeats && !isClosed) {
+          isClosed = true;
+          answers.onError(
+              Status.DATA_LOSS
+                  .withDescription("a frame without a message: BODY_NOT_SET")
+                  .asRuntimeException());
         }
       }
 
