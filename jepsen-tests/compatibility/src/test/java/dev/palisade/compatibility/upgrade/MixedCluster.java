@@ -1,0 +1,88 @@
+package dev.palisade.compatibility.upgrade;
+
+import dev.palisade.cli.local.LocalCluster;
+import dev.palisade.cli.local.TemporaryCluster;
+import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeClientBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** A temporary cluster of real processes, in which each node may run another program. */
+final class MixedCluster implements AutoCloseable {
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** The system property with the folder from which a local cluster starts its nodes. */
+  private static final String HOME = "palisade.home";
+
+  /** Today's program. */
+  static final Path TODAY = Path.of(System.getProperty(HOME)).toAbsolutePath();
+
+  private static final int SHOWN_LINES = 40;
+
+  private final TemporaryCluster temporary;
+  private final LocalCluster cluster;
+
+  /** Starts no node yet. */
+  MixedCluster(int nodes) throws IOException {
+    temporary = TemporaryCluster.create(nodes);
+    temporary.configure("compare-states-seconds=1", "keep-revisions=0");
+    cluster = temporary.cluster();
+  }
+
+  /** Starts all nodes with one program, and waits for a leader. */
+  void startAll(Path home) throws IOException, InterruptedException {
+    for (int node = 1; node <= endpoints().size(); node++) {
+      start(node, home);
+    }
+    LocalClusterStart.awaitLeader(cluster, PATIENCE);
+  }
+
+  void start(int node, Path home) throws IOException {
+    System.setProperty(HOME, home.toString());
+    try {
+      if (!cluster.start(node)) {
+        throw new IllegalStateException("node " + node + " is still running");
+      }
+    } finally {
+      System.setProperty(HOME, TODAY.toString());
+    }
+  }
+
+  LocalCluster processes() {
+    return cluster;
+  }
+
+  List<String> endpoints() {
+    return cluster.file().clientEndpoints();
+  }
+
+  String endpoint(int node) {
+    return cluster.file().node(node).clientEndpoint();
+  }
+
+  PalisadeClientBuilder client() {
+    return PalisadeClient.builder().endpoints(endpoints()).timeout(PATIENCE).sessionTtl(PATIENCE);
+  }
+
+  /** The end of each node's log; the files go with the cluster. */
+  String logs() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int node = 1; node <= endpoints().size(); node++) {
+      List<String> lines = Files.readAllLines(cluster.logFile(node));
+      text.append("\nnode ").append(node).append(":\n");
+      lines.stream()
+          .skip(Math.max(0, lines.size() - SHOWN_LINES))
+          .forEach(line -> text.append(line).append('\n'));
+    }
+    return text.toString();
+  }
+
+  @Override
+  public void close() {
+    temporary.close();
+  }
+}
