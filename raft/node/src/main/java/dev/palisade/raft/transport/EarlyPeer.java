@@ -2,8 +2,6 @@ package dev.palisade.raft.transport;
 
 import dev.palisade.raft.NodeId;
 import io.grpc.Status;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether a peer runs a program from before 0.1.0. Such a program applies entries by other rules
@@ -13,22 +11,14 @@ import org.slf4j.LoggerFactory;
  * the first one. Until then, for a fraction of a second, it is served like any peer. Thread-safe.
  */
 final class EarlyPeer {
-  private static final Logger LOG = LoggerFactory.getLogger(EarlyPeer.class);
-
   /** How that program answers a frame that it does not know. On the wire: never reword. */
   private static final String UNKNOWN_FRAME = "a frame without a message: BODY_NOT_SET";
 
   /** A peer that takes this many beats without that answer runs another program now. */
-  static final int BEATS_TO_TRUST = 25;
-
-  private final NodeId peer;
+  private static final int BEATS_TO_TRUST = 25;
 
   /** 0 while nothing says that it is early. */
   private volatile int beatsUntilTrusted;
-
-  EarlyPeer(NodeId peer) {
-    this.peer = peer;
-  }
 
   /** Why a peer is refused, for the logs of both nodes. */
   static String refusalOf(NodeId peer) {
@@ -47,13 +37,9 @@ final class EarlyPeer {
 
   /** The stream that carries the beats ended with an error. */
   synchronized void streamEnded(Status status) {
-    if (status.getCode() != Status.Code.DATA_LOSS
-        || !UNKNOWN_FRAME.equals(status.getDescription())) {
-      return;
+    if (status.getCode() == Status.Code.DATA_LOSS
+        && UNKNOWN_FRAME.equals(status.getDescription())) {
+      beatsUntilTrusted = BEATS_TO_TRUST;
     }
-    if (!isEarly()) {
-      LOG.error("refusing a peer: {}", refusalOf(peer));
-    }
-    beatsUntilTrusted = BEATS_TO_TRUST;
   }
 }

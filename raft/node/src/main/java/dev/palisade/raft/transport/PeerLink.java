@@ -68,7 +68,7 @@ final class PeerLink {
   private final AtomicLong dropped = new AtomicLong();
   private final LinkAttempts attempts = new LinkAttempts();
   private final RoundTrips roundTrips = new RoundTrips();
-  private final EarlyPeer early;
+  private final EarlyPeer early = new EarlyPeer();
 
   /** Null while there is no stream with a greeting. */
   private @Nullable ClientCallStreamObserver<PeerFrame> open;
@@ -90,7 +90,6 @@ final class PeerLink {
     this.kind = kind;
     this.channel = channel;
     this.shared = shared;
-    early = new EarlyPeer(peer);
   }
 
   synchronized void connect() {
