@@ -137,13 +137,24 @@ public final class RocksStore implements Store {
     return values;
   }
 
+  /**
+   * RocksJava returns null for a key that it failed to read, as for one that does not exist. So a
+   * single read, which does report failures, confirms each null.
+   */
   private List<byte @Nullable []> readAll(List<byte[]> keys) {
+    List<byte @Nullable []> values;
     try {
       // A copy, because the type of RocksDB's list does not allow nulls although it has some.
-      return keys.isEmpty() ? List.of() : new ArrayList<>(db.multiGetAsList(keys));
+      values = keys.isEmpty() ? List.of() : new ArrayList<>(db.multiGetAsList(keys));
     } catch (RocksDBException failure) {
       throw failed("read", failure);
     }
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i) == null) {
+        values.set(i, read(keys.get(i), null));
+      }
+    }
+    return values;
   }
 
   @Override
