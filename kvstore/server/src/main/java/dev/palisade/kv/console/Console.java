@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the console below {@code /console/}. Thread-safe. */
@@ -18,6 +19,12 @@ public final class Console implements Pages, AutoCloseable {
 
   private static final String CLOSED =
       "this cluster needs certificates: open the console with 'palisade console', or sign in";
+
+  /**
+   * The console calls with this node's certificate, and only a login that arrives replaces that
+   * identity. gRPC drops a header with other characters.
+   */
+  private static final Pattern LOGIN = Pattern.compile("(Bearer|Basic) +[!-~][ -~]*");
 
   /** The port closes every answer after 30 seconds; the browser continues with another one. */
   private static final long FEED_NANOS = TimeUnit.SECONDS.toNanos(25);
@@ -92,13 +99,15 @@ public final class Console implements Pages, AutoCloseable {
   /** Shows each user what that user may see. */
   private void sendData(Exchange exchange, String name) throws IOException {
     String login = exchange.header("Authorization");
-    boolean isOpen = login != null || access.isOpenTo(exchange);
+    boolean isLetIn = access.isOpenTo(exchange);
+    boolean mayAsk = login == null ? isLetIn : LOGIN.matcher(login).matches();
     if (name.equals("api/who")) {
-      String who = isOpen ? views.who(login == null ? "" : login) : Wire.closed(CLOSED);
+      String who = mayAsk ? views.who(login == null ? "" : login, isLetIn) : Wire.closed(CLOSED);
       send(exchange, 200, "application/json", utf8(who));
       return;
     }
-    @Nullable View view = !isOpen ? null : login == null ? views.ofNode() : views.of(login);
+    @Nullable View view =
+        !mayAsk ? null : login == null ? views.ofNode() : views.of(login, isLetIn);
     if (view == null) {
       send(exchange, 403, "text/plain; charset=utf-8", utf8(CLOSED + "\n"));
     } else if (name.equals("feed")) {

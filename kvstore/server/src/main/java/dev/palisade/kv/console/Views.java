@@ -29,6 +29,9 @@ final class Views implements AutoCloseable {
   private static final long ANSWER_MILLIS = 10_000;
   private static final String UNKNOWN =
       "no principal of this cluster has this token or password; 'palisade auth list' shows them";
+  private static final String NO_ROLES =
+      "this cluster does not enforce roles, so a login is not enough; open the console with"
+          + " 'palisade console'";
 
   /** Strangers may guess passwords here; so many that others could not log in are not checked. */
   private static final int MOST_CHECKS = 4;
@@ -39,6 +42,9 @@ final class Views implements AutoCloseable {
   private final Semaphore checks = new Semaphore(MOST_CHECKS);
   private final View ofNode;
   private final Map<String, View> byLogin = new TreeMap<>();
+
+  /** Whether roles were enforced when the cluster last answered. */
+  private volatile boolean wasEnforced;
 
   Views(String self, Function<String, ManagedChannel> connect) {
     this.self = self;
@@ -52,18 +58,32 @@ final class Views implements AutoCloseable {
     return ofNode;
   }
 
-  /** The view of the principal with this login; null if there is none, or too many users look. */
-  @Nullable View of(String login) {
+  /**
+   * The view of the principal with this login; null if there is none, or too many users look.
+   *
+   * @param isLetIn whether the user may see data without a login
+   */
+  @Nullable View of(String login, boolean isLetIn) {
     try {
-      return ask(login).getPrincipal().isEmpty() ? null : opened(login);
+      WhoResponse who = ask(login);
+      wasEnforced = who.getEnforced();
+      return who.getPrincipal().isEmpty() || !isEnough(who, isLetIn) ? null : opened(login);
     } catch (StatusRuntimeException refused) {
-      return Wire.isDenied(refused) ? null : known(login);
+      return Wire.isDenied(refused) ? null : known(login, isLetIn);
     }
   }
 
+  /**
+   * Without roles, the cluster lets this node's certificate do everything, whatever login comes
+   * with it. So a login alone opens nothing then, as on the port for clients.
+   */
+  private static boolean isEnough(WhoResponse who, boolean isLetIn) {
+    return isLetIn || who.getEnforced();
+  }
+
   /** Users who have signed in continue to see the cluster while it has no leader to ask. */
-  private synchronized @Nullable View known(String login) {
-    return byLogin.get(login);
+  private synchronized @Nullable View known(String login, boolean isLetIn) {
+    return isLetIn || wasEnforced ? byLogin.get(login) : null;
   }
 
   private synchronized @Nullable View opened(String login) {
@@ -86,12 +106,16 @@ final class Views implements AutoCloseable {
    * The principal of a login, and whether roles are enforced, as JSON.
    *
    * @param login empty for a user who has not signed in
+   * @param isLetIn whether the user may see data without a login
    */
-  String who(String login) {
+  String who(String login, boolean isLetIn) {
     try {
       WhoResponse who = ask(login);
       if (login.isEmpty()) {
         return Wire.json(WhoResponse.newBuilder().setEnforced(who.getEnforced()));
+      }
+      if (!isEnough(who, isLetIn)) {
+        return Wire.closed(NO_ROLES);
       }
       return who.getPrincipal().isEmpty() ? Wire.closed(UNKNOWN) : Wire.json(who);
     } catch (StatusRuntimeException refused) {
