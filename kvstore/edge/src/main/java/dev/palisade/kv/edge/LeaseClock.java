@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 
 /**
  * On the leader, measures the time of all leases and decides which ones end. The decision is a log
@@ -71,9 +70,6 @@ final class LeaseClock {
 
     /** An entry about this lease is in flight. */
     boolean isDecided;
-
-    /** By the newest roles, its principal no longer has a right to it. */
-    boolean isRevoked;
 
     Timer(long lease) {
       this.lease = lease;
@@ -143,27 +139,6 @@ final class LeaseClock {
         follow(timer, lease, nowNanos);
       }
     }
-  }
-
-  /** Ends at once the leases of principals that may no longer have any. */
-  void endRevoked(Ownership state, Predicate<String> mayHave, long leadingTerm, long nowNanos) {
-    if (leadingTerm > term) {
-      begin(leadingTerm);
-    }
-    learn(state, nowNanos);
-    List<Timer> revoked = new ArrayList<>();
-    for (Timer timer : timers.values()) {
-      String owner = state.ownerOf(timer.lease);
-      boolean hasLostIt = owner != null && !owner.isEmpty() && !mayHave.test(owner);
-      timer.deadlineNanos = hasLostIt ? nowNanos : timer.deadlineNanos;
-      timer.isRevoked = hasLostIt && !timer.isDecided; // Otherwise it is not queued.
-      if (timer.isRevoked) {
-        revoked.add(timer);
-      }
-    }
-    queue.removeIf(timer -> timer.isRevoked);
-    revoked.forEach(timer -> plan(timer, nowNanos));
-    planNext(nowNanos);
   }
 
   /** How long the lease lives if it is not renewed. */

@@ -1,14 +1,12 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -27,8 +25,8 @@ final class OwnershipRounds {
   private final AtomicBoolean isWaiting = new AtomicBoolean();
 
   /**
-   * The roles by which leases and waiting calls were judged, and in which term. A node that no
-   * longer leads does not keep them in memory.
+   * The roles by which waiting calls were judged, and in which term. A node that no longer leads
+   * does not keep them in memory.
    */
   private volatile WeakReference<Policy> judged = new WeakReference<>(Policy.OPEN);
 
@@ -63,21 +61,15 @@ final class OwnershipRounds {
     return policy.isEnforced() && (!judged.refersTo(policy) || term != judgedTerm);
   }
 
-  /** Ends the leases and waiting calls of principals that lost the right to them. */
-  private void judge(long term, long nowNanos) {
+  /**
+   * Ends the waiting calls of principals that lost the right to them. Their leases run out, because
+   * renewals are denied: a holder relies on its lease until its own deadline.
+   */
+  private void judge(long term) {
     Policy policy = parts.policy();
     judged = new WeakReference<>(policy);
     judgedTerm = term;
     parts.held().endDenied();
-    TreeMap<String, Boolean> mayHave = new TreeMap<>(); // One principal can have many leases.
-    parts
-        .leases()
-        .endRevoked(
-            parts.ownership(),
-            owner ->
-                mayHave.computeIfAbsent(owner, each -> policy.rightsOf(each).allows(Verb.LEASE)),
-            term,
-            nowNanos);
   }
 
   /**
@@ -95,7 +87,7 @@ final class OwnershipRounds {
       return;
     }
     if (isToJudge(term)) {
-      judge(term, now);
+      judge(term);
     }
     List<PendingProposal<Outcome>> calls = new ArrayList<>(2);
     for (Command command : parts.leases().decide(parts.ownership(), term, now)) {

@@ -2,7 +2,6 @@ package dev.palisade.kv.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.LeaseView;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseClockTest {
   private static final long MILLI = 1_000_000;
-  private static final long HOUR_NANOS = 3_600_000 * MILLI;
 
   private static final long TICK_MILLIS = 50;
   private static final long TTL_MILLIS = 60_000;
@@ -60,18 +58,6 @@ class LeaseClockTest {
         clock.ended();
       }
     }
-  }
-
-  @Test
-  void aLeaseEndsAlthoughItsPrincipalLostAndRegainedTheRightToIt() {
-    apply(new Request(null, new Command.GrantLease(10_000)).by(new Caller.Known("p", 1)), 1);
-    LeaseClock clock = new LeaseClock();
-
-    clock.endRevoked(machine.ownership(), _ -> false, 1, 0);
-    clock.endRevoked(machine.ownership(), _ -> true, 1, 1);
-
-    assertThat(clock.decide(machine.ownership(), 1, HOUR_NANOS))
-        .containsExactly(new Command.ExpireLeases(1, List.of(new Command.Expiring(1, 0))));
   }
 
   @ParameterizedTest

@@ -296,7 +296,7 @@ class RolesOnEveryCallTest {
   }
 
   @Test
-  void revocationEndsWatchesStreamsAndWhatIsAttachedToLeasesInASecond() throws Exception {
+  void revocationEndsWatchesAndStreamsInASecondAndLetsLeasesRunOut() throws Exception {
     user("gone", "app");
     LeasesGrpc.LeasesBlockingStub leases =
         LeasesGrpc.newBlockingStub(channel(cluster.leader(), "gone"));
@@ -314,13 +314,10 @@ class RolesOnEveryCallTest {
     WatchItem end = items.poll(5, TimeUnit.SECONDS);
     assertThat(end).isNotNull();
     assertThat(end.hasEnded() || end.getWatch() == 99).as("%s", end).isTrue();
-    GetRequest leased = GetRequest.newBuilder().setKey(copyFromUtf8("app/leased")).build();
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofSeconds(5))
-        .until(() -> !kv("app").get(leased).hasKv());
     assertThat(Duration.ofNanos(System.nanoTime() - revoked)).isLessThan(Duration.ofSeconds(1));
     assertRefused(Status.Code.UNAUTHENTICATED, () -> put("gone", "app/1", "v"));
+    GetRequest leased = GetRequest.newBuilder().setKey(copyFromUtf8("app/leased")).build();
+    assertThat(kv("app").get(leased).hasKv()).isTrue();
   }
 
   @Test
