@@ -39,6 +39,11 @@
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
     </dependency>
+    <!-- SipHash, for the index of a memtable. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-kvstore-state</artifactId>

@@ -1,10 +1,13 @@
 package dev.palisade.kv.rocks;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import dev.palisade.kv.state.Batch;
 import dev.palisade.raft.Invariant;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -19,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * that {@link #end} returned, so they see complete batches only.
  */
 final class Memtable {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** Its key is secret, so that no client can choose keys that collide. */
+  private static final HashFunction KEYED_HASH =
+      Hashing.sipHash24(RANDOM.nextLong(), RANDOM.nextLong());
+
   /** The result of {@link #find} for a key without a change. */
   static final int NONE = 0;
 
@@ -76,8 +85,7 @@ final class Memtable {
   }
 
   static int hashOf(byte[] key) {
-    int hash = Arrays.hashCode(key) * 0x9E3779B9;
-    return hash ^ (hash >>> 15);
+    return KEYED_HASH.hashBytes(key).asInt();
   }
 
   int capacity() {

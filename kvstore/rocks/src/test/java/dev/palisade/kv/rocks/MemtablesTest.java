@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -278,5 +279,17 @@ class MemtablesTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void keysOfOneHashCodeSpreadOverTheIndex() {
+    long hashes =
+        IntStream.range(1_024, 2_048)
+            .mapToObj(i -> Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"))
+            .mapToInt(key -> Memtable.hashOf(key.getBytes(StandardCharsets.UTF_8)))
+            .distinct()
+            .count();
+
+    assertThat(hashes).isGreaterThan(1_000);
   }
 }

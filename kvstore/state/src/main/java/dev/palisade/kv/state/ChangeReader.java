@@ -5,7 +5,7 @@ import dev.palisade.kv.state.Outcome.KeyValue;
 import dev.palisade.kv.state.Revision.CarriedToken;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -31,7 +31,8 @@ public final class ChangeReader {
   private final Epochs epochs;
 
   /** The holders of tokens; successive writes often carry the same tokens. */
-  private final LinkedHashMap<Guard, String> holders = new LinkedHashMap<>();
+  private final TreeMap<Guard, String> holders =
+      new TreeMap<>(Comparator.comparingLong(Guard::token).thenComparing(Guard::fence));
 
   // Of the current part.
   private long bytes;

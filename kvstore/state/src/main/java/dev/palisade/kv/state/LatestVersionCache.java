@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * used since it was last written; then it is written again. So there are not a hundred thousand
  * objects that the garbage collector would have to visit. An index with open addressing has the
  * position of each key. Both grow on demand.
+ *
+ * <p>Clients can choose keys that collide in the index. A key without a slot near its own is not
+ * cached, so that no search takes long.
  */
 final class LatestVersionCache {
   // Offsets in an entry: the key's hash, its length, whether it was used, the row of the latest
@@ -23,6 +26,11 @@ final class LatestVersionCache {
 
   private static final int FIRST_BYTES = 1 << 10;
   private static final int FIRST_SLOTS = 1 << 4;
+
+  /** A key is in one of this many slots, from that of its hash on. */
+  private static final int NEAR_SLOTS = 64;
+
+  private static final int NO_SLOT = -1;
 
   private final int mostBytes;
   private byte[] ring;
@@ -57,25 +65,24 @@ final class LatestVersionCache {
 
   /** The newest version; null if it is not in the cache. */
   @Nullable Version get(byte[] key) {
-    int slot = slotOf(key, hashOf(key));
-    if (slots[slot] == 0) {
+    int entry = positionOf(key, hashOf(key)) - 1;
+    if (entry < 0) {
       return null;
     }
-    int entry = slots[slot] - 1;
     ring[entry + AT_USED] = 1;
     return Version.ofLatestRow(key, ring, entry + AT_ROW);
   }
 
   /** Whether {@link #get} would find it. */
   boolean knows(byte[] key) {
-    return slots[slotOf(key, hashOf(key))] != 0;
+    return positionOf(key, hashOf(key)) != 0;
   }
 
   /** Adds the newest version of a key, which may be a tombstone, without its value. */
   void put(Version version) {
     byte[] key = version.key();
     int hash = hashOf(key);
-    int known = slots[slotOf(key, hash)];
+    int known = positionOf(key, hash);
     if (known != 0) {
       ring[known - 1 + AT_USED] = 1;
       version.putLatestRow(ring, known - 1 + AT_ROW);
@@ -94,12 +101,16 @@ final class LatestVersionCache {
           count + 1,
           slots.length);
     }
+    int slot = slotOf(key, hash);
+    if (slot == NO_SLOT) {
+      return;
+    }
     BigEndian.putInt(ring, head, hash);
     BigEndian.putShort(ring, head + AT_LENGTH, key.length);
     ring[head + AT_USED] = 0;
     version.putLatestRow(ring, head + AT_ROW);
     System.arraycopy(key, 0, ring, head + AT_KEY, key.length);
-    slots[slotOf(key, hash)] = head + 1;
+    slots[slot] = head + 1;
     head += bytes;
     count++;
   }
@@ -150,17 +161,22 @@ final class LatestVersionCache {
     return hash ^ (hash >>> 16);
   }
 
-  /** The slot of the key, or the free slot for it. */
+  /** The position of the key's entry, plus one; 0 for none. */
+  private int positionOf(byte[] key, int hash) {
+    int slot = slotOf(key, hash);
+    return slot == NO_SLOT ? 0 : slots[slot];
+  }
+
+  /** The slot of the key, or the free slot for it, or {@link #NO_SLOT}. */
   private int slotOf(byte[] key, int hash) {
-    int mask = slots.length - 1;
-    int slot = hash & mask;
-    for (int at = slots[slot]; at != 0; at = slots[slot]) {
-      if (BigEndian.getInt(ring, at - 1) == hash && holds(at - 1, key)) {
+    for (int distance = 0; distance < NEAR_SLOTS; distance++) {
+      int slot = (hash + distance) & (slots.length - 1);
+      int at = slots[slot];
+      if (at == 0 || (BigEndian.getInt(ring, at - 1) == hash && holds(at - 1, key))) {
         return slot;
       }
-      slot = (slot + 1) & mask;
     }
-    return slot;
+    return NO_SLOT;
   }
 
   private boolean holds(int entry, byte[] key) {
@@ -182,7 +198,9 @@ final class LatestVersionCache {
   private void remove(int slot) {
     int mask = slots.length - 1;
     int gap = slot;
-    for (int next = (gap + 1) & mask; slots[next] != 0; next = (next + 1) & mask) {
+    for (int next = (gap + 1) & mask;
+        slots[next] != 0 && ((next - gap) & mask) < NEAR_SLOTS;
+        next = (next + 1) & mask) {
       int home = BigEndian.getInt(ring, slots[next] - 1) & mask;
       if (((next - home) & mask) >= ((next - gap) & mask)) {
         slots[gap] = slots[next];
@@ -192,11 +210,17 @@ final class LatestVersionCache {
     slots[gap] = 0;
   }
 
+  /** Keeps the order within each run of slots, so that no key ends further from its own. */
   private void growIndex() {
     int[] before = slots;
     slots = new int[2 * before.length];
     int mask = slots.length - 1;
-    for (int at : before) {
+    int free = 0;
+    while (before[free] != 0) {
+      free++;
+    }
+    for (int i = 0; i < before.length; i++) {
+      int at = before[(free + i) & (before.length - 1)];
       if (at != 0) {
         int slot = BigEndian.getInt(ring, at - 1) & mask;
         while (slots[slot] != 0) {

@@ -75,4 +75,26 @@ class HeadsTest {
       assertThat(known).isPositive();
     }
   }
+
+  @Test
+  void fewKeysOfOneHashCodeAreKeptAndNoneIsStale() {
+    Random random = new Random(1);
+    LatestVersionCache heads = new LatestVersionCache(200_000);
+    Map<String, Long> last = new HashMap<>();
+    for (long step = 1; step <= 50_000; step++) {
+      String colliding =
+          Integer.toBinaryString(1_024 + random.nextInt(1_024))
+              .replace("0", "Aa")
+              .replace("1", "BB");
+      String key = random.nextBoolean() ? colliding : "k" + random.nextInt(5_000);
+      Version head = heads.get(bytes(key));
+      assertThat(head == null || head.modRevision() == last.get(key)).as(key).isTrue();
+      heads.put(version(key, step));
+      last.put(key, step);
+    }
+
+    assertThat(last.keySet())
+        .filteredOn(key -> key.startsWith("BB") && heads.knows(bytes(key)))
+        .hasSizeBetween(1, 64);
+  }
 }
