@@ -1,10 +1,12 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.state.Authorizer;
 import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.Needs;
 import dev.palisade.kv.state.Outcome.Denied;
+import dev.palisade.proto.kv.CarriedToken;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.proto.kv.WatchRevision;
@@ -86,6 +88,22 @@ final class Watch {
             policy.callerOf(stream.proof()),
             Needs.ofWatch(interest.range(), interest.wantsPrevious(), untilFenced));
     return denied == null ? null : WireErrors.of(denied);
+  }
+
+  /** The revision without the tokens of fences that its client may not see. */
+  WatchRevision visiblePartOf(WatchRevision revision, Policy policy) {
+    if (!policy.isEnforced() || revision.getTokensCount() == 0) {
+      return revision;
+    }
+    Caller caller = policy.callerOf(stream.proof());
+    WatchRevision.Builder visible = revision.toBuilder().clearTokens();
+    for (CarriedToken token : revision.getTokensList()) {
+      Guard guard = new Guard(token.getFence(), token.getToken());
+      if (Authorizer.judge(policy, caller, Needs.ofTokens(List.of(guard))) == null) {
+        visible.addTokens(token);
+      }
+    }
+    return visible.build();
   }
 
   Place place() {

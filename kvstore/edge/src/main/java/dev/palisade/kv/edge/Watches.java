@@ -359,7 +359,7 @@ final class Watches {
             lagging.addToRead(watch);
           } else if (watch.canTake()) {
             message = message == null ? WireWatches.revision(revision, changes, interest) : message;
-            watch.send(message);
+            watch.send(watch.visiblePartOf(message, parts.policy()));
           } else {
             index.remove(watch);
             watch.advanceTo(revision.number());
