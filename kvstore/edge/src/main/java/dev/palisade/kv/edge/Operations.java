@@ -116,7 +116,7 @@ final class Operations {
       refuse(operation, EarlyRequests.ambiguousPut(), batch.reply());
       return;
     }
-    Error noRoom = parts.space().refusal(request.command());
+    Error noRoom = parts.space().refusal(request.command(), operation.getSerializedSize());
     if (noRoom != null) {
       refuse(operation, noRoom, batch.reply());
       return;
@@ -125,6 +125,7 @@ final class Operations {
     if (!admit(operation, plan.countedBytes(), batch.reply())) {
       return;
     }
+    parts.space().admitted(request.command(), operation.getSerializedSize());
     Request.Once once = request.once();
     if (once != null) {
       parts.sessions().heard(once.session(), batch.nowNanos());
@@ -155,7 +156,8 @@ final class Operations {
       return false; // The session may have the answer to an earlier attempt.
     } else {
       long deadline = batch.deadlineNanos(operation);
-      takeReading(operation, new Recheck(operation, needs, deadline, batch.reply(), parts), batch);
+      takeReading(
+          operation, new Recheck(operation, needs, deadline, batch.reply(), parts), batch);
     }
     return true;
   }

@@ -4,6 +4,7 @@ import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.Command.TxnOp;
 import dev.palisade.proto.kv.Error;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,15 +65,28 @@ public final class Space {
 
   private static final long RETRY_MILLIS = 10_000;
 
+  /** By then the recent puts have been measured. */
+  private static final long MEASURED_MILLIS = 1_000;
+
   /**
    * The level, and the resource that caused it.
    *
    * @param refusal shared by all calls that are refused until the next measurement; null if none
    *     are
+   * @param dataUpTo no further put begins once {@link #admittedBytes} has reached this
+   * @param fullAt nor one that would take it beyond this
    */
-  private record View(Level level, Usage scarcest, @Nullable Error refusal) {}
+  private record View(
+      Level level, Usage scarcest, @Nullable Error refusal, long dataUpTo, long fullAt) {}
 
-  private volatile View view = new View(Level.ENOUGH, new Usage("disk", 0, 0), null);
+  private volatile View view =
+      new View(Level.ENOUGH, new Usage("disk", 0, 0), null, Long.MAX_VALUE, Long.MAX_VALUE);
+
+  /** Of all puts so far. They arrive faster than the usage is measured. */
+  private final AtomicLong admittedBytes = new AtomicLong();
+
+  /** The same at the previous measurement. Later puts may not have reached the state yet. */
+  private long admittedBefore;
 
   /** Sets the current usage of the resources, and returns the new level. One caller at a time. */
   public Level observe(List<Usage> usages) {
@@ -93,8 +107,31 @@ public final class Space {
     } else if (most >= NO_NEW_DATA_FROM - (wasLimited ? DISTANCE : 0)) {
       now = Level.NO_NEW_DATA;
     }
-    view = new View(now, scarcest, now == Level.ENOUGH ? null : noRoom(scarcest));
+    view =
+        new View(
+            now,
+            scarcest,
+            now == Level.ENOUGH ? null : noRoom(scarcest),
+            admittedAt(NO_NEW_DATA_FROM, usages),
+            admittedAt(1, usages));
+    admittedBefore = admittedBytes.get();
     return now;
+  }
+
+  /** The value of {@link #admittedBytes} at which the first resource may reach this share. */
+  private long admittedAt(double share, List<Usage> usages) {
+    return usages.stream()
+        .filter(each -> each.limitBytes() > 0)
+        .mapToLong(each -> admittedBefore + (long) (share * each.limitBytes()) - each.usedBytes())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** Counts a command of this size against the room, until a measurement has seen it. */
+  void admitted(Command command, long bytes) {
+    if (bringsData(command)) {
+      admittedBytes.addAndGet(bytes);
+    }
   }
 
   /** What is accepted now. */
@@ -118,10 +155,15 @@ public final class Space {
             100 * scarcest.share(), scarcest.name(), scarcest.usedBytes(), scarcest.limitBytes());
   }
 
-  /** The error for a command that is not accepted now; null if it is. */
-  @Nullable Error refusal(Command command) {
+  /** The error for a command of this size that is not accepted now; null if it is. */
+  @Nullable Error refusal(Command command, long bytes) {
     View now = view;
-    if (now.level() == Level.ENOUGH || makesRoom(command)) {
+    if (now.level() == Level.ENOUGH) {
+      long admitted = admittedBytes.get();
+      boolean fits = admitted <= now.dataUpTo() && admitted + bytes <= now.fullAt();
+      return fits || !bringsData(command) ? null : tooLittleRoom(now.scarcest(), bytes);
+    }
+    if (makesRoom(command)) {
       return null;
     }
     return now.level() == Level.NO_NEW_DATA && !bringsData(command) ? null : now.refusal();
@@ -134,6 +176,14 @@ public final class Space {
         RETRY_MILLIS);
   }
 
+  private static Error tooLittleRoom(Usage scarcest, long bytes) {
+    return WireErrors.overloaded(
+        ("this node has no room for new data of %,d bytes: %s, without the latest puts; delete keys"
+                + " and compact, or give it more room")
+            .formatted(bytes, describe(scarcest)),
+        MEASURED_MILLIS);
+  }
+
   private static boolean bringsData(Command command) {
     return command instanceof Command.Put
         || (command instanceof Command.Txn txn
@@ -144,12 +194,16 @@ public final class Space {
     return operations.stream().anyMatch(TxnOp.Put.class::isInstance);
   }
 
-  /** Whether it deletes something or gives it back. */
+  /**
+   * Whether it deletes something or gives it back. A new client needs a session for that, and the
+   * number of sessions is limited.
+   */
   private static boolean makesRoom(Command command) {
     return command instanceof Command.Delete
         || command instanceof Command.Compact
         || command instanceof Command.Release
         || command instanceof Command.Unprotect
+        || command instanceof Command.OpenSession
         || command instanceof Command.CloseSession
         || command instanceof Command.RevokeLease
         || command instanceof Command.Leave

@@ -61,7 +61,8 @@ class SpaceTest {
     assertThat(client.results)
         .filteredOn(Result::hasError)
         .extracting(result -> result.getError().getCode())
-        .containsExactly(ErrorCode.OVERLOADED, ErrorCode.OVERLOADED);
+        .containsExactly(ErrorCode.OVERLOADED);
+    assertThat(client.results).as("a new client needs one").anyMatch(Result::hasOpenSession);
     assertThat(client.results).filteredOn(Result::hasGet).hasSize(1);
     assertThat(client.results).filteredOn(Result::hasDelete).hasSize(1);
 
@@ -85,6 +86,40 @@ class SpaceTest {
     assertThat(Space.Usage.ofDisk(84_000 * mib, 100_000 * mib, 80_000 * mib))
         .as("a tenth of a large disk is enough")
         .isEqualTo(new Space.Usage("disk", 84_000 * mib, 100_000 * mib));
+  }
+
+  @Test
+  void putsBetweenTwoMeasurementsDoNotOvershootTheLimit() throws Exception {
+    OneNode node = OneNode.leading();
+    TestClient client = new TestClient(node);
+    Space space = node.edge.space();
+    space.observe(List.of(new Usage("state", 0, 100_000)));
+
+    for (int id = 1; id <= 25; id++) {
+      client.send(TestClient.put(id, "k" + id, "v".repeat(10_000)));
+      node.settle();
+      if (id == 5) { // The state does not have these puts yet.
+        space.observe(List.of(new Usage("state", 0, 100_000)));
+      }
+    }
+
+    assertThat(client.results).filteredOn(Result::hasPut).hasSize(9);
+    assertThat(client.results.getLast().getError().getMessage()).contains("no room for new data");
+  }
+
+  @Test
+  void aPutThatIsLargerThanTheRestOfTheRoomIsRefused() throws Exception {
+    OneNode node = OneNode.leading();
+    TestClient client = new TestClient(node);
+    node.edge.space().observe(List.of(new Usage("state", 80_000, 100_000)));
+
+    client.send(TestClient.put(1, "large", "v".repeat(20_000)), TestClient.put(2, "small", "v"));
+    node.settle();
+
+    assertThat(client.results)
+        .filteredOn(Result::hasPut)
+        .extracting(Result::getId)
+        .containsOnly(2L);
   }
 
   private static Space.Level levelOf(Space.Usage usage) {

@@ -166,7 +166,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   @Override
   public long diskBytes() {
     RocksFigures now = figures();
-    return now == null ? 0 : now.fileBytes();
+    return now == null ? 0 : now.fileBytes() + now.memoryTableBytes();
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 class FullStateTest {
   private static final int VALUE_BYTES = 512 << 10;
 
-  /** Enough for the first memtable to become a file. */
+  private static final long LIMIT_BYTES = 8 << 20;
+
+  /** More than fit. */
   private static final int KEYS = 26;
 
   @TempDir Path directory;
@@ -40,6 +43,9 @@ class FullStateTest {
       NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
   private final KvGrpc.KvBlockingStub kv = KvGrpc.newBlockingStub(channel);
 
+  /** Whether the last refusal rests on a measurement alone, and so lasts. */
+  private volatile boolean isMeasured;
+
   FullStateTest() throws IOException {}
 
   @Test
@@ -48,10 +54,16 @@ class FullStateTest {
     node.start();
     try {
       await("a leader").ignoreExceptions().until(() -> accepts(put(KEYS, 1)));
-      for (int key = 0; key < KEYS; key++) {
-        accepts(put(key, VALUE_BYTES));
-      }
-      await("a refusal").until(() -> !accepts(put(KEYS, 1)));
+      AtomicInteger accepted = new AtomicInteger();
+      await("a full state")
+          .until(
+              () -> {
+                while (accepts(put(accepted.get(), VALUE_BYTES))) {
+                  assertThat((long) accepted.incrementAndGet() * VALUE_BYTES)
+                      .isLessThan(LIMIT_BYTES);
+                }
+                return !accepts(put(KEYS, 1)) && isMeasured;
+              });
 
       long revision = 0;
       for (int key = 1; key <= KEYS; key++) {
@@ -86,7 +98,7 @@ class FullStateTest {
             "segment-bytes",
             "" + (4 << 20),
             "max-state-bytes",
-            "" + (8 << 20)),
+            "" + LIMIT_BYTES),
         Map.of(),
         Optional.empty());
   }
@@ -102,6 +114,7 @@ class FullStateTest {
       return true;
     } catch (StatusRuntimeException refused) {
       if (String.valueOf(refused.getMessage()).contains("no room for new data")) {
+        isMeasured = !String.valueOf(refused.getMessage()).contains("latest puts");
         return false;
       }
       throw refused;
