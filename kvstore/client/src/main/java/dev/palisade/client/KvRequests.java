@@ -144,8 +144,9 @@ final class KvRequests {
     };
   }
 
-  static Request<Long> compact(long revision) {
-    CompactRequest compact = CompactRequest.newBuilder().setRevision(revision).build();
+  static Request<Long> compact(long revision, long keep) {
+    CompactRequest compact =
+        CompactRequest.newBuilder().setRevision(revision).setKeep(keep).build();
     return new Request<>(
         Result.OutcomeCase.COMPACT, Call.Kind.MUTATION, Optional.empty(), compact) {
       @Override

@@ -255,11 +255,24 @@ public final class PalisadeClient implements AutoCloseable {
    * @param revision at most the current one
    */
   public long compact(long revision) {
-    return calls.await(KvRequests.compact(revision));
+    return calls.await(KvRequests.compact(revision, 0));
   }
 
   public CompletableFuture<Long> compactAsync(long revision) {
-    return calls.start(KvRequests.compact(revision));
+    return calls.start(KvRequests.compact(revision, 0));
+  }
+
+  /**
+   * Compacts all but this many of the newest revisions; those that a restore skipped do not count.
+   * Returns the compacted revision.
+   */
+  public long compactKeeping(long revisions) {
+    if (revisions < 1) {
+      throw new IllegalArgumentException(
+          "cannot keep " + revisions + " revisions; give at least 1");
+    }
+    long newest = get("compact").revision(); // A server of version 0.1.0 needs a revision.
+    return calls.await(KvRequests.compact(Math.max(1, newest - revisions + 1), revisions));
   }
 
   /** Fences and protected prefixes. */

@@ -1,7 +1,7 @@
 package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.kv.state.KvStateMachine.Continuation;
+import dev.palisade.kv.state.Continuation;
 import picocli.CommandLine.Option;
 
 /**

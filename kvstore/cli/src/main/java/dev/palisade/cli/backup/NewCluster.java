@@ -4,7 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.kv.rocks.recovery.NewNode;
 import dev.palisade.kv.server.MemberEndpoints;
-import dev.palisade.kv.state.KvStateMachine.Continuation;
+import dev.palisade.kv.state.Continuation;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;

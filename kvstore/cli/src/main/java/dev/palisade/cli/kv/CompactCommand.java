@@ -4,7 +4,6 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
-import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -24,8 +23,6 @@ import picocli.CommandLine.Parameters;
           + " revisions."
     })
 public final class CompactCommand implements Callable<Integer> {
-  private static final Bytes ANY_KEY = Bytes.of("compact");
-
   private final GlobalOptions options;
 
   @ArgGroup(multiplicity = "1")
@@ -59,9 +56,8 @@ public final class CompactCommand implements Callable<Integer> {
     }
     long compacted;
     try (PalisadeClient client = Connection.open(options)) {
-      long revision =
-          until.keep > 0 ? client.get(ANY_KEY).revision() - until.keep + 1 : until.revision;
-      compacted = client.compact(Math.max(1, revision));
+      compacted =
+          until.keep > 0 ? client.compactKeeping(until.keep) : client.compact(until.revision);
     }
     options.show(
         () -> Json.object().put("compacted_revision", compacted),

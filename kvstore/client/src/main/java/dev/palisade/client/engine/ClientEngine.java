@@ -192,6 +192,7 @@ public final class ClientEngine {
       return;
     }
     Error error = call.note(result);
+    call.maybeApplied |= error.getOutcome() == Error.Outcome.UNKNOWN;
     switch (error.getCode()) {
       case NOT_LEADER, NO_QUORUM, NODE_FAILED -> {
         tracker.onNotLeader(link, error);
@@ -248,7 +249,6 @@ public final class ClientEngine {
 
   private void retryElsewhere(Call call, Error error) {
     boolean unknown = error.getOutcome() == Error.Outcome.UNKNOWN;
-    call.maybeApplied |= unknown;
     if (unknown && !call.isSafeToRepeat()) {
       endWith(call, error, true);
     } else {

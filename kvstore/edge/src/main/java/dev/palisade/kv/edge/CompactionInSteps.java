@@ -1,36 +1,44 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.Needs;
+import dev.palisade.kv.state.Request;
 import dev.palisade.raft.Invariant;
 import java.util.List;
 
 /**
  * Splits a client's compaction into steps. Each drops a few revisions, so that later writes wait
- * for some milliseconds and not until everything is dropped.
+ * for some milliseconds and not until everything is dropped. It takes no step for a command that
+ * the state would refuse. If the command fails after a step, its outcome is unknown.
  */
 final class CompactionInSteps {
   private final EdgeParts parts;
-  private final long revision;
-  private final Caller caller;
+  private final Request request;
+  private final long keep;
   private final Mutation last;
+
+  /** The oldest revision that stays; 0 until the first step has read the state. */
+  private volatile long revision;
+
+  private volatile boolean hasBegun;
 
   /** The compacted revision that the previous step found. Used by the applying thread only. */
   private long reached = -1;
 
   /**
-   * Compacts up to this revision.
+   * Compacts as this request asks.
    *
-   * @param caller must have the right to each step
+   * @param keep how many of the newest revisions stay; 0 to use the revision of the request
    * @param last the client's own command. It is proposed in any case, even if this node cannot
    *     continue: its answer then tells the client why
    */
-  CompactionInSteps(EdgeParts parts, long revision, Caller caller, Mutation last) {
+  CompactionInSteps(EdgeParts parts, Request request, long keep, Mutation last) {
     this.parts = parts;
-    this.revision = revision;
-    this.caller = caller;
+    this.request = request;
+    this.keep = keep;
     this.last = last;
+    revision = keep == 0 && request.command() instanceof Command.Compact(var at) ? at : 0;
   }
 
   void run() {
@@ -39,8 +47,16 @@ final class CompactionInSteps {
         .readForObserver(new ObserverRead(last.deadlineNanos(), this::step, this::finish));
   }
 
+  /** Whether a step was proposed. Any thread. */
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
   private void step() {
     KvStateMachine machine = parts.state().get();
+    if (revision == 0) { // Revisions that a restore skipped do not count.
+      revision = machine.revisionOf(Math.max(1, machine.ordinalOf(machine.revision()) - keep + 1));
+    }
     long compacted = machine.compactedRevision();
     long from = machine.ordinalOf(compacted);
     Invariant.check(
@@ -48,21 +64,36 @@ final class CompactionInSteps {
         "the compacted revision never falls: %d after %d",
         compacted,
         reached);
-    boolean isStuck = compacted == reached; // Or the caller may not compact.
+    boolean isStuck = compacted == reached;
     reached = compacted;
     if (isStuck
-        || revision > machine.revision()
+        || wouldNotRun(machine)
         || machine.ordinalOf(revision) - from <= HistoryCompaction.MOST_AT_ONCE) {
       finish();
       return;
     }
+    hasBegun = true;
     Command next = new Command.Compact(machine.revisionOf(from + HistoryCompaction.MOST_AT_ONCE));
     parts
         .replica()
-        .propose(List.of(new InternalCommand(next, caller, last.deadlineNanos(), this::run)));
+        .propose(
+            List.of(new InternalCommand(next, request.caller(), last.deadlineNanos(), this::run)));
+  }
+
+  private boolean wouldNotRun(KvStateMachine machine) {
+    Request.Once once = request.once();
+    return revision > machine.revision()
+        || machine.revisionOf(machine.ordinalOf(revision)) != revision
+        || machine.denialOf(request.caller(), Needs.of(request)) != null
+        || (once != null && machine.mayHaveApplied(once)); // Or its session has ended.
   }
 
   private void finish() {
-    parts.replica().propose(List.of(last));
+    if (revision == 0) {
+      last.expired(); // The state could not be read.
+    } else {
+      last.proposeAs(
+          new Request(request.once(), new Command.Compact(revision)).by(request.caller()));
+    }
   }
 }

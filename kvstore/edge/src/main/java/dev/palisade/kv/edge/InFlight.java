@@ -210,12 +210,20 @@ abstract class InFlight {
         id,
         before);
     stage.setPlain(ANSWERED);
+    if (result.hasError() && mayHaveChangedState(result.getError())) {
+      result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
+    }
     releaseRoom();
     if (audited != null) {
       audited.ended(result, reply, parts);
     }
     tellObservers(result);
     reply.add(result.setId(id).build());
+  }
+
+  /** Whether the operation may have had an effect, although this error refuses it. */
+  boolean mayHaveChangedState(Error error) {
+    return false;
   }
 
   /** Gives back the room that it took at its admission. Keeps O2. */

@@ -1,11 +1,10 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.access.Caller;
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.Outcome;
 import dev.palisade.kv.state.Request;
 import dev.palisade.kv.state.RequestCodec;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.core.Effect.Refusal;
@@ -27,10 +26,10 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
 
   private final long readBytes;
 
-  /** The revision of a client's compaction; 0 for everything else. */
-  private final long compactedRevision;
+  /** The steps before a client's compaction; null for everything else. */
+  private final @Nullable CompactionInSteps steps;
 
-  private final Caller caller;
+  private final Request.@Nullable Once once;
 
   private ByteBuffer payload;
 
@@ -43,23 +42,37 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   /** Room for a long answer, until it is known. */
   private long reservedBytes;
 
-  Mutation(long id, long deadlineNanos, ProposalPlan plan, Reply reply, EdgeParts parts) {
-    super(id, deadlineNanos, plan.countedBytes(), reply, parts);
+  Mutation(
+      Operation operation, long deadlineNanos, ProposalPlan plan, Reply reply, EdgeParts parts) {
+    super(operation.getId(), deadlineNanos, plan.countedBytes(), reply, parts);
     readBytes = plan.readBytes();
-    compactedRevision =
-        plan.request().command() instanceof Command.Compact(var revision) ? revision : 0;
-    caller = plan.request().caller();
+    steps =
+        operation.hasCompact()
+            ? new CompactionInSteps(parts, plan.request(), operation.getCompact().getKeep(), this)
+            : null;
+    once = plan.request().once();
     whole = plan.beginsShort() ? plan.request() : null;
     payload = RequestCodec.encode(plan.first());
   }
 
   @Override
   void start(List<PendingProposal<Outcome>> proposals) {
-    if (compactedRevision > 0) {
-      new CompactionInSteps(parts(), compactedRevision, caller, this).run();
+    if (steps != null) {
+      steps.run();
     } else {
       proposals.add(this);
     }
+  }
+
+  /** Proposes it as this request, after the steps before it. */
+  void proposeAs(Request request) {
+    payload = RequestCodec.encode(request);
+    parts().replica().propose(List.of(this));
+  }
+
+  @Override
+  boolean mayHaveChangedState(Error error) {
+    return (steps != null && steps.hasBegun()) || Recheck.hidesAnswer(error, once, parts());
   }
 
   /**
@@ -129,8 +142,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   /** The first proposal changed nothing; this one allows an answer of any length. */
   private void proposeWhole(Request request) {
     if (!hasEnded() && reserve()) {
-      payload = RequestCodec.encode(request);
-      parts().replica().propose(List.of(this));
+      proposeAs(request);
     } else {
       leavePipeline();
     }

@@ -131,7 +131,7 @@ final class Operations {
       parts.sessions().heard(once.session(), batch.nowNanos());
     }
     Mutation mutation =
-        new Mutation(operation.getId(), batch.deadlineNanos(operation), plan, batch.reply(), parts);
+        new Mutation(operation, batch.deadlineNanos(operation), plan, batch.reply(), parts);
     mutation.admitted(operation, batch.nowNanos());
     boolean mayAnswerLong = plan.readBytes() > 0 && !plan.beginsShort();
     if (mayAnswerLong && !mutation.reserve()) {
@@ -157,7 +157,7 @@ final class Operations {
     } else {
       long deadline = batch.deadlineNanos(operation);
       takeReading(
-          operation, new Recheck(operation, needs, deadline, batch.reply(), parts), batch);
+          operation, new Recheck(operation, request, deadline, batch.reply(), parts), batch);
     }
     return true;
   }

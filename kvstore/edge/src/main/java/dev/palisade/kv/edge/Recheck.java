@@ -1,10 +1,14 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.state.Need;
+import dev.palisade.kv.state.Needs;
 import dev.palisade.kv.state.Outcome.Denied;
+import dev.palisade.kv.state.Request;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A mutation that its caller may not do, as far as this leader has applied the roles. A new leader
@@ -13,11 +17,28 @@ import java.util.List;
  * it sends the operation again.
  */
 final class Recheck extends Reading {
+  private final Request.@Nullable Once once;
   private final List<Need> needs;
 
-  Recheck(Operation operation, List<Need> needs, long deadlineNanos, Reply reply, EdgeParts parts) {
+  Recheck(Operation operation, Request request, long deadlineNanos, Reply reply, EdgeParts parts) {
     super(operation, deadlineNanos, reply, parts);
-    this.needs = needs;
+    once = request.once();
+    needs = Needs.of(request);
+  }
+
+  @Override
+  boolean mayHaveChangedState(Error error) {
+    return hidesAnswer(error, once, parts());
+  }
+
+  /**
+   * Whether this error is a denial that kept the caller from the answer to an earlier attempt. Only
+   * the applying thread denies an admitted operation, so this may read the state.
+   */
+  static boolean hidesAnswer(Error error, Request.@Nullable Once once, EdgeParts parts) {
+    boolean isDenial =
+        error.getCode() == ErrorCode.UNKNOWN_CALLER || error.getCode() == ErrorCode.NOT_ALLOWED;
+    return isDenial && once != null && parts.state().get().mayHaveApplied(once);
   }
 
   @Override

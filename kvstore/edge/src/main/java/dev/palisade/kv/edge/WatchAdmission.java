@@ -97,7 +97,7 @@ final class WatchAdmission {
    * All changes from a revision on are available exactly if the state before it can be read. The
    * client may have read that state, or seen all changes up to it.
    */
-  private static @Nullable Error refusalOfStart(KvStateMachine machine, long fromRevision) {
+  static @Nullable Error refusalOfStart(KvStateMachine machine, long fromRevision) {
     long before = Math.max(fromRevision - 1, 1);
     if (fromRevision == 0 || before > machine.revision()) {
       return null;

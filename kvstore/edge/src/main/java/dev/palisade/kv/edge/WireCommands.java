@@ -12,6 +12,7 @@ import dev.palisade.kv.state.Command.TxnOp;
 import dev.palisade.kv.state.Limits;
 import dev.palisade.kv.state.Request;
 import dev.palisade.kv.state.Store.Direction;
+import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GrantRequest;
@@ -57,7 +58,7 @@ final class WireCommands {
       case PUT -> put(operation.getPut());
       case DELETE -> delete(operation.getDelete());
       case TXN -> txn(operation.getTxn());
-      case COMPACT -> new Command.Compact(operation.getCompact().getRevision());
+      case COMPACT -> compact(operation.getCompact());
       case GRANT -> grant(operation.getGrant());
       case RELEASE -> new Command.Release(guard(operation.getRelease().getGuard()));
       case DECLARE_EXTERNAL ->
@@ -223,5 +224,14 @@ final class WireCommands {
   private static Command.Compare number(
       byte[] key, Operator operator, Field field, Compare compare) {
     return new Command.Compare.Number(key, operator, field, compare.getNumber());
+  }
+
+  /** With a number to keep, {@link CompactionInSteps} finds the revision. */
+  private static Command compact(CompactRequest request) {
+    if (request.getKeep() < 0) {
+      throw new IllegalArgumentException(
+          "cannot keep %d revisions; give at least 1".formatted(request.getKeep()));
+    }
+    return new Command.Compact(request.getKeep() > 0 ? 1 : request.getRevision());
   }
 }

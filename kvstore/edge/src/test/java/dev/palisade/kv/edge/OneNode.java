@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.MemoryStore;
 import dev.palisade.kv.state.Outcome;
 import dev.palisade.kv.state.Ownership;
@@ -117,6 +118,15 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
       edge.tick();
       settle();
     }
+  }
+
+  /** The next entry begins an epoch, as the first one after a restore does. */
+  void restore() {
+    state.machine().continueIn(Continuation.NEW_EPOCH);
+  }
+
+  long compactedRevision() {
+    return state.machine().compactedRevision();
   }
 
   Ownership ownership() {

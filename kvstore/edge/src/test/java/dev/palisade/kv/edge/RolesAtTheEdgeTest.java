@@ -12,8 +12,12 @@ import dev.palisade.proto.kv.AccessRole;
 import dev.palisade.proto.kv.AccessRule;
 import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.CompactRequest;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GrantLeaseRequest;
+import dev.palisade.proto.kv.GrantRequest;
+import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.ListAccessRequest;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.Operation;
@@ -21,6 +25,7 @@ import dev.palisade.proto.kv.PrincipalCredential;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -154,5 +159,63 @@ class RolesAtTheEdgeTest {
     assertThat(root.results.getLast().getListAccess().getPrincipalsList())
         .extracting(AccessPrincipal::getName)
         .containsExactly("eve", "root");
+  }
+
+  @Test
+  void aLeaseOfAPrincipalThatLostItsRoleEndsAtItsOwnTime() throws IOException {
+    add("bob", "root");
+    TestClient bob = new TestClient(node, new Proof.Certificate("bob"));
+    GrantLeaseRequest.Builder grant = GrantLeaseRequest.newBuilder().setTtlMillis(10_000);
+    long lease = run(bob, Operation.newBuilder().setGrantLease(grant)).getGrantLease().getLease();
+
+    run(root, change(ChangeAccessRequest.newBuilder().setDropPrincipal("bob")));
+
+    node.pass(9_900);
+    assertThat(node.ownership().lease(lease)).isNotNull();
+    node.pass(200);
+    assertThat(node.ownership().lease(lease)).isNull();
+  }
+
+  @Test
+  void aDenialOfARepeatedPutDoesNotClaimThatItWasNotApplied() throws IOException {
+    add("bob", "root");
+    TestClient bob = new TestClient(node, new Proof.Certificate("bob"));
+    long session = run(bob, TestClient.openSession(0, 60_000)).getOpenSession().getSession();
+    run(bob, putOnce(session, 1));
+
+    // The leader admits this one before it has applied the change; the log denies it.
+    root.send(change(ChangeAccessRequest.newBuilder().setDropPrincipal("bob")).setId(++lastId));
+    Error byTheLog = run(bob, putOnce(session, 1)).getError();
+    Error byTheLeader = run(bob, putOnce(session, 1)).getError();
+    Error ofANewPut = run(bob, putOnce(session, 2)).getError();
+
+    assertThat(List.of(byTheLog, byTheLeader, ofANewPut))
+        .allMatch(error -> error.getCode() == ErrorCode.UNKNOWN_CALLER)
+        .extracting(Error::getOutcome)
+        .containsExactly(Error.Outcome.UNKNOWN, Error.Outcome.UNKNOWN, Error.Outcome.REFUSED);
+  }
+
+  private static Operation.Builder putOnce(long session, long sequence) {
+    return TestClient.put(0, "a", "1")
+        .setOnce(Once.newBuilder().setSession(session).setSequence(sequence));
+  }
+
+  @Test
+  void aWatchShowsOnlyTokensOfFencesThatItsCallerMaySee() throws IOException {
+    TestWatcher eve = new TestWatcher(node, new Proof.Certificate("eve"));
+    TestWatcher admin = new TestWatcher(node, new Proof.Certificate("root"));
+    eve.start(TestWatcher.key(1, "a", 0));
+    admin.start(TestWatcher.key(1, "a", 0));
+    node.settle();
+    GrantRequest.Builder grant = GrantRequest.newBuilder().setFence("payroll").setHolder("h");
+    long token = run(root, Operation.newBuilder().setGrant(grant)).getGrant().getToken();
+    Operation.Builder put = TestClient.put(0, "a", "1");
+    put.getPutBuilder().addGuards(Guard.newBuilder().setFence("payroll").setToken(token));
+
+    run(root, put);
+
+    assertThat(admin.items.getLast().getRevision().getTokensList()).hasSize(1);
+    assertThat(eve.items.getLast().getRevision().getEventsList()).hasSize(1);
+    assertThat(eve.items.getLast().getRevision().getTokensList()).isEmpty();
   }
 }

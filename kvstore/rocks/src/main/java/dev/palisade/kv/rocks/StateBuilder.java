@@ -1,5 +1,6 @@
 package dev.palisade.kv.rocks;
 
+import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.Format2State;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.Scrub;
@@ -133,8 +134,7 @@ public final class StateBuilder {
    * @param continuation the same for all members
    * @return the snapshot of the state, which this also creates
    */
-  public Snapshot finish(Membership members, KvStateMachine.Continuation continuation)
-      throws IOException {
+  public Snapshot finish(Membership members, Continuation continuation) throws IOException {
     DurableFiles.sync(folder);
     new StatePointer(folder).write(StatePointer.database(1));
     try (RocksState state = RocksState.open(folder)) {

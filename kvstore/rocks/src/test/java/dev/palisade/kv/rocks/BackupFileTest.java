@@ -3,7 +3,7 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.KvStateMachine.Continuation;
+import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;

@@ -163,6 +163,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return sessions.contains(id);
   }
 
+  /** Whether an earlier attempt with this session and sequence can have changed the state. */
+  public boolean mayHaveApplied(Request.Once once) {
+    return sessions.mayHaveApplied(once, store);
+  }
+
   /** All sessions, the least recently used in log order first. */
   public List<SessionView> sessions() {
     return sessions.all();
@@ -268,21 +273,12 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    */
   private void beginEpoch(long hlc) {
     position.revision = epochs.begin(position.revision, hlc, batch).firstRevision();
+    log.recent().jumpTo(position.revision);
     fences.endAll(position.revision, hlc);
     ownership.endPlaces();
     sessions.closeAll();
     batch.delete(Layout.RESTORED_KEY);
     restored = false;
-  }
-
-  /** How tokens, revisions and session ids continue after a restore. */
-  public enum Continuation {
-    /** Above everything that the old cluster can have issued, which becomes invalid. */
-    NEW_EPOCH,
-    /**
-     * Directly after the backup. The new cluster may issue again what the old one has issued since.
-     */
-    SAME_EPOCH
   }
 
   /**

@@ -88,6 +88,17 @@ public final class RecentRevisions {
     }
   }
 
+  /**
+   * An epoch begins with this revision. Watches then read the store, which tells those that come
+   * from the history that the restore has replaced.
+   */
+  void jumpTo(long revision) {
+    if (isOpen()) {
+      lastGathered = revision;
+      gatheredBytes = MOST_BYTES + 1;
+    }
+  }
+
   private void gather(Revision revision) {
     gatheredBytes += Revision.OVERHEAD_BYTES;
     if (gatheredBytes <= MOST_BYTES) {

@@ -51,6 +51,19 @@ final class Sessions {
     return byUse.containsKey(id);
   }
 
+  /** True unless the session shows that this sequence was never run, or was refused. */
+  boolean mayHaveApplied(Request.Once once, Store store) {
+    Session session = byUse.get(once.session());
+    if (session == null || once.sequence() < session.acknowledgedBelow()) {
+      return true;
+    }
+    if (session.answerBytesOf(once.sequence()) > Limits.SMALL_ANSWER_BYTES) {
+      return true; // It is not worth reading.
+    }
+    Outcome answer = session.answerTo(once.sequence(), store);
+    return answer != null && !(answer instanceof Outcome.Refused);
+  }
+
   /** The principal that may use the session; empty for everybody; null if it does not exist. */
   @Nullable String ownerOf(long id) {
     Session session = byUse.get(id);

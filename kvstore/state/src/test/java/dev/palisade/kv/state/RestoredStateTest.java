@@ -4,7 +4,6 @@ import static dev.palisade.kv.state.TestMachine.guard;
 import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.KvStateMachine.Continuation;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;

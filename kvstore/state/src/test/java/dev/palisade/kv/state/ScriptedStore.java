@@ -182,7 +182,7 @@ final class ScriptedStore implements ScriptedWorld {
     }
     store = saved.snapshot();
     machine = new KvStateMachine(store, bounds);
-    machine.continueIn(KvStateMachine.Continuation.NEW_EPOCH);
+    machine.continueIn(Continuation.NEW_EPOCH);
     beginning = store.snapshot();
     log.clear();
     return "another cluster begins with revision " + machine.revision();

@@ -2,7 +2,7 @@ package dev.palisade.kv.rocks.recovery;
 
 import dev.palisade.kv.rocks.BackupFile;
 import dev.palisade.kv.rocks.StateBuilder;
-import dev.palisade.kv.state.KvStateMachine.Continuation;
+import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
