@@ -97,7 +97,7 @@ final class WatchAdmission {
    * All changes from a revision on are available exactly if the state before it can be read. The
    * client may have read that state, or seen all changes up to it.
    */
-  static @Nullable Error refusalOfStart(KvStateMachine machine, long fromRevision) {
+  private static @Nullable Error refusalOfStart(KvStateMachine machine, long fromRevision) {
     long before = Math.max(fromRevision - 1, 1);
     if (fromRevision == 0 || before > machine.revision()) {
       return null;
@@ -105,7 +105,12 @@ final class WatchAdmission {
     if (before < machine.compactedRevision()) {
       return WireWatches.compacted(fromRevision, machine.compactedRevision());
     }
-    // Otherwise the revision belongs to a history that a restore has replaced.
+    return refusalIfSkipped(machine, fromRevision);
+  }
+
+  /** The refusal if the revision before this one belongs to a history that a restore replaced. */
+  static @Nullable Error refusalIfSkipped(KvStateMachine machine, long fromRevision) {
+    long before = Math.max(fromRevision - 1, 1);
     boolean exists = machine.revisionOf(machine.ordinalOf(before)) == before;
     return exists ? null : WireWatches.compacted(fromRevision, machine.revision());
   }

@@ -48,7 +48,7 @@ final class WatchReading implements RangeReader.LongRead {
     for (Watch watch : watches) {
       Error refusal = WatchAdmission.refusalOfToken(parts, machine, watch);
       // A watch that started ahead of this node could not be checked then.
-      refusal = refusal != null ? refusal : WatchAdmission.refusalOfStart(machine, watch.next());
+      refusal = refusal != null ? refusal : WatchAdmission.refusalIfSkipped(machine, watch.next());
       if (refusal != null) {
         refusals.put(watch, refusal);
       }
