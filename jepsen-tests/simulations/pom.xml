@@ -25,4 +25,14 @@
       <artifactId>palisade-simulator</artifactId>
     </dependency>
   </dependencies>
+  <profiles>
+    <!-- These then compute for as long as the tests of real processes run, whose nodes have
+         deadlines. At the lowest priority (nice 19), they take only the time that those leave. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <jvm.flags.tests>-XX:+UseSerialGC -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=19 -XX:JavaPriority5_To_OSPriority=19</jvm.flags.tests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

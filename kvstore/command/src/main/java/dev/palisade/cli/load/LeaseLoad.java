@@ -142,7 +142,10 @@ final class LeaseLoad {
     long start = System.nanoTime();
     grantUntil(MEASURED_GRANTS, start + LONG.toNanos());
     long each = (System.nanoTime() - start) / MEASURED_GRANTS;
-    client.leases().list().forEach(lease -> client.leases().revokeAsync(lease.lease()).join());
+    client.leases().list().stream()
+        .map(lease -> untilAdmitted(() -> client.leases().revokeAsync(lease.lease())))
+        .toList()
+        .forEach(CompletableFuture::join);
     long end = System.nanoTime() + 2 * each * count + TimeUnit.SECONDS.toNanos(5);
     long last = grantUntil(count, end);
     if (end - System.nanoTime() < 0) {
