@@ -111,7 +111,7 @@ record Release(String name) {
             "-ntp",
             "--projects=kvstore/cli",
             "--also-make",
-            "-Dmaven.test.skip",
+            "-DskipTests", // Commit 8373886 needs the jars of its tests.
             "-Dformat.skip",
             "-Dlint.skip",
             "package");
