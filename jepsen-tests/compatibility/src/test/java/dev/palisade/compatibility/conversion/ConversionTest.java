@@ -80,6 +80,9 @@ class ConversionTest {
 
     assertThatThrownBy(() -> start(old, clusterId(old), 1, 3))
         .hasMessageContainingAll("format 2", "palisade convert");
+    assertThat(palisade("inspect", "state", data(old, 1)).text())
+        .contains("palisade convert")
+        .doesNotContainIgnoringCase("damage");
     assertThat(filesIn(old)).isEqualTo(before);
   }
 

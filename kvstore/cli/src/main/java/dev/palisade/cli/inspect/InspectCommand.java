@@ -8,6 +8,7 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.kv.rocks.StateInspection;
 import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
 import dev.palisade.kv.rocks.StateInspection.SnapshotReport;
+import dev.palisade.kv.rocks.StoredFormat;
 import dev.palisade.raft.log.LogInspection;
 import dev.palisade.raft.log.LogInspection.Item;
 import dev.palisade.raft.runtime.ReadOnlyDisk;
@@ -94,6 +95,7 @@ public final class InspectCommand implements Runnable {
       throws IOException {
     Path given = options.environment().path(name);
     requireFolder(given);
+    StoredFormat.requireCurrent(given);
     DatabaseReport report = StateInspection.database(StateInspection.database(given), !quick);
     show(StatePrinter.json(report), StatePrinter.text(report));
     failIf(!report.problems().isEmpty(), report.folder());
