@@ -59,10 +59,9 @@ class ExplainIT {
       int slow = leader % 3 + 1;
       stage.cluster().kill(slow % 3 + 1); // Otherwise the faster follower completes the majority.
 
-      assertThat(putWhileStalled(stage, slow))
+      assertThat(putWhileStalled(stage, slow, within(TRACE)))
           .containsPattern("\\d{3,}\\.\\d+ +durable at majority +" + slow);
-      assertThat(stage.palisade(Map.of(), "top", "--times=1", "--interval=100ms"))
-          .containsPattern(STALLED_KEY + " took .* until durable at majority, by node " + slow);
+      checkTop(stage, slow);
       checkTrace(collector, "n" + leader, slow);
 
       Optional<Path> program = Browser.program();
@@ -124,11 +123,25 @@ class ExplainIT {
             syncs -> Set.copyOf(syncs).size() < syncs.size());
   }
 
-  private static String putWhileStalled(Stage stage, int slow) {
+  /** It shows only the newest events, and verdicts on the slow disk may have displaced the put. */
+  private static void checkTop(Stage stage, int slow) {
+    await("the put among the newest events")
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .untilAsserted(
+            () -> {
+              putWhileStalled(stage, slow, Map.of());
+              assertThat(stage.palisade(Map.of(), "top", "--times=1", "--interval=100ms"))
+                  .containsPattern(
+                      STALLED_KEY + " took .* until durable at majority, by node " + slow);
+            });
+  }
+
+  private static String putWhileStalled(Stage stage, int slow, Map<String, String> variables) {
     Preloaded follower = stage.cluster().preloaded(slow);
     follower.setDisk(Disk.SLOWER);
     String explained =
-        stage.palisade(within(TRACE), "put", STALLED_KEY, "1", "--explain", "--timeout=60s");
+        stage.palisade(variables, "put", STALLED_KEY, "1", "--explain", "--timeout=60s");
     follower.setDisk(Disk.FINE);
     return explained;
   }
