@@ -10,6 +10,7 @@ package dev.palisade.raft;
  * <ul>
  *   <li>1: the features of the first version
  *   <li>2: {@link EntryKind#STATE_MARK} and {@link EntryKind#STATE_VERDICT}
+ *   <li>3: {@link #DRAINING}
  * </ul>
  */
 public final class FeatureLevel {
@@ -19,12 +20,25 @@ public final class FeatureLevel {
   /** From this level on, replicas compare their states through the log. */
   public static final int STATE_COMPARISON = 2;
 
-  private static final int NEWEST = 2;
+  /**
+   * From this level on, the state machine frees what fills its limits, and shares them among
+   * principals.
+   */
+  public static final int DRAINING = 3;
+
+  private static final int NEWEST = 3;
 
   private FeatureLevel() {}
 
   /** The highest level that this program supports. */
   public static int newest() {
     return NEWEST;
+  }
+
+  /**
+   * The level in the payload of a membership entry, as {@code raft.log.MembershipCodec} encodes it.
+   */
+  public static int ofMembership(byte[] payload) {
+    return payload.length > 1 && payload[0] == 1 ? Math.max(payload[1], OLDEST) : OLDEST;
   }
 }

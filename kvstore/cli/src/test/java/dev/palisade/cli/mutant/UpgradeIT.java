@@ -45,10 +45,10 @@ class UpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final String REFUSAL =
-      "the cluster runs at feature level 2, but this program knows only levels up to 1: run the"
+      "the cluster runs at feature level 3, but this program knows only levels up to 1: run the"
           + " version that this node ran before, or a newer one";
 
-  /** This program, if it were one level older. */
+  /** This program, if it knew only the oldest level. */
   private static final Mutant OLDER =
       new Mutant(
           "older-program",
@@ -58,7 +58,7 @@ class UpgradeIT {
           List.of(
               new Mutant.Edit(
                   "dev/palisade/raft/FeatureLevel.java",
-                  "  private static final int NEWEST = 2;",
+                  "  private static final int NEWEST = 3;",
                   "  private static final int NEWEST = 1;")));
 
   @TempDir private Path folder = Path.of("");
@@ -95,7 +95,7 @@ class UpgradeIT {
         }
         await("the level rises")
             .atMost(PATIENCE)
-            .until(() -> levels(client, cluster).equals(List.of(2, 2, 2)));
+            .until(() -> levels(client, cluster).equals(List.of(3, 3, 3)));
         await("states are compared")
             .atMost(PATIENCE)
             .until(

@@ -111,6 +111,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return payload == null ? null : payload.clone();
   }
 
+  /** The feature level whose rules apply to the next entry. */
+  public int featureLevel() {
+    return membership.featureLevel();
+  }
+
   @Override
   public long lastHlc() {
     return position.lastHlc;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.raft.FeatureLevel;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -7,18 +8,24 @@ import org.jspecify.annotations.Nullable;
 final class MembershipRow {
   private final StateHash hash;
   private byte @Nullable [] payload;
+  private int featureLevel = FeatureLevel.OLDEST;
 
   MembershipRow(StateHash hash) {
     this.hash = hash;
   }
 
   void load(Store store) {
-    payload = store.get(Layout.MEMBERSHIP_KEY);
+    set(store.get(Layout.MEMBERSHIP_KEY));
   }
 
   /** Null if there was none. */
   byte @Nullable [] payload() {
     return payload;
+  }
+
+  /** The level whose rules apply to the next entry. */
+  int featureLevel() {
+    return featureLevel;
   }
 
   void change(ByteBuffer to, Batch batch) {
@@ -27,13 +34,18 @@ final class MembershipRow {
     to.duplicate().get(bytes);
     hash.add(Layout.META, Layout.MEMBERSHIP_KEY, bytes);
     batch.put(Layout.MEMBERSHIP_KEY, bytes);
-    payload = bytes;
+    set(bytes);
   }
 
   void forget(Batch batch) {
     unhash();
     batch.delete(Layout.MEMBERSHIP_KEY);
-    payload = null;
+    set(null);
+  }
+
+  private void set(byte @Nullable [] bytes) {
+    payload = bytes;
+    featureLevel = bytes == null ? FeatureLevel.OLDEST : FeatureLevel.ofMembership(bytes);
   }
 
   private void unhash() {
