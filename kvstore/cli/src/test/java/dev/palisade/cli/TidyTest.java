@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,16 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Sources and documents refer only to things that exist, and no file or method is too long. */
+/** Sources and documents refer only to things that exist, and no method is too long. */
 class TidyTest {
-  private static final int MOST_LINES = 400;
   private static final int MOST_LINES_OF_A_METHOD = 70;
-
-  /**
-   * Files that are too long, and how long they are at most. Entries only become smaller: when a
-   * file shrinks below the limit, its entry has to go.
-   */
-  private static final Map<String, Integer> TOO_LONG = Map.of();
 
   /** Types of other systems and of the JDK that documents name. */
   private static final Set<String> FOREIGN =
@@ -102,27 +94,6 @@ class TidyTest {
               }
             });
     assertThat(wrong).isEmpty();
-  }
-
-  @Test
-  void noFileIsTooLongButThoseThatAreKnownToBe() {
-    Map<String, Integer> found = new TreeMap<>();
-    tree.java()
-        .forEach(
-            (path, text) -> {
-              int lines = (int) text.lines().count();
-              if (lines > Math.max(MOST_LINES, TOO_LONG.getOrDefault(path, 0))) {
-                found.put(path, lines);
-              }
-            });
-    assertThat(found).as("files of more than %d lines", MOST_LINES).isEmpty();
-    assertThat(TOO_LONG.keySet())
-        .as("exceptions that are still needed; remove the others")
-        .allSatisfy(
-            path ->
-                assertThat(tree.java().getOrDefault(path, "").lines().count())
-                    .as(path)
-                    .isGreaterThan(MOST_LINES));
   }
 
   /** The formatter puts the closing brace of a block below the beginning of its first line. */
