@@ -3,6 +3,8 @@ package dev.palisade.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.fault.Profile;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameTraceTest {
@@ -10,12 +12,15 @@ class SameSeedSameTraceTest {
 
   /** One run has a listener and the other has none, which must change nothing. */
   @Test
-  void aSeedRunTwiceGivesTheSameTrace() {
+  void aSeedRunTwiceGivesTheSameTraceAndSeedsDiffer() {
+    List<Long> hashes = new ArrayList<>();
     for (long seed = 1; seed <= SEEDS; seed++) {
       RunReport heard = Simulation.run(seed, Profile.EVERYTHING, line -> {});
       RunReport unheard = Simulation.run(seed, Profile.EVERYTHING, null);
       assertThat(unheard).as("seed %d", seed).isEqualTo(heard);
+      hashes.add(unheard.traceHash());
     }
+    assertThat(hashes).hasSizeGreaterThan(1).doesNotHaveDuplicates();
   }
 
   @Test
@@ -32,13 +37,6 @@ class SameSeedSameTraceTest {
       assertThat(Simulation.run(seed, Profile.APPLICATIONS, null))
           .isEqualTo(Simulation.run(seed, Profile.APPLICATIONS, null));
     }
-  }
-
-  @Test
-  void seedsDiffer() {
-    long one = Simulation.run(1, Profile.EVERYTHING, null).traceHash();
-    long two = Simulation.run(2, Profile.EVERYTHING, null).traceHash();
-    assertThat(one).isNotEqualTo(two);
   }
 
   private static String trace(long seed) {

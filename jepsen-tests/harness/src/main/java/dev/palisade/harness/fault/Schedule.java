@@ -154,14 +154,21 @@ final class Schedule {
   private Optional<Fault> third(List<Fault> pair) {
     List<Fault> shuffled = new ArrayList<>(faults);
     Collections.shuffle(shuffled, Random.from(rng));
+    List<List<Fault>> open = pairsLeftWithOneOf(pair);
     return shuffled.stream()
         .filter(fault -> !pair.contains(fault) && !fault.exclusives().contains(Exclusive.COPY))
         .filter(fault -> pair.stream().allMatch(each -> mayMeet(each, fault)))
-        .max(Comparator.comparingInt(fault -> newPairs(pair, fault)));
+        .max(Comparator.comparingInt(fault -> newPairs(open, pair, fault)));
   }
 
-  private int newPairs(List<Fault> pair, Fault third) {
-    return (int) left.stream().filter(each -> isPairOf(each, pair, third)).count();
+  private List<List<Fault>> pairsLeftWithOneOf(List<Fault> pair) {
+    return left.stream()
+        .filter(each -> isIn(pair, each.getFirst()) || isIn(pair, each.getLast()))
+        .toList();
+  }
+
+  private static int newPairs(List<List<Fault>> open, List<Fault> pair, Fault third) {
+    return (int) open.stream().filter(each -> isPairOf(each, pair, third)).count();
   }
 
   private static boolean isPairOf(List<Fault> combination, List<Fault> pair, Fault third) {
