@@ -206,6 +206,14 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Two classes at a time: the modules that are left all wait for this one. -->
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- The processes of these tests are started as by the launcher, from this folder. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

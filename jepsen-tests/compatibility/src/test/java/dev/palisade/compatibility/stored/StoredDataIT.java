@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +38,7 @@ class StoredDataIT {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("sources")
+  @Execution(ExecutionMode.CONCURRENT)
   void aNodeStartsFromTheFilesAndGivesTheRecordedAnswers(Fixture release, Source source)
       throws Exception {
     List<String> lines = release.read(source.answersFile());
@@ -59,6 +62,7 @@ class StoredDataIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource(RELEASES)
+  @Execution(ExecutionMode.CONCURRENT)
   void commandsReportTheSameAboutLogStateBackupsAuditLogAndHistory(Fixture release)
       throws Exception {
     release.unpack(folder);
@@ -80,6 +84,7 @@ class StoredDataIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource(RELEASES)
+  @Execution(ExecutionMode.CONCURRENT)
   void theOldAuthorityRenewsItsCertificates(Fixture release) throws Exception {
     release.unpack(folder);
     CertificateDates.lift(folder.resolve("certs"));
