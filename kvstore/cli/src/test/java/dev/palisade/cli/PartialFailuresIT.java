@@ -23,6 +23,7 @@ class PartialFailuresIT {
   }
 
   @Test
+  @Tag("slow")
   void aLinkThatIsCutInOneDirectionIsNamedWithItsDirection() {
     assertNamed("cut-link");
   }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A put is traced through all nodes. If it is slow, its result, its trace and the console explain
  * it: all name the same.
  */
+@Tag("slow")
 @Timeout(180)
 class ExplainIT {
   private static final long STALL_MILLIS = 300;
