@@ -231,6 +231,11 @@ public final class RocksStore implements Store {
     }
   }
 
+  /** What writes its memtables, for tests. */
+  TableFiles files() {
+    return files;
+  }
+
   /** What frees the space of deleted rows. */
   SpaceReclaim reclaim() {
     return reclaim;

@@ -1,0 +1,146 @@
+package dev.palisade.kv.rocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.palisade.kv.state.Batch;
+import dev.palisade.kv.state.SnapshotGivenUpException;
+import dev.palisade.kv.state.StoreException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When a memtable is full, and when its memory may be used again. */
+@Timeout(60)
+class MemtableTurnoverTest {
+  private static final int TABLE_BYTES = 1 << 10;
+  private static final byte[] KEY = {1};
+
+  /** The header of an entry, and the key. */
+  private static final int OVERHEAD = 17;
+
+  private final List<Memtable> written = new CopyOnWriteArrayList<>();
+  private final Memtables tables = new Memtables(TABLE_BYTES, written::add);
+
+  @AfterEach
+  void end() {
+    tables.end();
+  }
+
+  @Test
+  void aTableIsFilledToItsLastByte() {
+    write(100);
+    write(TABLE_BYTES - 100);
+    assertThat(tables.bytes()).isEqualTo(TABLE_BYTES);
+    write(100);
+
+    tables.flush();
+
+    assertThat(written).hasSize(2);
+    assertThat(tables.bytes()).isZero();
+    assertThat(tables.get(KEY)).as("the files decide").isNull();
+  }
+
+  @Test
+  void aLargeBatchGetsATableOfItsOwnAndAnEmptyTableIsNeverWritten() {
+    tables.flush();
+    writeAndFlush(3 * TABLE_BYTES);
+    writeAndFlush(100);
+    writeAndFlush(100);
+
+    assertThat(written)
+        .extracting(Memtable::capacity)
+        .containsExactly(3 * TABLE_BYTES, TABLE_BYTES, TABLE_BYTES);
+  }
+
+  @Test
+  void twoTablesTakeTurnsAndBeginEmptyEachTime() {
+    for (int i = 0; i < 4; i++) {
+      write(100);
+      assertThat(tables.get(KEY)).isNotNull();
+      tables.flush();
+      assertThat(tables.get(KEY)).isNull();
+    }
+
+    assertThat(written.subList(2, 4)).isEqualTo(written.subList(0, 2));
+  }
+
+  @Test
+  void aViewKeepsItsRowsWhileTablesComeAndGo() {
+    write(100);
+    try (Memtables.View view = tables.view()) {
+      assertThat(view.fitsFiles()).isTrue();
+
+      for (int i = 0; i < 4; i++) {
+        writeAndFlush(200);
+      }
+
+      assertThat(view.fitsFiles()).isFalse();
+      assertThat(view.get(KEY)).hasSize(100 - OVERHEAD);
+    }
+  }
+
+  @Test
+  void aSnapshotThatIsClosedFreesItsTable() {
+    write(100);
+    tables.new OfSnapshot(tables.view()).close();
+
+    for (int i = 0; i < 3; i++) {
+      writeAndFlush(100);
+    }
+
+    assertThat(written.get(2)).isSameAs(written.get(0));
+  }
+
+  @Test
+  void aSnapshotIsGivenUpOnlyBeyondTheLimitSinceItsLastUse() {
+    writeAndFlush(100);
+    try (Memtables.OfSnapshot idle = tables.new OfSnapshot(tables.view());
+        Memtables.OfSnapshot used = tables.new OfSnapshot(tables.view())) {
+      writeAndFlush((int) Memtables.MOST_IDLE_BYTES);
+      used.touch();
+      writeAndFlush(OVERHEAD);
+
+      assertThat(used.toRead().get(KEY)).isNull();
+      assertThatThrownBy(idle::toRead).isInstanceOf(SnapshotGivenUpException.class);
+    }
+  }
+
+  @Test
+  void anInterruptedFlushStillWaitsAndKeepsTheInterruption() {
+    write(100);
+    Thread.currentThread().interrupt();
+
+    tables.flush();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(written).hasSize(1);
+  }
+
+  @Test
+  void afterTheEndNothingIsWrittenAndNoFlushClaimsOtherwise() {
+    write(100);
+
+    tables.end();
+
+    assertThatThrownBy(() -> write(100))
+        .isInstanceOf(StoreException.class)
+        .hasMessage("the store is closed");
+    assertThatThrownBy(tables::flush).hasMessage("the store is closed");
+    assertThat(written).isEmpty();
+  }
+
+  private void writeAndFlush(int bytes) {
+    write(bytes);
+    tables.flush();
+  }
+
+  /** Writes a batch that takes this much room. */
+  private void write(int bytes) {
+    Batch batch = new Batch();
+    batch.put(KEY, new byte[bytes - OVERHEAD]);
+    tables.write(batch);
+  }
+}
