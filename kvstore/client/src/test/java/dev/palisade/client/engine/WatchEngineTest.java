@@ -166,6 +166,126 @@ class WatchEngineTest {
     assertThat(opened.get(1).last().getStart(0).getFromRevision()).isEqualTo(5);
   }
 
+  @Test
+  void aWatchFromNowOnContinuesWhereItsFirstNodeStartedIt() {
+    Watched watch = start(0);
+    opened.get(0).say(started(1, 5));
+
+    assertThat(reconnect().last().getStart(0).getFromRevision()).isEqualTo(5);
+    opened.get(1).say(progress(9, 2));
+    assertThat(watch.events).containsExactly("started 5", "progress 9");
+  }
+
+  @Test
+  void theNextNodeGetsTheRoomThatIsLeftAndNoGrantOfTheEarlierStream() {
+    Watched watch = start(1);
+    WatchItem large = revision(1, 4, 200_000);
+    opened.get(0).say(started(1, 1), large);
+    engine.consumed(watch, 100_000);
+
+    reconnect();
+
+    long held = large.getRevision().getSerializedSize() - 100_000;
+    assertThat(opened.get(1).last().getStart(0).getWindowBytes())
+        .isEqualTo(WatchCall.WINDOW_BYTES - held);
+    assertThat(opened.get(1).last().getGrantList()).isEmpty();
+  }
+
+  @Test
+  void consumedBytesAreGrantedOnceAQuarterOfTheWindowIsFreeAndOnlyOnce() {
+    Watched watch = start(1);
+    Stream stream = opened.get(0);
+    stream.say(started(1, 1), revision(1, 4, 200_000));
+    engine.consumed(watch, WatchCall.WINDOW_BYTES / 4 - 1);
+    time.passMillis(1);
+    assertThat(stream.requests).hasSize(1);
+
+    engine.consumed(watch, 1);
+    time.passMillis(1);
+    assertThat(stream.last().getGrant(0).getBytes()).isEqualTo(WatchCall.WINDOW_BYTES / 4);
+
+    another();
+    assertThat(stream.last().getGrantList()).isEmpty();
+  }
+
+  @Test
+  void aWatchThatIsStoppedGetsNothingMoreAndItsNodeIsToldOnce() {
+    Watched stopped = start(1);
+    Watched other = another();
+    Stream stream = opened.get(0);
+
+    engine.stop(stopped);
+    stream.say(revision(1, 4, 10), progress(5, 1));
+    time.passMillis(1);
+
+    assertThat(stopped.events).isEmpty();
+    assertThat(stream.last().getStopList()).containsExactly(1L);
+    Watched third = another();
+    assertThat(stream.last().getStopList()).isEmpty();
+    engine.stop(other);
+    engine.stop(third);
+    time.passMillis(1);
+    assertThat(stream.cancelled).as("no watch is left").isTrue();
+  }
+
+  @Test
+  void anOverloadedNodeRefusesANewWatchAndOnlyDelaysOneThatHasRun() {
+    Watched old = start(1);
+    opened.get(0).say(started(1, 1), revision(1, 4, 10));
+    Stream next = reconnect();
+    Watched fresh = another();
+
+    next.say(ended(2, ErrorCode.OVERLOADED), ended(3, ErrorCode.OVERLOADED));
+    time.passMillis(999);
+    assertThat(next.requests).hasSize(2);
+    time.passMillis(1_001);
+
+    assertThat(fresh.events).containsExactly("refused OVERLOADED");
+    assertThat(next.last().getStartList())
+        .extracting(WatchStart::getFromRevision)
+        .containsExactly(5L);
+    next.say(revision(2, 5, 10), revision(4, 5, 10));
+    assertThat(old.events).containsExactly("started 1", "4", "5");
+  }
+
+  @Test
+  void moreWatchesThanAMessageTakesAllStartAgain() {
+    start(1);
+    for (int i = 0; i < 1_024; i++) {
+      another();
+    }
+
+    Stream next = reconnect();
+    time.passMillis(1);
+
+    assertThat(next.requests).extracting(WatchRequest::getStartCount).containsExactly(1_024, 1);
+  }
+
+  @Test
+  void closingEndsRunningWatchesAndLaterOnes() {
+    Watched running = start(1);
+
+    engine.close();
+
+    assertThat(running.events).containsExactly("closed");
+    assertThat(another().events).containsExactly("closed");
+    assertThat(opened).singleElement().matches(stream -> stream.cancelled);
+  }
+
+  private Watched another() {
+    Watched watch = new Watched(WatchStart.getDefaultInstance());
+    engine.start(watch);
+    time.passMillis(1);
+    return watch;
+  }
+
+  private Stream reconnect() {
+    opened.get(0).listener().ended("broke");
+    time.passMillis(100);
+    opened.get(1).listener().ready();
+    return opened.get(1);
+  }
+
   private Watched start(long fromRevision) {
     Watched watch = new Watched(WatchStart.newBuilder().setFromRevision(fromRevision).build());
     engine.start(watch);

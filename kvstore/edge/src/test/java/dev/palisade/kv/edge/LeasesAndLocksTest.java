@@ -24,6 +24,7 @@ import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.RevokeLeaseRequest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a client sees of leases and locks at a leader, whose clock the test moves. */
@@ -378,6 +379,7 @@ class LeasesAndLocksTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredThousandLeasesThatEndAtOnceAreGoneSoon() throws Exception {
     Operation.Builder[] grants = new Operation.Builder[1_000];
     for (int batch = 0; batch < 100; batch++) {
