@@ -60,6 +60,7 @@ sealed interface ClientOperation {
             case Command.OpenSession _ -> Kind.OPEN_SESSION;
             case Command.CloseSession _, Command.ExpireSessions _ -> Kind.CLOSE_SESSION;
             case Command.NoteRefusals _,
+                Command.Freeing _,
                 Command.LeaseCommand _,
                 Command.LockCommand _,
                 Command.AccessCommand _,

@@ -72,6 +72,7 @@ final class WireRequests {
       case Command.OpenSession _, Command.CloseSession _, Command.ExpireSessions _ ->
           throw new IllegalStateException("the client manages sessions by itself: " + command);
       case Command.NoteRefusals _,
+          Command.Freeing _,
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,

@@ -192,6 +192,12 @@ public final class AppliedLog {
     }
     ByteBuffer payload = entry.payload().duplicate();
     Request request = RequestCodec.decode(payload);
+    int level = membership == null ? FeatureLevel.OLDEST : membership.featureLevel();
+    if (request.command().featureLevel() > level) {
+      throw new Violation(
+          Oracle.FEATURE_LEVEL,
+          "%s applies %s at feature level %d".formatted(node, Describe.of(request), level));
+    }
     long revisionBefore = outcomes.revision();
     boolean isExpiry = request.command() instanceof Command.ExpireLeases;
     List<Long> leases = mayEnd(request.command()).filter(outcomes::hasLease).toList();

@@ -49,7 +49,8 @@ public final class Describe {
       case Command.OpenSession _ -> "open a session";
       case Command.CloseSession(var id) -> "close session " + id;
       case Command.ExpireSessions(var ids) -> "expire sessions " + ids;
-      case Command.LeaseCommand _,
+      case Command.Freeing _,
+          Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,
           Command.QuotaCommand _ ->

@@ -11,6 +11,8 @@ import dev.palisade.kv.state.Outcome.Unguarded;
 import dev.palisade.kv.state.Query;
 import dev.palisade.kv.state.Request;
 import dev.palisade.raft.Entry;
+import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.log.MembershipCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,12 +52,15 @@ final class Outcomes {
   /** An entry without a command is applied. */
   void pass(Entry entry) {
     model.pass(entry.hlc());
+    if (entry.kind() == EntryKind.MEMBERSHIP) {
+      model.continueAt(MembershipCodec.decode(entry.payload()).featureLevel());
+    }
   }
 
   /** The command of the entry is applied with this outcome. */
   void compare(Entry entry, Request request, Outcome outcome) {
     if (outcome instanceof Outcome.AnswerNotShort && request.answer() == Request.Answer.SHORT) {
-      model.decline(entry.hlc(), request);
+      model.decline(entry.id(), entry.hlc(), request);
       return;
     }
     Request.Once once = request.once();

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Periodic work of the leader: it expires silent sessions and notes refused reads once a second,
- * and compacts old versions a few at a time. All are log entries. One tick at a time.
+ * Periodic work of the leader: it expires silent sessions, frees kept answers and notes refused
+ * reads once a second, and compacts old versions a few at a time. All are log entries. One tick at
+ * a time.
  */
 final class Maintenance {
   private static final long SESSION_ROUND_NANOS = 1_000_000_000;
@@ -43,9 +44,14 @@ final class Maintenance {
     if (nowNanos - nextSessionRoundNanos >= 0) {
       nextSessionRoundNanos = nowNanos + SESSION_ROUND_NANOS;
       proposeWhatIsDue(nowNanos, () -> expiry(nowNanos));
+      proposeWhatIsDue(nowNanos, () -> proposalOf(endOfIdleSessions(), nowNanos));
       if (!parts.refusedReads().isEmpty()) {
         proposeWhatIsDue(nowNanos, () -> refusals(nowNanos));
       }
+    }
+    KeptAnswers answers = parts.sessions().answers();
+    if (answers.hasAcknowledged()) {
+      proposeWhatIsDue(nowNanos, () -> proposalOf(answers.takeAcknowledged(), nowNanos));
     }
     if (!history.isIdle()) {
       proposeWhatIsDue(nowNanos, () -> compaction(nowNanos));
@@ -78,6 +84,17 @@ final class Maintenance {
     }
     silentSessions += silent.size();
     return SessionExpiry.expiry(silent, nowNanos + DEADLINE_NANOS);
+  }
+
+  private @Nullable Command endOfIdleSessions() {
+    return parts.sessions().answers().endOfIdle(parts.state().get(), parts.leadership().term());
+  }
+
+  private static @Nullable PendingProposal<Outcome> proposalOf(
+      @Nullable Command command, long nowNanos) {
+    return command == null
+        ? null
+        : new InternalCommand(command, nowNanos + DEADLINE_NANOS, () -> {});
   }
 
   private PendingProposal<Outcome> refusals(long nowNanos) {

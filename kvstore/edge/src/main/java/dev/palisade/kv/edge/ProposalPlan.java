@@ -64,6 +64,7 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
           Command.OpenSession _,
           Command.CloseSession _,
           Command.ExpireSessions _,
+          Command.Freeing _,
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,

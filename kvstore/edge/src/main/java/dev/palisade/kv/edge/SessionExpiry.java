@@ -25,6 +25,13 @@ final class SessionExpiry {
 
   private long notedTerm;
 
+  private final KeptAnswers answers = new KeptAnswers();
+
+  /** What frees the answers of sessions that are idle, but not silent. */
+  KeptAnswers answers() {
+    return answers;
+  }
+
   /**
    * The session's client sent something. Ignores sessions that {@link #silent} has not seen yet.
    */

@@ -207,6 +207,11 @@ public final class Space {
         || command instanceof Command.CloseSession
         || command instanceof Command.RevokeLease
         || command instanceof Command.Leave
+        || command instanceof Command.Freeing
+        || command instanceof Command.RemoveQuota
+        || command instanceof Command.DropRole
+        || command instanceof Command.DropPrincipal
+        || command instanceof Command.DropCredential
         || (command instanceof Command.Txn && !bringsData(command));
   }
 }

@@ -25,6 +25,9 @@ import java.util.HexFormat;
 public final class WireErrors {
   private static final int MOST_CHARACTERS = 2_000;
 
+  /** Each retry costs an entry of the log. */
+  private static final long NO_ROOM_MILLIS = 50;
+
   private WireErrors() {}
 
   /** The state machine refused the operation. */
@@ -52,6 +55,7 @@ public final class WireErrors {
                   message)
               .build();
       case Outcome.Invalid(var message) -> invalid(message);
+      case Outcome.NoRoom(var message) -> overloaded(message, NO_ROOM_MILLIS);
       case Outcome.RevisionCompacted(var compactedRevision) ->
           refused(
                   ErrorCode.COMPACTED,

@@ -73,7 +73,10 @@ final class WireOutcomes {
       case Outcome.SessionOpened(var session, var ttlMillis) ->
           result.setOpenSession(
               OpenSessionResponse.newBuilder().setSession(session).setTtlMillis(ttlMillis));
-      case Outcome.RefusalsNoted _ ->
+      case Outcome.RefusalsNoted _,
+          Outcome.AnswersDropped _,
+          Outcome.FenceDeleted _,
+          Outcome.HoldingsEnded _ ->
           throw new IllegalArgumentException("only the leader proposes this: " + outcome);
       case Outcome.SessionClosed(), Outcome.SessionsExpired(_) ->
           result.setCloseSession(CloseSessionResponse.getDefaultInstance());

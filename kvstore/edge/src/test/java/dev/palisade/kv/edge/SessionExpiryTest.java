@@ -39,7 +39,7 @@ class SessionExpiryTest {
   @Test
   void inAnotherTermEverySessionHasItsFullTimeAgain() {
     SessionExpiry sessions = new SessionExpiry();
-    List<SessionView> all = List.of(new SessionView(7, 5_000, 7));
+    List<SessionView> all = List.of(new SessionView(7, 5_000, 7, 0, 0));
 
     assertThat(sessions.silent(all, 1, 0)).isEmpty();
     assertThat(sessions.silent(all, 2, 6 * SECOND)).isEmpty();
@@ -50,7 +50,7 @@ class SessionExpiryTest {
   @Test
   void aSessionThatWasClosedIsForgotten() {
     SessionExpiry sessions = new SessionExpiry();
-    SessionView session = new SessionView(7, 5_000, 7);
+    SessionView session = new SessionView(7, 5_000, 7, 0, 0);
 
     assertThat(sessions.silent(List.of(session), 1, 0)).isEmpty();
     assertThat(sessions.silent(List.of(), 1, SECOND)).isEmpty();

@@ -9,10 +9,11 @@ import java.util.HexFormat;
 public final class Descriptions {
   private Descriptions() {}
 
-  /** For the two refusals with free wording, only the kind. */
+  /** For the refusals with free wording, only the kind. */
   public static String of(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Invalid invalid -> "Invalid";
+      case Outcome.NoRoom noRoom -> "NoRoom";
       case Outcome.Unguarded unguarded -> "Unguarded";
       default -> exactly(outcome);
     };

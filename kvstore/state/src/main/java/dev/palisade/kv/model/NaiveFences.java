@@ -10,6 +10,7 @@ import dev.palisade.kv.state.Outcome.Fenced;
 import dev.palisade.kv.state.Outcome.Fenced.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,12 +25,58 @@ final class NaiveFences {
   final NaivePast past = new NaivePast();
   final TreeMap<byte[], String> protections = new TreeMap<>(Arrays::compareUnsigned);
 
+  /** Whether the rules of the feature level that drains apply. */
+  boolean drains;
+
   NaiveFences(int most) {
     this.most = most;
   }
 
-  boolean isFull() {
-    return states.size() >= most;
+  /** Refuses the command if a limit is reached. */
+  void noRoomIf(boolean condition) {
+    if (condition) {
+      throw new RefusedException(drains ? new Outcome.NoRoom("") : new Outcome.Invalid(""));
+    }
+  }
+
+  /** Whether a principal that has so much must leave what is free to others. */
+  boolean hasItsShare(String owner, long has, long free) {
+    return drains && !owner.isEmpty() && has > 0 && has >= 4 * free;
+  }
+
+  /** The first check of a command that may add this fence. */
+  void requireRoomAtOnce(String fence) {
+    noRoomIf(!drains && isFullWithout(fence));
+  }
+
+  /** The last check of such a command. */
+  void makeRoom(String fence) {
+    if (isFullWithout(fence)) {
+      states.keySet().stream()
+          .filter(name -> !isLive(name) && locks.waiters(name).isEmpty())
+          .filter(name -> !protections.containsValue(name))
+          .sorted(Comparator.comparingLong(this::freeSince))
+          .limit(Math.max(1, most / 20))
+          .toList()
+          .forEach(this::forget);
+    }
+    noRoomIf(isFullWithout(fence));
+  }
+
+  private boolean isFullWithout(String fence) {
+    return states.size() >= most && !states.containsKey(fence);
+  }
+
+  private long freeSince(String fence) {
+    return past.of(fence).tokens().stream()
+        .mapToLong(each -> Math.max(each.token(), each.lastRevision()))
+        .max()
+        .orElseThrow();
+  }
+
+  void forget(String fence) {
+    states.remove(fence);
+    past.forget(fence);
   }
 
   /** The current command is refused, and its changes are dropped. */
@@ -113,9 +160,14 @@ final class NaiveFences {
     Reason reason = reasonOf(guard, state);
     if (reason == null && state != null && state.currentToken() == guard.token()) {
       Guard parent = state.parent();
-      reason = parent != null && refusalOf(parent) != null ? Reason.PARENT_ENDED : null;
+      reason = parent != null && hasEnded(parent) ? Reason.PARENT_ENDED : null;
     }
     return reason == null ? null : new Fenced(reason, guard.token(), shown);
+  }
+
+  private boolean hasEnded(Guard parent) {
+    FenceState state = states.get(parent.fence());
+    return state == null || state.kind() == FenceKind.EXTERNAL || refusalOf(parent) != null;
   }
 
   /** Whether a token was not replaced or released; its parent may have ended. */

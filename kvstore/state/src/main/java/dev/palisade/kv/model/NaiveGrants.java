@@ -36,7 +36,7 @@ final class NaiveGrants {
 
   Outcome grant(Command.Grant grant) {
     FenceState before = fences.states.get(grant.fence());
-    refuseIf(before == null && fences.isFull());
+    fences.requireRoomAtOnce(grant.fence());
     refuseIf(before != null && before.kind() == FenceKind.EXTERNAL);
     if (grant.onlyIfFree() && before != null && fences.isLive(grant.fence())) {
       throw new NaiveFences.RefusedException(
@@ -51,6 +51,7 @@ final class NaiveGrants {
       refuseIf(above.size() > Limits.PARENTS);
       refuseIf(above.stream().anyMatch(each -> each.fence().equals(grant.fence())));
     }
+    fences.makeRoom(grant.fence());
     fences.locks.all().removeAll(fences.locks.holders(grant.fence()));
     long token = revisions.next();
     fences.mint(
@@ -67,7 +68,8 @@ final class NaiveGrants {
 
   Outcome declare(String fence, long mark, long revision) {
     FenceState before = fences.states.get(fence);
-    refuseIf(before == null && fences.isFull());
+    fences.requireRoomAtOnce(fence);
+    fences.makeRoom(fence);
     refuseIf(before != null && before.kind() == FenceKind.MINTED);
     refuseIf(before != null && mark < before.currentToken());
     if (before == null || mark > before.currentToken()) {
@@ -77,6 +79,21 @@ final class NaiveGrants {
     return new Outcome.ExternalDeclared(revision);
   }
 
+  Outcome delete(String fence, boolean evenIfLive, long revision) {
+    FenceState state = fences.states.get(fence);
+    if (state == null) {
+      return new Outcome.FenceDeleted(false, revision);
+    }
+    refuseIf(fences.protections.containsValue(fence));
+    refuseIf(!fences.locks.holders(fence).isEmpty() || !fences.locks.waiters(fence).isEmpty());
+    refuseIf(!evenIfLive && state.kind() == FenceKind.EXTERNAL);
+    if (!evenIfLive && fences.isLive(fence)) {
+      return new Fenced(Reason.HELD, 0, state);
+    }
+    fences.forget(fence);
+    return new Outcome.FenceDeleted(true, revisions.next());
+  }
+
   Outcome protect(byte[] prefix, String fence, long revision) {
     refuseIf(!fences.states.containsKey(fence));
     String before = fences.protections.get(prefix);
@@ -84,12 +101,12 @@ final class NaiveGrants {
     if (before != null) {
       return new Outcome.Protected(revision);
     }
-    refuseIf(fences.protections.size() >= bounds.fences());
+    fences.noRoomIf(fences.protections.size() >= bounds.fences());
     long bytes = bytesOf(prefix, fence);
     for (var protection : fences.protections.entrySet()) {
       bytes += bytesOf(protection.getKey(), protection.getValue());
     }
-    refuseIf(bytes > bounds.protectionBytes());
+    fences.noRoomIf(bytes > bounds.protectionBytes());
     fences.protections.put(prefix, fence);
     return new Outcome.Protected(revisions.next());
   }

@@ -16,13 +16,17 @@ import dev.palisade.kv.state.Query;
 import dev.palisade.kv.state.Query.At;
 import dev.palisade.kv.state.Request;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +52,15 @@ public final class NaiveModel {
   private long compactedRevision;
   private long hlc;
 
+  /** The principal of the current command; empty if it has none. */
+  private String caller = "";
+
   private static final class NaiveSession {
     final TreeMap<Long, Outcome> answers = new TreeMap<>();
     final Set<Long> refused = new HashSet<>();
     long acknowledgedBelow;
+    long lastUsedIndex;
+    String owner = "";
 
     /** How many answers it keeps for retries, without those that are known to be refusals. */
     long kept() {
@@ -160,6 +169,11 @@ public final class NaiveModel {
     hlc = Math.max(entryHlc, hlc + 1);
   }
 
+  /** The rules of this feature level apply from the next entry on. */
+  public void continueAt(int featureLevel) {
+    fences.drains = featureLevel >= FeatureLevel.DRAINING;
+  }
+
   /** Applies the command of the entry at this index. */
   public Outcome apply(EntryId id, long entryHlc, Request request) {
     pass(entryHlc);
@@ -167,6 +181,7 @@ public final class NaiveModel {
     if (Limits.check(request) != null) {
       return new Invalid("");
     }
+    caller = request.caller().owner();
     if (once == null) {
       return run(id, request.command());
     }
@@ -174,13 +189,16 @@ public final class NaiveModel {
     if (session == null) {
       return new Outcome.NoSuchSession(once.session());
     }
-    session.acknowledgedBelow = Math.max(session.acknowledgedBelow, once.acknowledgedBelow());
+    use(session, id, request, once);
     if (once.sequence() < session.acknowledgedBelow) {
       return new Invalid("");
     }
     Outcome outcome = session.answers.get(once.sequence());
     if (outcome == null) {
-      if (kept() >= bounds.answers() && session.kept() > 0) {
+      long free = bounds.answers() - kept(_ -> true);
+      boolean isFull =
+          free <= 0 || fences.hasItsShare(session.owner, kept(session.owner::equals), free);
+      if (isFull && session.kept() > 0) {
         session.refused.add(once.sequence());
         outcome = new Invalid("");
       } else {
@@ -188,24 +206,35 @@ public final class NaiveModel {
       }
       session.answers.put(once.sequence(), outcome);
     }
-    return outcome;
+    return fences.drains && session.refused.contains(once.sequence())
+        ? new Outcome.NoRoom("")
+        : outcome;
+  }
+
+  private static void use(NaiveSession session, EntryId id, Request request, Request.Once once) {
+    session.lastUsedIndex = id.index();
+    session.owner = session.owner.isEmpty() ? request.caller().owner() : session.owner;
+    session.acknowledgedBelow = Math.max(session.acknowledgedBelow, once.acknowledgedBelow());
   }
 
   /**
    * Applies an entry whose command asked for a short answer that the state machine could not give.
    * Only time passes, and acknowledged answers are dropped.
    */
-  public void decline(long entryHlc, Request request) {
+  public void decline(EntryId id, long entryHlc, Request request) {
     pass(entryHlc);
     Request.Once once = request.once();
     NaiveSession session = once == null ? null : sessions.get(once.session());
     if (once != null && session != null) {
-      session.acknowledgedBelow = Math.max(session.acknowledgedBelow, once.acknowledgedBelow());
+      use(session, id, request, once);
     }
   }
 
-  private long kept() {
-    return sessions.values().stream().mapToLong(NaiveSession::kept).sum();
+  private long kept(Predicate<String> owners) {
+    return sessions.values().stream()
+        .filter(each -> owners.test(each.owner))
+        .mapToLong(NaiveSession::kept)
+        .sum();
   }
 
   private Outcome run(EntryId id, Command command) {
@@ -268,7 +297,9 @@ public final class NaiveModel {
           ids.forEach(sessions::remove);
           yield new Outcome.SessionsExpired(before - sessions.size());
         }
-        case Command.LeaseCommand lease -> ownership.run(lease, id.index(), id.term(), revision());
+        case Command.Freeing freeing -> free(freeing);
+        case Command.LeaseCommand lease ->
+            ownership.run(lease, id.index(), caller, id.term(), revision());
         case Command.LockCommand lock -> ownership.run(lock, id.index(), revision());
         case Command.SetQuota(var prefix, var limitBytes) -> {
           quotas.put(prefix, limitBytes);
@@ -327,9 +358,52 @@ public final class NaiveModel {
   }
 
   private Outcome open(long index, long ttlMillis) {
-    refuseIf(sessions.size() >= bounds.sessions());
-    sessions.put(index, new NaiveSession());
+    if (sessions.size() >= bounds.sessions()) {
+      refuseIf(!fences.drains);
+      Comparator<NaiveSession> first =
+          Comparator.<NaiveSession>comparingLong(each -> -sessionsOf(each.owner))
+              .thenComparing(each -> each.owner)
+              .thenComparingLong(each -> each.lastUsedIndex);
+      sessions.values().remove(Collections.min(sessions.values(), first));
+    }
+    NaiveSession session = new NaiveSession();
+    session.lastUsedIndex = index;
+    session.owner = caller;
+    sessions.put(index, session);
     return new Outcome.SessionOpened(index, ttlMillis);
+  }
+
+  private long sessionsOf(String owner) {
+    return sessions.values().stream().filter(each -> each.owner.equals(owner)).count();
+  }
+
+  private Outcome free(Command.Freeing command) {
+    int before = sessions.size();
+    return switch (command) {
+      case Command.DeleteFence(var fence, var evenIfLive) ->
+          grants.delete(fence, evenIfLive, revision());
+      case Command.DropAnswers(var acknowledged) -> {
+        for (Command.Acknowledged each : acknowledged) {
+          NaiveSession session = sessions.get(each.session());
+          if (session != null) {
+            session.acknowledgedBelow = Math.max(session.acknowledgedBelow, each.belowSequence());
+          }
+        }
+        yield new Outcome.AnswersDropped();
+      }
+      case Command.EndIdleSessions(var ids, var index) -> {
+        sessions
+            .entrySet()
+            .removeIf(
+                each -> ids.contains(each.getKey()) && each.getValue().lastUsedIndex <= index);
+        yield new Outcome.SessionsExpired(before - sessions.size());
+      }
+      case Command.EndHoldings(var principal) -> {
+        sessions.values().removeIf(each -> each.owner.equals(principal));
+        yield new Outcome.HoldingsEnded(
+            before - sessions.size(), ownership.endAllOf(principal, revision()), 0);
+      }
+    };
   }
 
   private static void refuseIf(boolean condition) {

@@ -25,6 +25,9 @@ final class NaiveOwnership {
   /** Its counts of keys and places are always 0. */
   final TreeMap<Long, LeaseView> leases = new TreeMap<>();
 
+  /** Of every lease that was granted. */
+  private final TreeMap<Long, String> owners = new TreeMap<>();
+
   NaiveOwnership(int most, NaiveKeys keys, NaiveFences fences, NaiveLocks.Revisions revisions) {
     this.most = most;
     this.keys = keys;
@@ -50,10 +53,13 @@ final class NaiveOwnership {
     }
   }
 
-  Outcome run(Command.LeaseCommand command, long index, long entryTerm, long revision) {
+  Outcome run(
+      Command.LeaseCommand command, long index, String owner, long entryTerm, long revision) {
     return switch (command) {
       case Command.GrantLease(var ttl) -> {
-        refuseIf(leases.size() >= most);
+        int free = most - leases.size();
+        fences.noRoomIf(free <= 0 || fences.hasItsShare(owner, of(owner).size(), free));
+        owners.put(index, owner);
         leases.put(index, new LeaseView(index, ttl, ttl, 0, entryTerm, 0, 0));
         yield new Outcome.LeaseGranted(index, ttl);
       }
@@ -110,6 +116,17 @@ final class NaiveOwnership {
         yield new Outcome.LeaseRevoked(existed, done[0], done[1]);
       }
     };
+  }
+
+  private List<Long> of(String owner) {
+    return leases.keySet().stream().filter(id -> owner.equals(owners.get(id))).toList();
+  }
+
+  /** Ends the leases of a principal; returns how many. */
+  int endAllOf(String principal, long revision) {
+    List<Long> ended = of(principal);
+    end(ended, revision);
+    return ended.size();
   }
 
   /** Other waiters may count as probably gone now, so the locks may go to the next ones. */
@@ -172,7 +189,7 @@ final class NaiveOwnership {
     requireLease(acquire.lease());
     String lock = acquire.lock();
     FenceState before = fences.states.get(lock);
-    refuseIf(before == null && fences.isFull());
+    fences.requireRoomAtOnce(lock);
     refuseIf(before != null && before.kind() == FenceKind.EXTERNAL);
     boolean isFree = fences.locks.candidates(lock).isEmpty() && fences.locks.fits(acquire);
     if (acquire.onlyIfFree() && !isFree && before != null) {
@@ -180,6 +197,7 @@ final class NaiveOwnership {
           new Fenced(Reason.HELD, 0, fences.locks.withLiveHolder(before)));
     }
     refuseIf(before != null && before.parent() != null && fences.isLive(lock));
+    fences.makeRoom(lock);
     NaiveLocks.NaivePlace place = new NaiveLocks.NaivePlace(index, acquire);
     fences.locks.all().add(place);
     if (isFree) {

@@ -75,6 +75,11 @@ final class NaivePast {
     }
   }
 
+  void forget(String fence) {
+    tokens.remove(fence);
+    refusals.remove(fence);
+  }
+
   FenceHistory of(String fence) {
     return new FenceHistory(newestTokens(fence), refusals.getOrDefault(fence, List.of()));
   }

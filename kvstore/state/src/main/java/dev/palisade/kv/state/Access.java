@@ -75,6 +75,14 @@ final class Access {
     }
   }
 
+  /** How much of its limits is used. The built-in role does not count. */
+  List<Usage.Used> usage() {
+    return List.of(
+        new Usage.Used(Usage.Limit.ROLES, policy.roles().size() - 1L, AccessLimits.ROLES),
+        new Usage.Used(Usage.Limit.PRINCIPALS, policy.principals().size(), AccessLimits.PRINCIPALS),
+        new Usage.Used(Usage.Limit.ROLE_BYTES, bytes, AccessLimits.BYTES));
+  }
+
   /** As of the last command. Any thread. */
   Policy policy() {
     return policy;

@@ -70,7 +70,7 @@ final class AccessLimits {
     };
   }
 
-  private static @Nullable Breach checkName(String what, String name) {
+  static @Nullable Breach checkName(String what, String name) {
     return NAME.matcher(name).matches()
         ? null
         : new Breach.Malformed(

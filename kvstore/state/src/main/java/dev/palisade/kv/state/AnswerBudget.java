@@ -54,6 +54,12 @@ final class AnswerBudget {
     };
   }
 
+  /** A small answer from any number of keys; a command that needs more changes nothing. */
+  static AnswerBudget smallOrNothing() {
+    return new AnswerBudget(
+        Limits.SMALL_ANSWER_BYTES, Limits.TXN_RANGE_KEYS, true, Bounds.Rules.CURRENT);
+  }
+
   long limitBytes() {
     return limitBytes;
   }

@@ -2,6 +2,7 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Role;
+import dev.palisade.raft.FeatureLevel;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,15 @@ public sealed interface Command {
    * commands must be there.
    */
   default boolean readsRows() {
-    return this instanceof Compact || this instanceof ExpireLeases || this instanceof RevokeLease;
+    return this instanceof Compact
+        || this instanceof ExpireLeases
+        || this instanceof RevokeLease
+        || this instanceof EndHoldings;
+  }
+
+  /** The feature level from which the log may contain it. */
+  default int featureLevel() {
+    return this instanceof Freeing ? FeatureLevel.DRAINING : FeatureLevel.OLDEST;
   }
 
   /**
@@ -81,6 +90,28 @@ public sealed interface Command {
 
   /** Expires sessions that were silent for longer than their time to live. */
   record ExpireSessions(List<Long> sessions) implements Command {}
+
+  /** The commands that free what others have left behind. */
+  sealed interface Freeing extends Command {}
+
+  /**
+   * Removes a fence with its history; does nothing if it does not exist.
+   *
+   * @param evenIfLive also if it is external, or has a live token without a lease
+   */
+  record DeleteFence(String fence, boolean evenIfLive) implements Freeing {}
+
+  /** Drops the answers that clients have acknowledged outside of a mutation. */
+  record DropAnswers(List<Acknowledged> sessions) implements Freeing {}
+
+  /** The client of a session needs no answer below this sequence. */
+  record Acknowledged(long session, long belowSequence) {}
+
+  /** Ends those of these sessions that no entry after this index has used. */
+  record EndIdleSessions(List<Long> sessions, long unusedSinceIndex) implements Freeing {}
+
+  /** Ends the sessions of a principal, and as many of its leases as one command may. */
+  record EndHoldings(String principal) implements Freeing {}
 
   /** The commands of leases. */
   sealed interface LeaseCommand extends Command {}

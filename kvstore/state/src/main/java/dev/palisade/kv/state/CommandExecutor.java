@@ -11,6 +11,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Invariant;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,8 @@ final class CommandExecutor {
   private final LockCommands lockCommands;
   private final FenceCommands fenceCommands;
   private final QuotaCommands quotaCommands;
+  private final FenceRoom fenceRoom;
+  private final BooleanSupplier drains;
 
   // State of the current command.
   private Batch batch = new Batch();
@@ -50,7 +53,9 @@ final class CommandExecutor {
       Versions history,
       Guarding guarding,
       Sessions sessions,
-      Ownership ownership) {
+      Ownership ownership,
+      BooleanSupplier drains) {
+    this.drains = drains;
     this.position = position;
     this.keyspace = history.keyspace();
     this.past = history.past();
@@ -61,12 +66,15 @@ final class CommandExecutor {
     this.ownership = ownership;
     leased = ownership.leased();
     revisions = new Revisions(position, history.log());
-    lockCommands = new LockCommands(fences, ownership.leases(), ownership.locks(), revisions);
-    fenceCommands = new FenceCommands(fences, protections, lockCommands, revisions);
+    fenceRoom = new FenceRoom(fences, protections, ownership.locks(), drains);
+    lockCommands =
+        new LockCommands(fences, fenceRoom, ownership.leases(), ownership.locks(), revisions);
+    fenceCommands = new FenceCommands(fences, fenceRoom, protections, lockCommands, revisions);
     quotaCommands = new QuotaCommands(keyspace);
     LeaseCommands.LockQueues queues =
         new LeaseCommands.LockQueues(fences, ownership.locks(), lockCommands);
-    leaseCommands = new LeaseCommands(ownership.leases(), leased, keyspace, revisions, queues);
+    leaseCommands =
+        new LeaseCommands(ownership.leases(), leased, keyspace, revisions, queues, drains);
   }
 
   /** The versions of keys, newest and older. */
@@ -88,6 +96,21 @@ final class CommandExecutor {
           return sessions.ownerOf(session);
         }
       };
+
+  /** Whether the store must have the changes of all earlier commands before this one runs. */
+  boolean readsRows(Command command) {
+    return switch (command) {
+      case Command.Grant grant -> fenceRoom.searchesFor(grant.fence());
+      case Command.Acquire acquire -> fenceRoom.searchesFor(acquire.lock());
+      case Command.DeclareExternal(var fence, _) -> fenceRoom.searchesFor(fence);
+      default -> command.readsRows();
+    };
+  }
+
+  /** About how many fences cannot be forgotten. */
+  int fencesInUse() {
+    return fenceRoom.inUse();
+  }
 
   /** Why this caller may not do this now, or null if it may. */
   Outcome.@Nullable Denied denialOf(Caller whom, List<Need> needs) {
@@ -136,12 +159,15 @@ final class CommandExecutor {
         "E1: a refused command makes no revision: %d after %d",
         before + made,
         before);
-    return outcome;
+    return outcome instanceof Outcome.NoRoom(var message) && !drains.getAsBoolean()
+        ? new Outcome.Invalid(message)
+        : outcome;
   }
 
   private static boolean mayPassLocksOn(Command command) {
     return command instanceof Command.LeaseCommand
         || command instanceof Command.LockCommand
+        || command instanceof Command.EndHoldings
         || command instanceof Command.Release;
   }
 
@@ -173,16 +199,35 @@ final class CommandExecutor {
         yield new Outcome.SessionClosed();
       }
       case Command.ExpireSessions(var ids) -> expire(ids);
-      case Command.LeaseCommand lease -> {
-        Outcome outcome = leaseCommands.run(lease, newId(), entry.term(), batch);
-        if (outcome instanceof Outcome.LeaseGranted) {
-          ownership.leases().belongs(newId(), caller.owner());
-        }
-        yield outcome;
-      }
+      case Command.Freeing freeing -> free(freeing);
+      case Command.LeaseCommand lease ->
+          leaseCommands.run(lease, newId(), caller.owner(), entry.term(), batch);
       case Command.LockCommand lock -> lockCommands.run(lock, newId());
       case Command.AccessCommand change -> change(change);
       case Command.QuotaCommand quota -> quotaCommands.run(quota);
+    };
+  }
+
+  private Outcome free(Command.Freeing command) {
+    return switch (command) {
+      case Command.DeleteFence(var fence, var evenIfLive) ->
+          fenceCommands.delete(fence, evenIfLive);
+      case Command.DropAnswers(var acknowledged) -> {
+        acknowledged.forEach(each -> sessions.acknowledge(each.session(), each.belowSequence()));
+        yield new Outcome.AnswersDropped();
+      }
+      case Command.EndIdleSessions(var ids, var unusedSinceIndex) -> {
+        int count = 0;
+        for (long id : ids) {
+          count += sessions.closeIfUnusedSince(id, unusedSinceIndex) ? 1 : 0;
+        }
+        yield new Outcome.SessionsExpired(count);
+      }
+      case Command.EndHoldings(var principal) ->
+          new Outcome.HoldingsEnded(
+              sessions.closeAllOf(principal),
+              leaseCommands.endOf(principal, batch),
+              ownership.leases().shares().of(principal));
     };
   }
 
@@ -290,7 +335,13 @@ final class CommandExecutor {
     Policy before = access.policy();
     Outcome outcome = access.run(command, caller, newId(), batch);
     if (!before.isEnforced() && access.policy().isEnforced()) {
-      sessions.closeUnowned();
+      sessions.closeAllOf("");
+    }
+    if (command instanceof Command.DropPrincipal(var principal)
+        && outcome instanceof Outcome.AccessChanged
+        && drains.getAsBoolean()) {
+      sessions.closeAllOf(
+          principal); // Its leases run out, because their holders rely on their time.
     }
     return outcome;
   }

@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
 /** Executes the commands of fences and protected prefixes. Not thread-safe. */
 final class FenceCommands {
   private final Fences fences;
+  private final FenceRoom room;
   private final Protections protections;
   private final LockCommands lockCommands;
   private final Revisions revisions;
 
   FenceCommands(
-      Fences fences, Protections protections, LockCommands lockCommands, Revisions revisions) {
+      Fences fences,
+      FenceRoom room,
+      Protections protections,
+      LockCommands lockCommands,
+      Revisions revisions) {
     this.fences = fences;
+    this.room = room;
     this.protections = protections;
     this.lockCommands = lockCommands;
     this.revisions = revisions;
@@ -26,8 +32,9 @@ final class FenceCommands {
 
   Outcome grant(Command.Grant grant) {
     FenceState before = fences.find(grant.fence());
-    if (before == null && fences.isFull()) {
-      return fenceLimit();
+    Refused full = room.refusalWithoutForgetting(grant.fence());
+    if (full != null) {
+      return full;
     }
     if (before != null && before.kind() == FenceKind.EXTERNAL) {
       return new Outcome.Invalid(
@@ -37,6 +44,7 @@ final class FenceCommands {
       return lockCommands.held(before);
     }
     Refused refusal = grant.parent() == null ? null : refusalOf(grant.fence(), grant.parent());
+    refusal = refusal != null ? refusal : room.make(grant.fence());
     if (refusal != null) {
       return refusal;
     }
@@ -95,8 +103,10 @@ final class FenceCommands {
   Outcome declareExternal(String fence, long mark) {
     FenceState before = fences.find(fence);
     if (before == null) {
-      if (fences.isFull()) {
-        return fenceLimit();
+      Refused full = room.refusalWithoutForgetting(fence);
+      full = full != null ? full : room.make(fence);
+      if (full != null) {
+        return full;
       }
     } else if (before.kind() == FenceKind.MINTED) {
       return new Outcome.Invalid(
@@ -119,10 +129,34 @@ final class FenceCommands {
     return new Outcome.ExternalDeclared(revisions.next());
   }
 
-  private Outcome fenceLimit() {
-    return new Outcome.Invalid(
-        String.format(
-            Locale.ROOT, "limit of %,d fences reached; reuse an existing fence", fences.most()));
+  Outcome delete(String fence, boolean evenIfLive) {
+    FenceState state = fences.find(fence);
+    if (state == null) {
+      return new Outcome.FenceDeleted(false, revisions.newest());
+    }
+    byte[] prefix = protections.prefixOf(fence);
+    if (prefix != null) {
+      return new Outcome.Invalid(
+          "fence '" + fence + "' protects prefix " + Keys.show(prefix) + "; unprotect it first");
+    }
+    if (lockCommands.hasPlaces(fence)) {
+      return new Outcome.Invalid(
+          "clients hold lock '" + fence + "' or wait for it; revoke their leases first");
+    }
+    if (!evenIfLive && state.kind() == FenceKind.EXTERNAL) {
+      return new Outcome.Invalid(
+          "fence '"
+              + fence
+              + "' is external: without its mark "
+              + state.currentToken()
+              + ", a new declaration could accept older tokens; force the deletion if you mean it");
+    }
+    if (!evenIfLive && fences.hasLiveToken(fence)) {
+      return lockCommands.held(state);
+    }
+    lockCommands.takenAway(fence);
+    fences.forget(fence);
+    return new Outcome.FenceDeleted(true, revisions.next());
   }
 
   Outcome protect(byte[] prefix, String fence) {
@@ -137,7 +171,7 @@ final class FenceCommands {
     if (before == null) {
       String refusal = protections.refusalOf(prefix, fence);
       if (refusal != null) {
-        return new Outcome.Invalid(refusal);
+        return new Outcome.NoRoom(refusal);
       }
       protections.protect(prefix, fence);
       return new Outcome.Protected(revisions.next());

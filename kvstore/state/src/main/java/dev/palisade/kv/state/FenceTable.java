@@ -6,6 +6,7 @@ import dev.palisade.kv.state.Outcome.FenceState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of the fences, and how many there are. Not thread-safe. */
@@ -29,6 +30,7 @@ final class FenceTable {
   private final Store store;
   private final NamedRows<FenceState> rows;
   private int count;
+  private int unreleased;
 
   FenceTable(Store store, StateHash hash) {
     this.store = store;
@@ -38,11 +40,22 @@ final class FenceTable {
   /** Counts the rows of the store. */
   void load() {
     count = 0;
+    unreleased = 0;
+    forEach(state -> count(state, 1));
+  }
+
+  /** Reads all fences as of the last batch. */
+  void forEach(Consumer<FenceState> each) {
     try (Store.Cursor all = all()) {
       for (; all.valid(); all.next()) {
-        count++;
+        each.accept(ofRow(all.key(), all.value()));
       }
     }
+  }
+
+  /** How many fences are external, or have a newest token that nobody has released. */
+  int unreleased() {
+    return unreleased;
   }
 
   /** How many fences there are. */
@@ -67,8 +80,21 @@ final class FenceTable {
   }
 
   void set(FenceState state) {
-    count += find(state.fence()) == null ? 1 : 0;
+    count(find(state.fence()), -1);
+    count(state, 1);
     rows.set(state.fence(), state);
+  }
+
+  void remove(String fence) {
+    count(find(fence), -1);
+    rows.remove(fence);
+  }
+
+  private void count(@Nullable FenceState state, int sign) {
+    if (state != null) {
+      count += sign;
+      unreleased += state.released() ? 0 : sign;
+    }
   }
 
   /**

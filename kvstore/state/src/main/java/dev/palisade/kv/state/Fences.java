@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,8 @@ final class Fences {
 
   /** Live tokens below the current one, of clients that share a lock. */
   private final TreeMap<String, TreeSet<Long>> shared = new TreeMap<>();
+
+  private Consumer<FenceState> watcher = _ -> {};
 
   // When the current command began.
   private long newestRevision;
@@ -73,6 +76,54 @@ final class Fences {
     return table.count();
   }
 
+  /** How many fences are external, or have a newest token that nobody has released. */
+  int unreleased() {
+    return table.unreleased();
+  }
+
+  /** Reads all fences as of the last batch. */
+  void forEach(Consumer<FenceState> each) {
+    table.forEach(each);
+  }
+
+  /** Passes on every fence whose tokens change, and every fence that is about to go. */
+  void watch(Consumer<FenceState> changed) {
+    watcher = changed;
+  }
+
+  private void set(FenceState state) {
+    table.set(state);
+    watcher.accept(state);
+  }
+
+  private void changed(String fence) {
+    FenceState state = table.find(fence);
+    if (state != null) {
+      watcher.accept(state);
+    }
+  }
+
+  /** Removes a fence with its history. Its lock must have no places. */
+  void forget(String fence) {
+    changed(fence);
+    table.remove(fence);
+    histories.remove(fence);
+  }
+
+  /** The newest revision at which a token of this fence was minted, replaced or released. */
+  long lastLiveRevision(FenceState state) {
+    long last = state.currentToken();
+    for (FenceHistory.Tenure tenure : past(state.fence()).tokens()) {
+      last = Math.max(last, tenure.lastRevision());
+    }
+    return last;
+  }
+
+  /** Whether the newest token of this minted fence is live. */
+  boolean isLive(FenceState state) {
+    return !state.released() && isParentLive(state);
+  }
+
   boolean isFull() {
     return table.count() >= most;
   }
@@ -102,7 +153,13 @@ final class Fences {
   }
 
   private boolean isParentLive(FenceState state) {
-    return state.parent() == null || check(state.parent()) == null;
+    Guard parent = state.parent();
+    if (parent == null) {
+      return true;
+    }
+    // An external fence can take the name of a parent that was forgotten.
+    FenceState above = table.find(parent.fence());
+    return above != null && above.kind() == FenceKind.MINTED && check(parent) == null;
   }
 
   private @Nullable Fenced check(Guard guard, FenceState state) {
@@ -202,6 +259,7 @@ final class Fences {
         shared.remove(guard.fence());
       }
       ended(guard.fence(), guard.token());
+      changed(guard.fence());
       return;
     }
     FenceState state = table.find(guard.fence());
@@ -222,7 +280,7 @@ final class Fences {
   }
 
   /**
-   * Checks that a fence that protects a prefix exists, since fences are never deleted.
+   * Checks that a fence that protects a prefix exists, since such a fence is never deleted.
    *
    * @throws StateDamagedException if it is missing
    */
@@ -251,7 +309,7 @@ final class Fences {
               fence,
               token - 1));
     }
-    table.set(new FenceState(fence, FenceKind.MINTED, token, holder, hlc, false, parent));
+    set(new FenceState(fence, FenceKind.MINTED, token, holder, hlc, false, parent));
     FenceHistory past =
         past(fence).ended(each -> !isShared(new Guard(fence, each)), newestRevision, hlc);
     histories.set(fence, past.minted(new FenceHistory.Tenure(token, holder, parent, hlc, 0, 0)));
@@ -265,7 +323,7 @@ final class Fences {
           "only a fence that exists is released, but " + fence + " does not");
     }
     Invariant.check(!state.released(), "only a live token is released");
-    table.set(
+    set(
         new FenceState(
             fence,
             state.kind(),
@@ -288,7 +346,7 @@ final class Fences {
                 "F1: the mark of external fence '%s' never falls, to %d",
                 fence,
                 mark));
-    table.set(new FenceState(fence, FenceKind.EXTERNAL, mark, "", hlc, false));
+    set(new FenceState(fence, FenceKind.EXTERNAL, mark, "", hlc, false));
   }
 
   /**
@@ -308,7 +366,7 @@ final class Fences {
       }
     }
     for (String fence : minted) {
-      table.set(new FenceState(fence, FenceKind.MINTED, revision, NOBODY, hlc, true));
+      set(new FenceState(fence, FenceKind.MINTED, revision, NOBODY, hlc, true));
     }
   }
 

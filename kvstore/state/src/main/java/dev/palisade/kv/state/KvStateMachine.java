@@ -9,6 +9,7 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private static final int MOST_AT_ONCE_BYTES = Limits.ANSWER_BYTES;
 
   private static final Outcome NO_COMMAND = new Outcome.Invalid("the entry holds no command");
+
+  private static final Outcome NO_ROOM_FOR_A_LONG_ANSWER =
+      new Outcome.NoRoom("no room for a long answer until clients acknowledge earlier ones");
 
   private final Store store;
   private final Bounds bounds;
@@ -77,12 +81,13 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     fences = new Fences(store, hash, bounds.fences());
     protections = new Protections(hash, bounds);
     access = new Access(hash);
-    ownership = new Ownership(store, hash, bounds, fences);
-    sessions = new Sessions(hash, bounds);
     membership = new MembershipRow(hash);
+    ownership = new Ownership(store, hash, bounds, fences, membership::drains);
+    sessions = new Sessions(hash, bounds, membership::drains);
     CommandExecutor.Guarding guarding = new CommandExecutor.Guarding(fences, protections, access);
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
-    executor = new CommandExecutor(position, versions, guarding, sessions, ownership);
+    executor =
+        new CommandExecutor(position, versions, guarding, sessions, ownership, membership::drains);
     reads = new Reads(store, position, keyspace, history, guarding);
     epochs.load(store);
     fences.load();
@@ -111,7 +116,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return payload == null ? null : payload.clone();
   }
 
-  /** The feature level whose rules apply to the next entry. */
+  /** The feature level whose rules apply to the next entry. Any thread. */
   public int featureLevel() {
     return membership.featureLevel();
   }
@@ -176,6 +181,48 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** All sessions, the least recently used in log order first. */
   public List<SessionView> sessions() {
     return sessions.all();
+  }
+
+  /** Whether the session exists, and keeps an answer below this sequence. */
+  public boolean keepsAnswerBelow(long session, long sequence) {
+    return sessions.keepsAnswerBelow(session, sequence);
+  }
+
+  /** How much of each limit is used. Called by the applying thread, between batches. */
+  public Usage usage() {
+    List<Usage.Used> limits = new ArrayList<>();
+    limits.add(new Usage.Used(Usage.Limit.FENCES, executor.fencesInUse(), fences.most()));
+    limits.addAll(protections.usage());
+    limits.add(used(Usage.Limit.SESSIONS, sessions.open()));
+    limits.add(used(Usage.Limit.ANSWERS, sessions.answers()));
+    limits.add(used(Usage.Limit.ANSWER_BYTES, sessions.answerBytes()));
+    limits.add(used(Usage.Limit.LEASES, ownership.leases().shares()));
+    limits.add(used(Usage.Limit.PLACE_BYTES, ownership.locks().bytes()));
+    limits.addAll(access.usage());
+    limits.add(new Usage.Used(Usage.Limit.QUOTAS, keyspace.quotas().size(), QuotaLimits.QUOTAS));
+    return new Usage(List.copyOf(limits));
+  }
+
+  private static Usage.Used used(Usage.Limit limit, Shares shares) {
+    return new Usage.Used(limit, shares.total(), shares.limit());
+  }
+
+  /** What each principal holds, by name. Called by the applying thread, between batches. */
+  public List<Holding> holdings() {
+    Shares leases = ownership.leases().shares();
+    TreeSet<String> owners = new TreeSet<>(sessions.open().owners());
+    owners.addAll(leases.owners());
+    return owners.stream()
+        .map(
+            owner ->
+                new Holding(
+                    owner,
+                    sessions.open().of(owner),
+                    sessions.answers().of(owner),
+                    sessions.answerBytes().of(owner),
+                    leases.of(owner),
+                    ownership.locks().bytes().of(owner)))
+        .toList();
   }
 
   /** The refusal if not all of these tokens are live, otherwise null. */
@@ -326,7 +373,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     if (request == null) {
       return decoded.unreadable() == null ? NO_COMMAND : decoded.unreadable();
     }
-    if (request.command().readsRows()) {
+    if (executor.readsRows(request.command())) {
       writeOut();
     }
     Request.Once once = request.once();
@@ -336,7 +383,15 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   }
 
   private Outcome run(Request request, EntryId at, long hlc, long answerBytes) {
-    AnswerBudget answer = AnswerBudget.of(request, answerBytes, bounds.rules());
+    // An answer is not cut because others keep theirs: the client repeats the command instead.
+    boolean lacksRoom =
+        answerBytes < Limits.ANSWER_BYTES
+            && request.answer() == Request.Answer.WHOLE
+            && membership.drains();
+    AnswerBudget answer =
+        lacksRoom
+            ? AnswerBudget.smallOrNothing()
+            : AnswerBudget.of(request, answerBytes, bounds.rules());
     Outcome outcome = executor.run(request, batch, at, hlc, answer);
     answeredBytes += answer.takenBytes();
     if (!answer.isTooShort()) {
@@ -344,7 +399,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     }
     Invariant.check(
         outcome instanceof Outcome.Refused, "a command that needs a longer answer changes nothing");
-    return new Outcome.AnswerNotShort();
+    return lacksRoom ? NO_ROOM_FOR_A_LONG_ANSWER : new Outcome.AnswerNotShort();
   }
 
   /** Runs a command unless its session already has the answer (Ongaro 2014, §6.3). */
@@ -362,7 +417,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       return session.forgotten(once.sequence());
     }
     if (session.wasRefused(once.sequence())) {
-      return session.noRoom();
+      return sessions.noRoom(session);
     }
     if (request.answer() == Request.Answer.SHORT
         && session.answerBytesOf(once.sequence()) > Limits.SMALL_ANSWER_BYTES) {
@@ -376,7 +431,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     long room = sessions.roomFor(session);
     if (room < 0) {
       session.refuse(once.sequence());
-      return session.noRoom();
+      return sessions.noRoom(session);
     }
     Outcome outcome = run(request, at, hlc, room);
     if (!(outcome instanceof Outcome.AnswerNotShort)) { // Then the leader proposes it again.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * Executes the commands of leases. Not thread-safe.
@@ -23,26 +24,33 @@ final class LeaseCommands {
   private final Keyspace keyspace;
   private final Revisions revisions;
   private final LockQueues queues;
+  private final BooleanSupplier drains;
 
   /** Locks, and the fences whose tokens they hold. */
   record LockQueues(Fences fences, Locks locks, LockCommands commands) {}
 
   LeaseCommands(
-      Leases leases, LeasedKeys leased, Keyspace keyspace, Revisions revisions, LockQueues queues) {
+      Leases leases,
+      LeasedKeys leased,
+      Keyspace keyspace,
+      Revisions revisions,
+      LockQueues queues,
+      BooleanSupplier drains) {
     this.leases = leases;
     this.leased = leased;
     this.keyspace = keyspace;
     this.revisions = revisions;
     this.queues = queues;
+    this.drains = drains;
   }
 
   /**
-   * Runs a command of an entry of this term; a lease that it grants gets this id. The store must
-   * contain everything applied so far if the command ends leases.
+   * Runs a command of an entry of this term; a lease that it grants gets this id and owner. The
+   * store must contain everything applied so far if the command ends leases.
    */
-  Outcome run(Command.LeaseCommand command, long id, long entryTerm, Batch batch) {
+  Outcome run(Command.LeaseCommand command, long id, String owner, long entryTerm, Batch batch) {
     return switch (command) {
-      case Command.GrantLease(var ttlMillis) -> grant(id, ttlMillis, entryTerm);
+      case Command.GrantLease(var ttlMillis) -> grant(id, owner, ttlMillis, entryTerm);
       case Command.RenewLeases(var ids) -> renew(ids, entryTerm);
       case Command.CheckpointLeases(var term, var remaining) ->
           new Outcome.LeasesCheckpointed(
@@ -53,15 +61,26 @@ final class LeaseCommands {
     };
   }
 
-  private Outcome grant(long id, long ttlMillis, long term) {
-    if (leases.isFull()) {
-      return new Outcome.Invalid(
+  private Outcome grant(long id, String owner, long ttlMillis, long term) {
+    Shares shares = leases.shares();
+    if (shares.total() >= shares.limit()) {
+      return new Outcome.NoRoom(
           String.format(
               Locale.ROOT,
               "limit of %,d leases reached; revoke some, or wait until some expire",
-              leases.most()));
+              shares.limit()));
     }
-    leases.grant(id, ttlMillis, term);
+    if (drains.getAsBoolean() && shares.isUsedUpBy(owner)) {
+      return new Outcome.NoRoom(
+          String.format(
+              Locale.ROOT,
+              "principal '%s' has its share of the leases, %,d of %,d; revoke some, or wait until"
+                  + " some expire",
+              owner,
+              shares.of(owner),
+              shares.limit()));
+    }
+    leases.grant(id, ttlMillis, term, owner);
     return new Outcome.LeaseGranted(id, ttlMillis);
   }
 
@@ -120,6 +139,15 @@ final class LeaseCommands {
     }
     end(ended, batch);
     return ended.size();
+  }
+
+  /** Ends as many leases of a principal as one command may; returns how many. */
+  int endOf(String principal, Batch batch) {
+    return expire(
+        leases.of(principal, Limits.LEASES_AT_ONCE).stream()
+            .map(lease -> new Command.Expiring(lease.id, lease.renewals))
+            .toList(),
+        batch);
   }
 
   private Outcome revoke(long id, Batch batch) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leases {
   private final StateHash hash;
-  private final int most;
+  private final Shares shares;
   private final TreeMap<Long, Lease> leases = new TreeMap<>();
   private final TreeSet<Long> changed = new TreeSet<>();
 
@@ -23,7 +23,7 @@ final class Leases {
   /** Allows at most {@code most} leases. */
   Leases(StateHash hash, int most) {
     this.hash = hash;
-    this.most = most;
+    shares = new Shares(most);
   }
 
   /** Reads all leases of the store. */
@@ -34,7 +34,9 @@ final class Leases {
       for (; rows.valid(); rows.next()) {
         RowDamage.requireLength("the key of a lease", rows.key(), 1 + Long.BYTES);
         long id = BigEndian.getLong(rows.key(), 1);
-        leases.put(id, Lease.ofRow(id, rows.value()));
+        Lease lease = Lease.ofRow(id, rows.value());
+        leases.put(id, lease);
+        shares.add(lease.owner, 1);
       }
     }
     isEmpty = leases.isEmpty();
@@ -44,13 +46,17 @@ final class Leases {
     return leases.get(id);
   }
 
-  /** The limit of leases. */
-  int most() {
-    return most;
+  /** How many leases each principal has. */
+  Shares shares() {
+    return shares;
   }
 
-  boolean isFull() {
-    return leases.size() >= most;
+  /** Up to this many leases of a principal, ascending. */
+  List<Lease> of(String owner, int limit) {
+    return leases.values().stream()
+        .filter(lease -> lease.owner.equals(owner))
+        .limit(Math.min(limit, shares.of(owner)))
+        .toList();
   }
 
   /** Whether there is none. Any thread. */
@@ -74,17 +80,12 @@ final class Leases {
     return found;
   }
 
-  /** Sets the owner of a lease that was just granted: a principal, or empty for everybody. */
-  void belongs(long id, String owner) {
-    Lease lease = leases.get(id);
-    if (lease != null && !owner.isEmpty()) {
-      change(lease);
-      lease.owner = owner.intern(); // One principal can have many leases.
-    }
-  }
-
-  void grant(long id, long ttlMillis, long term) {
-    leases.put(id, new Lease(id, ttlMillis, term));
+  /** Begins a lease of a principal; with an empty name, everybody may use it. */
+  void grant(long id, long ttlMillis, long term, String owner) {
+    Lease lease = new Lease(id, ttlMillis, term);
+    lease.owner = owner.intern(); // One principal can have many leases.
+    leases.put(id, lease);
+    shares.add(owner, 1);
     changed.add(id);
     isEmpty = false;
   }
@@ -127,6 +128,7 @@ final class Leases {
     Invariant.check(lease.keys == 0, "E2: lease %d ends with %d keys", lease.id, lease.keys);
     change(lease);
     leases.remove(lease.id);
+    shares.add(lease.owner, -1);
     isEmpty = leases.isEmpty();
   }
 

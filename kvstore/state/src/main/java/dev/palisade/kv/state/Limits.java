@@ -190,6 +190,12 @@ public final class Limits {
       case Command.CloseSession(var session) -> null;
       case Command.ExpireSessions(var sessions) ->
           tooMany("sessions", sessions.size(), EXPIRED_SESSIONS);
+      case Command.DeleteFence(var fence, _) -> checkFenceName(fence);
+      case Command.DropAnswers(var sessions) ->
+          tooMany("sessions", sessions.size(), EXPIRED_SESSIONS);
+      case Command.EndIdleSessions(var sessions, _) ->
+          tooMany("sessions", sessions.size(), EXPIRED_SESSIONS);
+      case Command.EndHoldings(var principal) -> AccessLimits.checkName("principal", principal);
       case Command.LeaseCommand lease -> OwnershipLimits.check(lease);
       case Command.LockCommand lock -> OwnershipLimits.check(lock);
       case Command.AccessCommand access -> AccessLimits.check(access);

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockCommands {
   private final Fences fences;
+  private final FenceRoom room;
   private final Leases leases;
   private final Locks locks;
   private final Revisions revisions;
@@ -28,8 +29,9 @@ final class LockCommands {
   /** How many locks the current command may still grant to those who wait. */
   private int grantsLeft;
 
-  LockCommands(Fences fences, Leases leases, Locks locks, Revisions revisions) {
+  LockCommands(Fences fences, FenceRoom room, Leases leases, Locks locks, Revisions revisions) {
     this.fences = fences;
+    this.room = room;
     this.leases = leases;
     this.locks = locks;
     this.revisions = revisions;
@@ -61,9 +63,11 @@ final class LockCommands {
     if (before != null && acquire.onlyIfFree() && before.kind() == FenceKind.MINTED && !isFree) {
       return held(before);
     }
-    String refusal = refusalOf(place, lease, before);
+    Outcome.Refused refusal = room.refusalWithoutForgetting(name);
+    refusal = refusal != null ? refusal : refusalOf(place, lease, before);
+    refusal = refusal != null ? refusal : room.make(name);
     if (refusal != null) {
-      return new Outcome.Invalid(refusal);
+      return refusal;
     }
     locks.add(place);
     lease.places().put(ticket, name);
@@ -91,11 +95,30 @@ final class LockCommands {
     return lock != null && !lock.waiters().isEmpty();
   }
 
-  private @Nullable String refusalOf(Place place, Lease lease, @Nullable FenceState before) {
-    if (before == null && fences.isFull()) {
-      return String.format(
-          Locale.ROOT, "limit of %,d fences reached; reuse an existing fence", fences.most());
+  /** Whether somebody holds a lock with a lease, or waits for it. */
+  boolean hasPlaces(String name) {
+    return locks.find(name) != null;
+  }
+
+  private Outcome.@Nullable Refused refusalOf(
+      Place place, Lease lease, @Nullable FenceState before) {
+    String invalid = whyInvalid(place, lease, before);
+    if (invalid != null) {
+      return new Outcome.Invalid(invalid);
     }
+    Lock lock = locks.find(place.lock());
+    if (lock != null && lock.waiters().size() >= Limits.WAITERS) {
+      return new Outcome.NoRoom(
+          String.format(
+              Locale.ROOT,
+              "limit of %,d waiters reached for lock '%s'; try again later",
+              Limits.WAITERS,
+              place.lock()));
+    }
+    return locks.refusalOf(place, place.costBytes());
+  }
+
+  private @Nullable String whyInvalid(Place place, Lease lease, @Nullable FenceState before) {
     if (before != null && before.kind() == FenceKind.EXTERNAL) {
       return String.format(
           Locale.ROOT,
@@ -116,23 +139,7 @@ final class LockCommands {
           lease.id,
           Limits.LEASE_PLACES);
     }
-    Lock lock = locks.find(place.lock());
-    if (lock != null && lock.waiters().size() >= Limits.WAITERS) {
-      return String.format(
-          Locale.ROOT,
-          "limit of %,d waiters reached for lock '%s'; try again later",
-          Limits.WAITERS,
-          place.lock());
-    }
-    return locks.hasRoom(place.costBytes()) ? null : noRoom();
-  }
-
-  private String noRoom() {
-    return String.format(
-        Locale.ROOT,
-        "limit of %,d bytes for places in locks reached; release some locks, or use shorter names"
-            + " and values",
-        locks.mostBytes());
+    return null;
   }
 
   /** Whether a place at the end of the queue could hold its lock now. Keeps Q2. */
@@ -246,8 +253,9 @@ final class LockCommands {
               guard.token(),
               guard.fence()));
     }
-    if (!locks.hasRoom(value.length - holder.value().length)) {
-      return new Outcome.Invalid(noRoom());
+    Outcome full = locks.refusalOf(holder, value.length - holder.value().length);
+    if (full != null) {
+      return full;
     }
     long revision = revisions.next();
     locks.replace(holder, holder.proclaimed(value, revision));

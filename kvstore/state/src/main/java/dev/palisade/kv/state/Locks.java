@@ -3,8 +3,10 @@ package dev.palisade.kv.state;
 import dev.palisade.kv.state.Outcome.FenceState;
 import dev.palisade.raft.Invariant;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Locks {
   private final StateHash hash;
-  private final long mostBytes;
+  private final Leases leases;
+  private final BooleanSupplier drains;
+  private final Shares bytes;
   private final int mostHandovers;
   private final TreeMap<String, Lock> locks = new TreeMap<>();
   private final TreeMap<Long, Place> changed = new TreeMap<>();
   private final TreeSet<Long> removed = new TreeSet<>();
   private LockWatcher watcher = LockWatcher.NOBODY;
-  private long bytes;
   private int held;
   private int waiting;
 
@@ -32,16 +35,13 @@ final class Locks {
   /** For other threads. */
   private volatile boolean hasToPassOn;
 
-  /**
-   * Starts without locks.
-   *
-   * @param mostBytes the limit of all places, counted as {@link Place#costBytes}
-   * @param mostHandovers how many locks one command may grant to those who wait
-   */
-  Locks(StateHash hash, long mostBytes, int mostHandovers) {
+  /** Starts without locks. A place counts for the owner of its lease. */
+  Locks(StateHash hash, Bounds bounds, Leases leases, BooleanSupplier drains) {
     this.hash = hash;
-    this.mostHandovers = mostHandovers;
-    this.mostBytes = mostBytes;
+    this.leases = leases;
+    this.drains = drains;
+    mostHandovers = bounds.handovers();
+    bytes = new Shares(bounds.placeBytes());
   }
 
   /**
@@ -49,7 +49,7 @@ final class Locks {
    *
    * @throws StateDamagedException if one belongs to a lease that does not exist
    */
-  void load(Store store, Leases leases) {
+  void load(Store store) {
     byte[] from = {Layout.PLACES};
     try (Store.Cursor rows =
         store.scan(from, Layout.endOf(Layout.PLACES), Store.Direction.ASCENDING)) {
@@ -140,14 +140,36 @@ final class Locks {
     return waiting;
   }
 
-  /** Whether there is room for one more place, or for a longer one. */
-  boolean hasRoom(long moreBytes) {
-    return moreBytes <= mostBytes - bytes;
+  /** Why there is no room for a new place, or for a longer one; null if there is. */
+  Outcome.@Nullable NoRoom refusalOf(Place place, long moreBytes) {
+    if (moreBytes > bytes.limit() - bytes.total()) {
+      return new Outcome.NoRoom(
+          String.format(
+              Locale.ROOT,
+              "limit of %,d bytes for places in locks reached; release some locks, or use shorter names"
+                  + " and values",
+              bytes.limit()));
+    }
+    String owner = ownerOf(place);
+    return moreBytes > 0 && drains.getAsBoolean() && bytes.isUsedUpBy(owner)
+        ? new Outcome.NoRoom(
+            String.format(
+                Locale.ROOT,
+                "principal '%s' has its share of the places in locks, %,d of %,d bytes; release some locks",
+                owner,
+                bytes.of(owner),
+                bytes.limit()))
+        : null;
   }
 
-  /** The limit of all places in bytes. */
-  long mostBytes() {
-    return mostBytes;
+  /** The bytes of all places, each counted as {@link Place#costBytes}. */
+  Shares bytes() {
+    return bytes;
+  }
+
+  private String ownerOf(Place place) {
+    Lease lease = leases.find(place.lease());
+    return lease == null ? "" : lease.owner;
   }
 
   /** How many locks one command may grant to those who wait. */
@@ -228,7 +250,7 @@ final class Locks {
   }
 
   private void countPlaces(Place place, int sign) {
-    bytes += sign * place.costBytes();
+    bytes.add(ownerOf(place), sign * place.costBytes());
     held += place.isHeld() ? sign : 0;
     waiting += place.isHeld() ? 0 : sign;
   }
@@ -236,7 +258,10 @@ final class Locks {
   private void count(Place place, int sign) {
     countPlaces(place, sign);
     Invariant.check(
-        bytes >= 0, "places take %d bytes after a change of %d", bytes, sign * place.costBytes());
+        bytes.total() >= 0,
+        "places take %d bytes after a change of %d",
+        bytes.total(),
+        sign * place.costBytes());
     if (sign > 0) {
       hash.add(Layout.PLACES, place.key(), place.row());
     } else {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class MembershipRow {
   private final StateHash hash;
   private byte @Nullable [] payload;
-  private int featureLevel = FeatureLevel.OLDEST;
+  private volatile int featureLevel = FeatureLevel.OLDEST;
 
   MembershipRow(StateHash hash) {
     this.hash = hash;
@@ -23,9 +23,14 @@ final class MembershipRow {
     return payload;
   }
 
-  /** The level whose rules apply to the next entry. */
+  /** The level whose rules apply to the next entry. Any thread. */
   int featureLevel() {
     return featureLevel;
+  }
+
+  /** Whether the rules of {@link FeatureLevel#DRAINING} apply. */
+  boolean drains() {
+    return featureLevel >= FeatureLevel.DRAINING;
   }
 
   void change(ByteBuffer to, Batch batch) {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class NamedRows<T> {
   private final Store store;
   private final StateHash hash;
   private final TreeMap<String, T> changed = new TreeMap<>();
+  private final TreeSet<String> removed = new TreeSet<>();
   private final Map<String, T> lastUsed;
   private long changedBytes;
 
@@ -52,7 +54,7 @@ final class NamedRows<T> {
     if (value == null) {
       value = lastUsed.get(name);
     }
-    if (value == null) {
+    if (value == null && !removed.contains(name)) {
       value = read(store, name);
       if (value != null) {
         lastUsed.put(name, value);
@@ -78,7 +80,21 @@ final class NamedRows<T> {
     hash.add(table, key, row);
     changedBytes += row.length;
     changed.put(name, value);
+    removed.remove(name);
     lastUsed.remove(name);
+  }
+
+  /** Removes the row of this name, if there is one. */
+  void remove(String name) {
+    T before = find(name);
+    if (before != null) {
+      byte[] key = keyOf(name);
+      hash.subtract(table, key, format.rowOf(before));
+      changedBytes += key.length;
+      changed.remove(name);
+      removed.add(name);
+      lastUsed.remove(name);
+    }
   }
 
   /**
@@ -90,7 +106,9 @@ final class NamedRows<T> {
           batch.put(keyOf(name), format.rowOf(value));
           lastUsed.put(name, value);
         });
+    removed.forEach(name -> batch.delete(keyOf(name)));
     changed.clear();
+    removed.clear();
     changedBytes = 0;
   }
 

@@ -123,10 +123,18 @@ public final class Needs {
       }
       case Command.OpenSession _ -> {} // Every principal may.
       case Command.CloseSession(var session) -> found.add(new Need.UseOfSession(session));
-      case Command.ExpireSessions _, Command.NoteRefusals _ -> found.add(new Need.LeaderOnly());
+      case Command.ExpireSessions _,
+          Command.NoteRefusals _,
+          Command.DropAnswers _,
+          Command.EndIdleSessions _ ->
+          found.add(new Need.LeaderOnly());
       case Command.LeaseCommand lease -> walk(lease);
       case Command.LockCommand lock -> walk(lock);
-      case Command.Compact _, Command.AccessCommand _, Command.QuotaCommand _ ->
+      case Command.Compact _,
+          Command.AccessCommand _,
+          Command.QuotaCommand _,
+          Command.DeleteFence _,
+          Command.EndHoldings _ ->
           cluster(Verb.ADMIN);
     }
   }

@@ -37,6 +37,17 @@ public sealed interface Outcome {
 
   record SessionsExpired(int count) implements Outcome {}
 
+  record FenceDeleted(boolean existed, long revision) implements Outcome {}
+
+  record AnswersDropped() implements Outcome {}
+
+  /**
+   * So many sessions and leases of a principal ended.
+   *
+   * @param leasesLeft for the next command
+   */
+  record HoldingsEnded(int sessions, int leases, long leasesLeft) implements Outcome {}
+
   /** The results of commands for leases. */
   sealed interface OfLease extends Outcome {}
 
@@ -131,6 +142,12 @@ public sealed interface Outcome {
 
   /** The command is invalid in this state; the message says why. */
   record Invalid(String message) implements Refused {}
+
+  /**
+   * A limit is reached; the same command may succeed later, with a new sequence. Below the feature
+   * level that drains, the state machine answers {@link Invalid} instead.
+   */
+  record NoRoom(String message) implements Refused {}
 
   /** The requested revision is compacted. */
   record RevisionCompacted(long compactedRevision) implements Refused {}

@@ -112,6 +112,9 @@ public final class OutcomeCodec {
       case Outcome.SessionClosed() -> writer.number8(SESSION_CLOSED);
       case Outcome.SessionsExpired(var count) -> writeNumber(writer, SESSIONS_EXPIRED, count);
       case Outcome.RefusalsNoted(var count) -> writeNumber(writer, REFUSALS_NOTED, count);
+      case Outcome.FenceDeleted deleted -> FreeingCodec.write(writer, deleted);
+      case Outcome.AnswersDropped() -> writer.number8(FreeingCodec.ANSWERS_DROPPED);
+      case Outcome.HoldingsEnded ended -> FreeingCodec.write(writer, ended);
       case Outcome.OfLease lease -> OwnershipCodec.write(writer, lease);
       case Outcome.OfLock lock -> OwnershipCodec.write(writer, lock);
       case Outcome.AccessChanged(var id) -> writeNumber(writer, ACCESS_CHANGED, id);
@@ -143,6 +146,10 @@ public final class OutcomeCodec {
       }
       case Outcome.Invalid(var message) -> {
         writer.number8(INVALID);
+        writer.text(message);
+      }
+      case Outcome.NoRoom(var message) -> {
+        writer.number8(FreeingCodec.NO_ROOM);
         writer.text(message);
       }
       case Outcome.RevisionCompacted(var compactedRevision) ->
@@ -182,6 +189,11 @@ public final class OutcomeCodec {
       case ANSWER_NOT_SHORT -> new Outcome.AnswerNotShort();
       case LEASE_ENDED -> new Outcome.LeaseEnded(reader.varint());
       case ACCESS_CHANGED -> new Outcome.AccessChanged(reader.varint());
+      case FreeingCodec.FENCE_DELETED -> new Outcome.FenceDeleted(reader.bool(), reader.varint());
+      case FreeingCodec.ANSWERS_DROPPED -> new Outcome.AnswersDropped();
+      case FreeingCodec.HOLDINGS_ENDED ->
+          new Outcome.HoldingsEnded(reader.smallNumber(), reader.smallNumber(), reader.varint());
+      case FreeingCodec.NO_ROOM -> new Outcome.NoRoom(reader.text());
       case QuotaCodec.WAS_SET -> new Outcome.QuotaSet(reader.varint(), reader.bool());
       case QuotaCodec.WAS_REMOVED -> new Outcome.QuotaRemoved();
       case QuotaCodec.OVER -> QuotaCodec.readOver(reader);

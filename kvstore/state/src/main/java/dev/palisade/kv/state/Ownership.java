@@ -4,6 +4,7 @@ import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.Outcome.FenceState;
 import dev.palisade.kv.state.Revision.CarriedToken;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,17 +17,17 @@ public final class Ownership {
   private final LeasedKeys leased;
   private final Locks locks;
 
-  Ownership(Store store, StateHash hash, Bounds bounds, Fences fences) {
+  Ownership(Store store, StateHash hash, Bounds bounds, Fences fences, BooleanSupplier drains) {
     this.fences = fences;
     leases = new Leases(hash, bounds.leases());
     leased = new LeasedKeys(store, hash, leases);
-    locks = new Locks(hash, bounds.placeBytes(), bounds.handovers());
+    locks = new Locks(hash, bounds, leases, drains);
   }
 
   /** Reads all of them from the store. The fences must be loaded. */
   void load(Store store) {
     leases.load(store);
-    locks.load(store, leases);
+    locks.load(store);
     for (Place holder : locks.allHolders()) {
       FenceState state = fences.find(holder.lock());
       if (state == null) {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,28 @@ final class Protections {
   /** The fence that protects exactly this prefix, or null. */
   @Nullable String fenceOf(byte[] prefix) {
     return fences.get(prefix);
+  }
+
+  /** A copy of the names of all fences that protect a prefix. */
+  Set<String> fences() {
+    return new TreeSet<>(fences.values());
+  }
+
+  /** The first prefix that this fence protects, or null. */
+  byte @Nullable [] prefixOf(String fence) {
+    for (Map.Entry<byte[], String> entry : fences.entrySet()) {
+      if (entry.getValue().equals(fence)) {
+        return entry.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** How much of its limits is used. */
+  List<Usage.Used> usage() {
+    return List.of(
+        new Usage.Used(Usage.Limit.PREFIXES, fences.size(), most),
+        new Usage.Used(Usage.Limit.PREFIX_BYTES, bytes, mostBytes));
   }
 
   /** Why there is no room for one more, or null if there is. */

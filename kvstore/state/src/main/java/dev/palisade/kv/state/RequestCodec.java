@@ -172,6 +172,7 @@ public final class RequestCodec {
         writer.varint(sessions.size());
         sessions.forEach(writer::varint);
       }
+      case Command.Freeing freeing -> FreeingCodec.write(writer, freeing);
       case Command.LeaseCommand lease -> OwnershipCodec.write(writer, lease);
       case Command.LockCommand lock -> OwnershipCodec.write(writer, lock);
       case Command.AccessCommand access -> AccessCodec.write(writer, access);
@@ -200,14 +201,12 @@ public final class RequestCodec {
       case UNPROTECT -> new Command.Unprotect(reader.bytes(), readGuards(reader));
       case OPEN_SESSION -> new Command.OpenSession(reader.varint());
       case CLOSE_SESSION -> new Command.CloseSession(reader.varint());
-      case EXPIRE_SESSIONS -> {
-        int count = reader.count(1);
-        List<Long> sessions = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          sessions.add(reader.varint());
-        }
-        yield new Command.ExpireSessions(List.copyOf(sessions));
-      }
+      case EXPIRE_SESSIONS -> new Command.ExpireSessions(readSessions(reader));
+      case FreeingCodec.DELETE_FENCE -> new Command.DeleteFence(reader.text(), reader.bool());
+      case FreeingCodec.DROP_ANSWERS -> FreeingCodec.readDropAnswers(reader);
+      case FreeingCodec.END_IDLE_SESSIONS ->
+          new Command.EndIdleSessions(readSessions(reader), reader.varint());
+      case FreeingCodec.END_HOLDINGS -> new Command.EndHoldings(reader.text());
       case QuotaCodec.SET -> new Command.SetQuota(reader.bytes(), reader.varint());
       case QuotaCodec.REMOVE -> new Command.RemoveQuota(reader.bytes());
       default -> {
@@ -215,6 +214,15 @@ public final class RequestCodec {
         yield access != null ? access : OwnershipCodec.readCommand(code, reader);
       }
     };
+  }
+
+  private static List<Long> readSessions(PayloadReader reader) {
+    int count = reader.count(1);
+    List<Long> sessions = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      sessions.add(reader.varint());
+    }
+    return List.copyOf(sessions);
   }
 
   /** The commands without a lease have codes of their own. */

@@ -63,7 +63,7 @@ final class RevisionHistory {
             new Outcome.Invalid(
                 String.format(
                     Locale.ROOT,
-                    "token %d of fence '%s' was never minted, or is not among its newest %d; read"
+                    "token %d of fence '%s' was never minted, is not among its newest %d, or its fence was forgotten; read"
                         + " at a revision or a time instead",
                     at.token(),
                     at.fence(),

@@ -102,6 +102,10 @@ final class Session {
     acknowledgedBelow = belowSequence;
   }
 
+  boolean keepsAnswerBelow(long sequence) {
+    return answers.lowerKey(sequence) != null;
+  }
+
   /** The length of the first answer to this sequence; 0 if there is none. */
   long answerBytesOf(long sequence) {
     KeptAnswer answer = answers.get(sequence);
@@ -137,7 +141,7 @@ final class Session {
     refused.add(sequence);
   }
 
-  /** The answer to such a command. It is always the same, since a retry must get the first one. */
+  /** The answer to such a command below the feature level that drains. */
   Outcome noRoom() {
     return new Outcome.Invalid(
         "no room for another answer of session "

@@ -6,17 +6,18 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All sessions, the least recently used in log order first. They are in memory except for long
  * answers, and each batch writes the changes. Whether there is room for a session or an answer
- * depends only on the log, so all replicas refuse the same commands. A session is never dropped to
- * make room for others, because one client could then end the sessions of others (Ongaro 2014,
- * §6.3, drops the oldest). Not thread-safe.
+ * depends only on the log, so all replicas refuse the same commands. Not thread-safe.
  *
- * <p>A session that has acknowledged all of its answers can always continue, whatever others keep.
+ * <p>At the limit, a new session replaces the least recently used one (Ongaro 2014, §6.3), but of
+ * the principal that has the most: so nobody can end the sessions of one who has fewer. A session
+ * that has acknowledged all of its answers can always continue, whatever others keep.
  */
 final class Sessions {
   private final StateHash hash;
@@ -26,12 +27,18 @@ final class Sessions {
   private final LinkedHashMap<Long, Session> byUse = new LinkedHashMap<>();
   private final LinkedHashSet<Session> changed = new LinkedHashSet<>();
   private final List<Session> removed = new ArrayList<>();
-  private long totalAnswerBytes;
-  private long totalAnswers;
+  private final BooleanSupplier drains;
+  private final Shares open;
+  private final Shares answers;
+  private final Shares answerBytes;
 
-  Sessions(StateHash hash, Bounds bounds) {
+  Sessions(StateHash hash, Bounds bounds, BooleanSupplier drains) {
     this.hash = hash;
     this.bounds = bounds;
+    this.drains = drains;
+    open = new Shares(bounds.sessions());
+    answers = new Shares(bounds.answers());
+    answerBytes = new Shares(bounds.totalAnswerBytes());
   }
 
   /** Reads all sessions of the store. */
@@ -42,8 +49,8 @@ final class Sessions {
     all.sort(Comparator.comparingLong(Session::lastUsedIndex));
     for (Session session : all) {
       byUse.put(session.id(), session);
-      totalAnswerBytes += session.answerBytes();
-      totalAnswers += session.answers();
+      open.add(session.owner(), 1);
+      count(session, 1);
     }
   }
 
@@ -70,11 +77,33 @@ final class Sessions {
     return session == null ? null : session.owner();
   }
 
-  /** Closes those that no principal has used. */
-  void closeUnowned() {
-    List.copyOf(byUse.values()).stream()
-        .filter(session -> session.owner().isEmpty())
-        .forEach(this::remove);
+  /** Closes those of a principal, or with an empty name those that none has used; says how many. */
+  int closeAllOf(String owner) {
+    List<Session> owned =
+        byUse.values().stream().filter(session -> session.owner().equals(owner)).toList();
+    owned.forEach(this::remove);
+    return owned.size();
+  }
+
+  /** Closes a session unless an entry after this index has used it; returns whether it did. */
+  boolean closeIfUnusedSince(long id, long index) {
+    Session session = byUse.get(id);
+    return session != null && session.lastUsedIndex() <= index && close(id);
+  }
+
+  /** The sessions of each principal. */
+  Shares open() {
+    return open;
+  }
+
+  /** The kept answers of each principal. */
+  Shares answers() {
+    return answers;
+  }
+
+  /** The same in bytes. */
+  Shares answerBytes() {
+    return answerBytes;
   }
 
   /**
@@ -86,10 +115,33 @@ final class Sessions {
     Session session = byUse.remove(id);
     if (session != null) {
       byUse.put(id, session);
-      session.use(atIndex, caller);
+      if (session.owner().isEmpty() && !caller.isEmpty()) {
+        open.add("", -1);
+        count(session, -1);
+        session.use(atIndex, caller);
+        open.add(caller, 1);
+        count(session, 1);
+      } else {
+        session.use(atIndex, caller);
+      }
       changed.add(session);
     }
     return session;
+  }
+
+  /** Whether the session exists, and keeps an answer below this sequence. */
+  boolean keepsAnswerBelow(long id, long sequence) {
+    Session session = byUse.get(id);
+    return session != null && session.keepsAnswerBelow(sequence);
+  }
+
+  /** Drops acknowledged answers of a session, if it exists. This is no use of it. */
+  void acknowledge(long id, long belowSequence) {
+    Session session = byUse.get(id);
+    if (session != null) {
+      acknowledge(session, belowSequence);
+      changed.add(session);
+    }
   }
 
   /** Drops acknowledged answers of the session. */
@@ -104,22 +156,40 @@ final class Sessions {
    * acknowledge answers first.
    */
   long roomFor(Session session) {
-    if (dropsOldest()
-        || (totalAnswers < bounds.answers() && totalAnswerBytes < bounds.totalAnswerBytes())) {
+    if (dropsOldest() || (hasRoom(answers, session) && hasRoom(answerBytes, session))) {
       return session.answerBytes() <= bounds.sessionAnswerBytes() ? Limits.ANSWER_BYTES : -1;
     }
     return session.answers() == 0 ? Limits.SMALL_ANSWER_BYTES : -1;
   }
 
-  /** Keeps the first answer; does nothing if the command ended its own session. */
+  private boolean hasRoom(Shares kept, Session session) {
+    return kept.total() < kept.limit()
+        && !(drains.getAsBoolean() && kept.isUsedUpBy(session.owner()));
+  }
+
+  /** The answer to a sequence for which there was no room; a retry gets it too. */
+  Outcome noRoom(Session session) {
+    return drains.getAsBoolean()
+        ? new Outcome.NoRoom(
+            "no room for another answer of session "
+                + session.id()
+                + " until earlier ones are acknowledged; acknowledge yours, and use a new sequence"
+                + " number")
+        : session.noRoom();
+  }
+
+  /**
+   * Keeps the first answer; does nothing if the command ended its own session, or dropped its
+   * answer.
+   */
   void remember(Session session, long sequence, byte[] outcome) {
-    if (byUse.get(session.id()) != session) {
+    if (byUse.get(session.id()) != session || sequence < session.acknowledgedBelow()) {
       return;
     }
     count(session, -1);
     session.remember(sequence, outcome);
     count(session, 1);
-    while (dropsOldest() && totalAnswerBytes > bounds.totalAnswerBytes()) {
+    while (dropsOldest() && answerBytes.total() > bounds.totalAnswerBytes()) {
       remove(byUse.firstEntry().getValue());
     }
   }
@@ -130,7 +200,7 @@ final class Sessions {
   }
 
   boolean isFull() {
-    return !dropsOldest() && byUse.size() >= bounds.sessions();
+    return !dropsOldest() && !drains.getAsBoolean() && byUse.size() >= bounds.sessions();
   }
 
   /** Only a log of format 2 makes room in this way. */
@@ -143,6 +213,14 @@ final class Sessions {
     while (dropsOldest() && byUse.size() >= bounds.sessions()) {
       remove(byUse.firstEntry().getValue());
     }
+    if (drains.getAsBoolean() && byUse.size() >= bounds.sessions()) {
+      String largest = open.largest();
+      remove(
+          byUse.values().stream()
+              .filter(session -> session.owner().equals(largest))
+              .findFirst()
+              .orElseThrow());
+    }
     Invariant.check(
         byUse.size() < bounds.sessions(),
         "S3: a session opens only if there is room: %d of %d",
@@ -152,6 +230,7 @@ final class Sessions {
         !byUse.containsKey(id), () -> "S4: a session's id is new, but " + id + " is open");
     Session session = new Session(id, ttlMillis, hash);
     session.use(atIndex, owner);
+    open.add(owner, 1);
     byUse.put(id, session);
     changed.add(session);
   }
@@ -170,22 +249,28 @@ final class Sessions {
   void closeAll() {
     List.copyOf(byUse.values()).forEach(this::remove);
     Invariant.check(
-        totalAnswers == 0,
+        answers.total() == 0,
         "S2: without sessions there are no answers: %d answers of %d bytes",
-        totalAnswers,
-        totalAnswerBytes);
+        answers.total(),
+        answerBytes.total());
     Invariant.check(
-        totalAnswerBytes == 0,
+        answerBytes.total() == 0,
         "S2: without sessions answers take no room: %d bytes of %d answers",
-        totalAnswerBytes,
-        totalAnswers);
+        answerBytes.total(),
+        answers.total());
   }
 
   /** All sessions, the least recently used first. */
   List<SessionView> all() {
     List<SessionView> all = new ArrayList<>(byUse.size());
     for (Session session : byUse.values()) {
-      all.add(new SessionView(session.id(), session.ttlMillis(), session.lastUsedIndex()));
+      all.add(
+          new SessionView(
+              session.id(),
+              session.ttlMillis(),
+              session.lastUsedIndex(),
+              session.answers(),
+              session.answerBytes()));
     }
     return all;
   }
@@ -239,22 +324,23 @@ final class Sessions {
   }
 
   private void count(Session session, int sign) {
-    totalAnswerBytes += sign * session.answerBytes();
-    totalAnswers += (long) sign * session.answers();
+    answerBytes.add(session.owner(), sign * session.answerBytes());
+    answers.add(session.owner(), (long) sign * session.answers());
     Invariant.check(
-        totalAnswerBytes >= 0,
+        answerBytes.total() >= 0,
         "S2: the bytes of all sessions' answers are never negative: %d bytes of %d answers",
-        totalAnswerBytes,
-        totalAnswers);
+        answerBytes.total(),
+        answers.total());
     Invariant.check(
-        totalAnswers >= 0,
+        answers.total() >= 0,
         "the size of all sessions' answers is never negative: %d answers of %d bytes",
-        totalAnswers,
-        totalAnswerBytes);
+        answers.total(),
+        answerBytes.total());
   }
 
   private void remove(Session session) {
     count(session, -1);
+    open.add(session.owner(), -1);
     session.forgetAll();
     byUse.remove(session.id());
     changed.remove(session);

@@ -33,6 +33,7 @@ final class TouchedKeys {
           Command.OpenSession _,
           Command.CloseSession _,
           Command.ExpireSessions _,
+          Command.Freeing _,
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,

@@ -7,6 +7,7 @@ import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,7 @@ import java.util.TreeSet;
  * same hash.
  */
 public final class ModelRun {
-  private static final Bounds BOUNDS =
-      new Bounds(4, 8 << 20, 64 << 20, 12, 5, 400).withHandovers(2);
+  private static final Bounds BOUNDS = new Bounds(4, 8 << 20, 64 << 20, 12, 5, 400, 15, 8 << 20, 2);
 
   /** A store that can lose what was not flushed. */
   public interface CrashingStore extends AutoCloseable {
@@ -46,6 +46,7 @@ public final class ModelRun {
   private final List<byte[]> hashes = new ArrayList<>();
   private final TreeSet<String> outcomeKinds = new TreeSet<>();
   private KvStateMachine machine;
+  private boolean drains;
   private long clock = 1_000;
 
   public ModelRun(long seed, CrashingStore crashing) {
@@ -96,7 +97,15 @@ public final class ModelRun {
       append(noOp, new Request(null, new Command.CloseSession(0)), "");
       return;
     }
-    Request request = requests.next();
+    if (!drains && random.nextInt(400) == 0) {
+      drains = true;
+      model.pass(clock);
+      model.continueAt(FeatureLevel.DRAINING);
+      Entry raise = TestMachine.membership(id.index(), clock, FeatureLevel.DRAINING);
+      append(raise, new Request(null, new Command.CloseSession(0)), "");
+      return;
+    }
+    Request request = drains ? requests.nextWhileDraining() : requests.next();
     Entry entry =
         new Entry(id, EntryKind.COMMAND, clock, RequestCodec.encode(request).asReadOnlyBuffer());
     append(entry, request, Descriptions.of(model.apply(id, clock, request)));

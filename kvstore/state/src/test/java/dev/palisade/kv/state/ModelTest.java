@@ -52,6 +52,10 @@ class ModelTest {
               "QuotaRemoved",
               "OverQuota",
               "Invalid",
+              "NoRoom",
+              "FenceDeleted",
+              "AnswersDropped",
+              "HoldingsEnded",
               "NoSuchSession"));
 
   @Test

@@ -61,10 +61,16 @@ final class NaiveAuthorizer {
       case Command.CloseSession(var session) -> sessions.getOrDefault(session, who).equals(who);
       case Command.ExpireSessions _,
           Command.NoteRefusals _,
+          Command.DropAnswers _,
+          Command.EndIdleSessions _,
           Command.CheckpointLeases _,
           Command.ExpireLeases _ ->
           false;
-      case Command.AccessCommand _, Command.QuotaCommand _ -> has(who, Verb.ADMIN);
+      case Command.AccessCommand _,
+          Command.QuotaCommand _,
+          Command.DeleteFence _,
+          Command.EndHoldings _ ->
+          has(who, Verb.ADMIN);
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.Command.Compare;
 import dev.palisade.kv.state.Command.Guard;
@@ -41,6 +42,32 @@ final class RandomRequests {
     Command command = command();
     Request.Once once = model.sessions().isEmpty() || random.nextInt(3) == 0 ? null : once();
     return new Request(once, command);
+  }
+
+  /** The same from one of several callers, and sometimes with a command that frees room. */
+  Request nextWhileDraining() {
+    Request request = next();
+    if (random.nextInt(6) == 0) {
+      request = new Request(request.once(), random.nextInt(3) == 0 ? freeing() : fenceCommand());
+    }
+    return random.nextInt(4) == 0 ? request : request.by(new Caller.Known(principal(), 1));
+  }
+
+  private String principal() {
+    return random.nextInt(5) == 0 ? "q" : "p";
+  }
+
+  private Command freeing() {
+    Request.Once once = model.sessions().isEmpty() ? new Request.Once(1, 1, 0) : once();
+    return switch (random.nextInt(12)) {
+      case 0 -> new Command.EndHoldings(principal());
+      case 1, 2 ->
+          new Command.EndIdleSessions(List.of(once.session()), once.session() + random.nextInt(40));
+      case 3, 4, 5 ->
+          new Command.DropAnswers(
+              List.of(new Command.Acknowledged(once.session(), once.sequence())));
+      default -> new Command.DeleteFence(pick(FENCES), random.nextBoolean());
+    };
   }
 
   Query query() {

@@ -38,6 +38,8 @@ final class StoreText {
       case Outcome.SessionClosed _ -> "closed";
       case Outcome.SessionsExpired(var count) -> count + " expired";
       case Outcome.RefusalsNoted(var count) -> count + " noted";
+      case Outcome.FenceDeleted _, Outcome.AnswersDropped _, Outcome.HoldingsEnded _ ->
+          outcome.toString();
       case Outcome.OfLease lease -> OwnershipWords.of(lease);
       case Outcome.OfLock lock -> OwnershipWords.of(lock);
       case Outcome.AccessChanged(var id) -> "roles changed, " + id;
@@ -63,6 +65,7 @@ final class StoreText {
       case Outcome.NoSuchSession(var session) -> "refused: session " + session + " is gone";
       case Outcome.Denied(var reason, var message) -> "refused: " + reason + ", " + message;
       case Outcome.LeaseEnded(var lease) -> "refused: lease " + lease + " has ended";
+      case Outcome.NoRoom(var message) -> "refused: " + message;
       case Outcome.AnswerNotShort() -> "refused: the answer is not short";
     };
   }

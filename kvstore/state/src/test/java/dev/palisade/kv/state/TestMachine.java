@@ -8,6 +8,10 @@ import dev.palisade.kv.state.Outcome.KeyValue;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,6 +59,19 @@ final class TestMachine {
         EntryKind.COMMAND,
         hlc,
         RequestCodec.encode(request).asReadOnlyBuffer());
+  }
+
+  /** An entry that gives a cluster of one voter this feature level. */
+  static Entry membership(long index, long hlc, int featureLevel) {
+    Membership one = Membership.ofVoters(List.of(new NodeId(1))).atFeatureLevel(featureLevel);
+    return new Entry(new EntryId(index, 1), EntryKind.MEMBERSHIP, hlc, MembershipCodec.encode(one));
+  }
+
+  /** Raises the feature level to the one that drains. */
+  TestMachine draining() {
+    long index = machine.appliedIndex() + 1;
+    machine.apply(List.of(membership(index, 1_000 * index, FeatureLevel.DRAINING)));
+    return this;
   }
 
   Outcome run(Command command) {
