@@ -104,7 +104,7 @@ public final class ChaosCommand implements Runnable {
             + " each search for an order of operations (default here: 60s)."
       })
   int runOnce(@Mixin ChaosFlags flags) throws IOException, InterruptedException {
-    List<Workload> workloads = Workloads.named(flags.workload());
+    List<Workload> workloads = flags.workloads();
     ChaosOptions chosen = flags.options(options, budget());
     ResultsPrinter text;
     try (ChaosRun run = ChaosRun.prepare(target(flags.system()), workloads, chosen)) {

@@ -4,10 +4,13 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Version;
 import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.run.ChaosOptions;
+import dev.palisade.harness.workload.OrdinaryLifeWorkload;
+import dev.palisade.harness.workload.Workload;
 import dev.palisade.harness.workload.Workloads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
@@ -111,6 +114,24 @@ final class ChaosFlags {
   private @Nullable Integer workers;
 
   @Option(
+      names = "--lock-names",
+      paramLabel = "N",
+      description = "For ordinary-life: how many distinct locks are taken (default: 250000).")
+  private int lockNames = OrdinaryLifeWorkload.STANDARD.names();
+
+  @Option(
+      names = "--short-clients",
+      paramLabel = "N",
+      description = "For ordinary-life: how many short-lived clients come (default: 1000).")
+  private int shortClients = OrdinaryLifeWorkload.STANDARD.visitors();
+
+  @Option(
+      names = "--idle-clients",
+      paramLabel = "N",
+      description = "For ordinary-life: how many idle clients stay, at most 800 (default: 200).")
+  private int idleClients = OrdinaryLifeWorkload.STANDARD.idlers();
+
+  @Option(
       names = "--store",
       paramLabel = "FOLDER",
       defaultValue = STORE,
@@ -120,8 +141,28 @@ final class ChaosFlags {
   @Option(names = "--json", description = "The same as -o json.")
   private boolean json;
 
-  String workload() {
-    return workload;
+  /**
+   * The workloads, with their sizes.
+   *
+   * @throws IllegalArgumentException if one is unknown, or a size is invalid or fits none
+   */
+  List<Workload> workloads() {
+    List<Workload> named = new ArrayList<>(Workloads.named(workload));
+    if (hasSizes() && !Collections.replaceAll(named, OrdinaryLifeWorkload.STANDARD, sized())) {
+      throw new IllegalArgumentException(
+          "--lock-names, --short-clients and --idle-clients do not apply to workload "
+              + workload
+              + "; use them with ordinary-life");
+    }
+    return named;
+  }
+
+  private OrdinaryLifeWorkload sized() {
+    return new OrdinaryLifeWorkload(lockNames, shortClients, idleClients);
+  }
+
+  private boolean hasSizes() {
+    return !sized().equals(OrdinaryLifeWorkload.STANDARD);
   }
 
   System system() {
@@ -186,6 +227,11 @@ final class ChaosFlags {
     }
     if (workers != null) {
       words.addAll(List.of("--workers", Integer.toString(workers)));
+    }
+    if (hasSizes()) {
+      words.addAll(List.of("--lock-names", Integer.toString(lockNames)));
+      words.addAll(List.of("--short-clients", Integer.toString(shortClients)));
+      words.addAll(List.of("--idle-clients", Integer.toString(idleClients)));
     }
     return String.join(" ", words);
   }

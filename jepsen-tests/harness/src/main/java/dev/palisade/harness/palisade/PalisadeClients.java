@@ -37,6 +37,7 @@ public final class PalisadeClients {
       case "watches" -> noting(cluster, (client, _) -> new WatchesClient(client));
       case "set" -> noting(cluster, (client, _) -> new SetClient(client));
       case "full-disk" -> noting(cluster, (client, _) -> new FullDiskClient(client));
+      case "ordinary-life" -> Optional.of(new Population(cluster, endpoints(cluster)));
       case "append" -> noting(cluster, (client, _) -> new AppendClient(client));
       case "revisions" -> noting(cluster, (client, _) -> new RevisionsClient(client));
       case "stale-reads" ->

@@ -268,7 +268,9 @@ public final class ChaosRun implements AutoCloseable {
       // Clients keep working until everything is healed, so that operations follow each healing.
       AtomicBoolean healed = new AtomicBoolean();
       Thread.ofVirtual().name("await-healing").start(() -> awaitHealing(doing, healed));
-      working.run(load, () -> interrupted || (System.nanoTime() - end >= 0 && healed.get()));
+      boolean isTimed = assignment.workloads().stream().noneMatch(Workload::runsAlone);
+      working.run(
+          load, () -> interrupted || (isTimed && System.nanoTime() - end >= 0 && healed.get()));
       phase = "healing";
       if (!interrupted) {
         doing.awaitEnd();

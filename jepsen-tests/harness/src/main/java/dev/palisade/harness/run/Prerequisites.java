@@ -4,6 +4,7 @@ import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.SmallDisks;
 import dev.palisade.harness.fault.Environment;
 import dev.palisade.harness.fault.FaultPlan;
+import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.net.Nets;
 import dev.palisade.harness.workload.Workload;
 import java.util.List;
@@ -16,6 +17,13 @@ final class Prerequisites {
 
   /** Checks that this machine has the system, the network and the disks. */
   static void requireMachine(Target target, List<Workload> workloads, ChaosOptions options) {
+    for (Workload workload : workloads) {
+      if (workload.runsAlone() && options.net() != NetKind.PROXY) {
+        throw new IllegalArgumentException(
+            "workload %s reads metrics, which --net %s hides from it; use --net proxy"
+                .formatted(workload.name(), options.net().word()));
+      }
+    }
     target
         .system()
         .unavailableReason()

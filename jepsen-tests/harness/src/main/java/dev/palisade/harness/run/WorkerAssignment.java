@@ -45,6 +45,11 @@ final class WorkerAssignment {
       int from = i * workers / workloads.size();
       int to = (i + 1) * workers / workloads.size();
       Workload workload = workloads.get(i);
+      if (workload.runsAlone() && workloads.size() > 1) {
+        throw new IllegalArgumentException(
+            "workload %s needs the cluster for itself; run it without the others"
+                .formatted(workload.name()));
+      }
       if (to - from < workload.leastWorkers()) {
         throw new IllegalArgumentException(
             "workload %s needs %d workers but would get %d of %d; raise --workers"

@@ -28,7 +28,15 @@ public interface Workload {
   }
 
   /**
-   * The endless sequence of operations while faults are injected.
+   * Whether it needs the cluster for itself, and reads the metrics of its nodes. Its {@link #load}
+   * then has an end, and the run lasts until then, however soon the faults end.
+   */
+  default boolean runsAlone() {
+    return false;
+  }
+
+  /**
+   * The operations while faults are injected; endless, unless it {@link #runsAlone}.
    *
    * @param seed determines the operations
    */

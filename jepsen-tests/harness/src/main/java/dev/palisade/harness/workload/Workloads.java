@@ -22,7 +22,8 @@ public final class Workloads {
           new RevisionsWorkload(),
           new StaleReadsWorkload(),
           new MembershipWorkload(),
-          new FullDiskWorkload());
+          new FullDiskWorkload(),
+          OrdinaryLifeWorkload.STANDARD);
 
   private Workloads() {}
 
@@ -32,14 +33,14 @@ public final class Workloads {
   }
 
   /**
-   * Finds workloads by name, separated by commas; {@code all} for every one that does not fill the
-   * disks.
+   * Finds workloads by name, separated by commas; {@code all} for every one that neither fills the
+   * disks nor runs alone.
    *
    * @throws IllegalArgumentException for an unknown or repeated name; lists the known ones
    */
   public static List<Workload> named(String names) {
     if (names.strip().equals("all")) {
-      return ALL.stream().filter(each -> each.diskMib() == 0).toList();
+      return ALL.stream().filter(each -> each.diskMib() == 0 && !each.runsAlone()).toList();
     }
     List<Workload> named = new ArrayList<>();
     for (String name : names.split(",", -1)) {
