@@ -30,6 +30,7 @@ import dev.palisade.cli.kv.GetCommand;
 import dev.palisade.cli.kv.PutCommand;
 import dev.palisade.cli.kv.QuotaCommand;
 import dev.palisade.cli.kv.RangeCommand;
+import dev.palisade.cli.kv.TokenFactory;
 import dev.palisade.cli.kv.TxnCommand;
 import dev.palisade.cli.kv.WatchCommand;
 import dev.palisade.cli.load.BenchCommand;
@@ -151,7 +152,8 @@ public final class Palisade implements Runnable {
    * are left out: to describe them all to the parser takes longer than most commands.
    */
   private static CommandLine commandLine(GlobalOptions options, String first) {
-    CommandLine root = new CommandLine(new Palisade(options));
+    CommandLine root =
+        new CommandLine(new Palisade(options), new TokenFactory(options.environment().variables()));
     Map<String, Function<GlobalOptions, Object>> all = subcommands();
     if (!all.containsKey(first)) {
       providers().forEach(each -> all.putAll(each.commands()));

@@ -127,7 +127,9 @@ final class Acquisition {
   private void askForPlace(KeptLease lease) {
     if (!result.isDone()) {
       calls
-          .start(LockRequests.acquire(lock, lease.id(), options, timeToAnswer()))
+          .start(
+              LockRequests.acquire(lock, lease.id(), options, timeToAnswer())
+                  .of(leases.clusterOf(lease)))
           .whenComplete((answer, why) -> onPlace(lease, answer, why));
     }
   }
@@ -168,7 +170,7 @@ final class Acquisition {
       timeout = shorter(timeout, shorter(left, timeout).plus(LAST_ANSWER));
     }
     calls
-        .start(LockRequests.await(lock, ticket, atMost, timeout))
+        .start(LockRequests.await(lock, ticket, atMost, timeout).of(leases.clusterOf(lease)))
         .whenComplete((answer, why) -> onTurn(lease, ticket, state, answer, why));
   }
 
@@ -216,20 +218,25 @@ final class Acquisition {
     }
     options.probes().granted();
     lease.afterRenewal(() -> checkNotTaken(lease, ticket));
-    if (!result.complete(new LockHandle(new FenceToken(lock, token), lease, calls))) {
+    if (!result.complete(
+        new LockHandle(new FenceToken(lock, token, leases.clusterOf(lease)), lease, calls))) {
       lease.release();
     }
   }
 
-  /** A grant of the fence ends the place, but not the lease. */
+  /** A grant of the fence ends the place, but not the lease; so does a restore. */
   private void checkNotTaken(KeptLease lease, long ticket) {
     var unused =
         leases
             .renewals()
-            .start(LockRequests.await(lock, ticket, Duration.ZERO, LockRequests.SPARE))
-            .thenAccept(
-                answer -> {
-                  if (answer.getToken() == 0) {
+            .start(
+                LockRequests.await(lock, ticket, Duration.ZERO, LockRequests.SPARE)
+                    .of(leases.clusterOf(lease)))
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure instanceof LeaseLostException lost) {
+                    lease.end(lost.reason());
+                  } else if (failure == null && answer.getToken() == 0) {
                     lease.end(LossReason.TAKEN);
                   }
                 });

@@ -24,6 +24,7 @@ final class Calls {
   private final Capacity capacity;
   private final @Nullable Executor callbacks;
   private final Consumer<Acknowledgement> acknowledgements;
+  private final WireOrigins origins = new WireOrigins();
 
   /** Gets the stages of each admitted attempt; null if nobody asked for them. */
   private volatile @Nullable Consumer<List<CallStage>> explained;
@@ -64,6 +65,11 @@ final class Calls {
   /** Tells a listener of each call from now on. */
   void observedBy(CallListener observer) {
     listener = observer;
+  }
+
+  /** Which clusters the numbers that these calls have returned come from. */
+  WireOrigins origins() {
+    return origins;
   }
 
   /** The thread that receives the answers. */
@@ -184,6 +190,7 @@ final class Calls {
   /** A call whose end completes a future. */
   private final class Pending<T> extends Call {
     private final Request<T> request;
+    private final long cluster;
     private final String traceParent = traceParents.get();
     private final CallListener.@Nullable End end;
     final CompletableFuture<T> future = new CompletableFuture<>();
@@ -195,6 +202,7 @@ final class Calls {
           request.bytes,
           request.patience().toNanos());
       this.request = request;
+      cluster = request.cluster();
       CallListener observer = listener;
       this.end = observer == null ? null : observer.began(request.onWire());
     }
@@ -214,6 +222,7 @@ final class Calls {
     @Override
     protected void fill(Operation.Builder operation) {
       request.fill(operation);
+      origins.label(operation.setCluster(cluster));
       if (explained != null) {
         operation.setExplain(true);
       }
@@ -229,6 +238,7 @@ final class Calls {
 
     @Override
     protected void answered(Result result) {
+      origins.note(request::onWire, result);
       capacity.release(request.bytes);
       if (callbacks == null) {
         completeWith(result);
@@ -263,6 +273,7 @@ final class Calls {
 
     @Override
     protected void attemptFailed(Result result) {
+      origins.note(request::onWire, result);
       tellStages(result);
     }
 

@@ -49,12 +49,17 @@ public final class Elections {
 
   /** The current leader; empty if there is none. */
   public Optional<Leader> leader(String election) {
-    return LockRequests.leaderOf(election, calls.await(now(election)));
+    Request<ObserveResponse> question = now(election);
+    ObserveResponse answer = calls.await(question);
+    return LockRequests.leaderOf(election, answer, question.cluster());
   }
 
   /** As {@link #leader}. */
   public CompletableFuture<Optional<Leader>> leaderAsync(String election) {
-    return calls.start(now(election)).thenApply(answer -> LockRequests.leaderOf(election, answer));
+    Request<ObserveResponse> question = now(election);
+    return calls
+        .start(question)
+        .thenApply(answer -> LockRequests.leaderOf(election, answer, question.cluster()));
   }
 
   private static Request<ObserveResponse> now(String election) {
@@ -63,7 +68,8 @@ public final class Elections {
 
   /**
    * Publishes the current leader, then each new one; empty while there is none. A slow subscriber
-   * gets the newest state and may miss some in between.
+   * gets the newest state and may miss some in between. If another cluster answers, the subscriber
+   * gets a {@link ClusterChangedException}.
    */
   public Flow.Publisher<Optional<Leader>> observe(String election) {
     Utf8.checked("election name", election);

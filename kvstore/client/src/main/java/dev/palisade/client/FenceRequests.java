@@ -27,7 +27,7 @@ final class FenceRequests {
 
       @Override
       FenceToken read(Result result) {
-        return new FenceToken(grant.getFence(), result.getGrant().getToken());
+        return new FenceToken(grant.getFence(), result.getGrant().getToken(), result.getCluster());
       }
     };
   }

@@ -25,7 +25,9 @@ public final class FencedException extends RefusedException {
     /** The parent token is no longer live; see {@link Fences#grantChild}. */
     PARENT_ENDED,
     /** A reason that this client does not know. */
-    OTHER
+    OTHER,
+    /** Another cluster granted the token, or this one before it was restored. */
+    OTHER_CLUSTER
   }
 
   private final Reason reason;
@@ -48,7 +50,10 @@ public final class FencedException extends RefusedException {
     return presentedToken;
   }
 
-  /** The current state of the fence. For {@link Reason#NO_SUCH_FENCE}, only the name is valid. */
+  /**
+   * The current state of the fence. For {@link Reason#NO_SUCH_FENCE} and {@link
+   * Reason#OTHER_CLUSTER}, only the name is valid.
+   */
   public FenceState state() {
     return state;
   }

@@ -91,11 +91,13 @@ public final class Fences {
    * timeout apply.
    */
   public FenceCheck check(FenceToken token, ReadOptions options) {
-    return calls.await(FenceRequests.check(token.fence(), token.token(), options));
+    return calls.await(
+        FenceRequests.check(token.fence(), token.token(), options).of(token.cluster()));
   }
 
   public CompletableFuture<FenceCheck> checkAsync(FenceToken token, ReadOptions options) {
-    return calls.start(FenceRequests.check(token.fence(), token.token(), options));
+    return calls.start(
+        FenceRequests.check(token.fence(), token.token(), options).of(token.cluster()));
   }
 
   /** Returns the state of a fence. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class KeptLease implements LeaseKeeper.Holder {
   private final KeptLeases leases;
   private final long id;
+  private final long cluster;
 
   /** Completed when the lease is lost; never when it is released. */
   private final CompletableFuture<LossReason> loss = new CompletableFuture<>();
@@ -25,14 +26,20 @@ final class KeptLease implements LeaseKeeper.Holder {
   /** On the keeper's thread. */
   private LeaseKeeper.@Nullable Kept kept;
 
-  KeptLease(KeptLeases leases, long id, LeaseWindow window) {
+  KeptLease(KeptLeases leases, long id, long cluster, LeaseWindow window) {
     this.leases = leases;
     this.id = id;
+    this.cluster = cluster;
     this.window = window;
   }
 
   long id() {
     return id;
+  }
+
+  /** The identity of the cluster that granted it. */
+  long cluster() {
+    return cluster;
   }
 
   LeaseWindow window() {

@@ -27,7 +27,8 @@ final class KeptLeases implements AutoCloseable {
   private final Supplier<EngineThread> openConnection;
   private final Platform platform;
   private final Set<KeptLease> live =
-      new ConcurrentSkipListSet<>(Comparator.comparingLong(KeptLease::id));
+      new ConcurrentSkipListSet<>(
+          Comparator.comparingLong(KeptLease::id).thenComparingLong(KeptLease::cluster));
 
   private @Nullable Calls renewals;
   private @Nullable LeaseKeeper keeper;
@@ -72,7 +73,8 @@ final class KeptLeases implements AutoCloseable {
                 result.completeExceptionally(failure);
                 return;
               }
-              KeptLease lease = new KeptLease(this, granted.lease(), granted.window());
+              KeptLease lease =
+                  new KeptLease(this, granted.lease(), granted.cluster(), granted.window());
               keep(lease);
               if (!result.complete(lease)) {
                 lease.release();
@@ -84,8 +86,15 @@ final class KeptLeases implements AutoCloseable {
   private void keep(KeptLease lease) {
     live.add(lease);
     onKeepersThread(
-        () -> lease.keptBy(keeper().keep(lease.id(), lease.window(), lease)),
+        () -> lease.keptBy(keeper().keep(lease.id(), clusterOf(lease), lease.window(), lease)),
         () -> lease.end(LossReason.CLIENT_CLOSED));
+  }
+
+  /** The cluster that granted a lease, even if it got its identity only afterwards. */
+  long clusterOf(KeptLease lease) {
+    return lease.cluster() != Origins.UNKNOWN
+        ? lease.cluster()
+        : calls.origins().ofLease(lease.id());
   }
 
   /** The calls of the connection for renewals. */
@@ -127,12 +136,12 @@ final class KeptLeases implements AutoCloseable {
   CompletableFuture<Boolean> revoke(KeptLease lease) {
     forget(lease);
     Duration atMost = lease.ttl().plus(calls.defaultTimeout());
-    return revoke(lease.id(), platform.nanoTime() + atMost.toNanos());
+    return revoke(lease, platform.nanoTime() + atMost.toNanos());
   }
 
-  private CompletableFuture<Boolean> revoke(long lease, long untilNanos) {
+  private CompletableFuture<Boolean> revoke(KeptLease lease, long untilNanos) {
     return renewals()
-        .start(LeaseRequests.revoke(lease, Call.Kind.REPEATABLE))
+        .start(LeaseRequests.revoke(lease.id(), Call.Kind.REPEATABLE).of(clusterOf(lease)))
         .exceptionallyCompose(
             failure -> {
               if (!Refusals.isTemporary(failure) || untilNanos - platform.nanoTime() < 0) {

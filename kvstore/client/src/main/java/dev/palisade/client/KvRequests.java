@@ -19,7 +19,11 @@ final class KvRequests {
   private KvRequests() {}
 
   static Guard guard(FenceToken token) {
-    return Guard.newBuilder().setFence(token.fence()).setToken(token.token()).build();
+    return Guard.newBuilder()
+        .setFence(token.fence())
+        .setToken(token.token())
+        .setCluster(token.cluster())
+        .build();
   }
 
   static List<Guard> guards(List<FenceToken> tokens) {
@@ -48,7 +52,7 @@ final class KvRequests {
     return new Request<>(Result.OutcomeCase.PUT, Call.Kind.MUTATION, options.timeout(), put) {
       @Override
       void fill(Operation.Builder operation) {
-        operation.setPut(put);
+        operation.setPut(put).setLeaseCluster(options.leaseCluster());
       }
 
       @Override

@@ -30,8 +30,11 @@ public final class Leadership implements AutoCloseable {
   private volatile @Nullable LockHandle held;
   private boolean closed;
 
-  /** The newest token that this candidate has given up voluntarily. */
-  private volatile long givenUpToken;
+  /** How often it was elected. Tokens cannot tell: in another cluster they start low again. */
+  private long elections;
+
+  /** The newest of these elections that it has given up voluntarily. */
+  private volatile long givenUp;
 
   Leadership(
       Locks locks,
@@ -112,10 +115,11 @@ public final class Leadership implements AutoCloseable {
       return;
     }
     held = handle;
+    long ordinal = ++elections;
     tell(
         () -> {
           // No onRevoked would follow to stop the work that the listener starts.
-          if (handle.token().token() > givenUpToken) {
+          if (ordinal > givenUp) {
             listener.onElected(handle.token());
           }
         });
@@ -138,7 +142,7 @@ public final class Leadership implements AutoCloseable {
     LockHandle handle = held;
     held = null;
     if (handle != null) {
-      givenUpToken = handle.token().token();
+      givenUp = elections;
     }
     return handle;
   }

@@ -17,9 +17,13 @@ public final class Lease implements AutoCloseable {
     this.calls = calls;
   }
 
-  /** The id of the lease, which is never reused. */
+  /** The id of the lease, which its cluster never reuses. */
   public long id() {
     return kept.id();
+  }
+
+  long cluster() {
+    return kept.cluster();
   }
 
   /** How long it lives without a renewal. */

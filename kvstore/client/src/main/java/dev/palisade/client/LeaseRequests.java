@@ -23,7 +23,7 @@ final class LeaseRequests {
   private LeaseRequests() {}
 
   /** A granted lease, and the time for which its holder can be sure of it. */
-  record Granted(long lease, LeaseWindow window) {}
+  record Granted(long lease, long cluster, LeaseWindow window) {}
 
   static Duration requireTtl(Duration ttl) {
     if (ttl.toMillis() < 1 || ttl.compareTo(LONGEST_TTL) > 0) {
@@ -64,6 +64,7 @@ final class LeaseRequests {
         ClockReading sent = firstSent == null ? platform.clocks() : firstSent;
         return new Granted(
             result.getGrantLease().getLease(),
+            result.getCluster(),
             new LeaseWindow(sent, result.getGrantLease().getTtlMillis() * 1_000_000));
       }
     };

@@ -154,7 +154,7 @@ final class LockRequests {
     };
   }
 
-  static Optional<Leader> leaderOf(String election, ObserveResponse answer) {
+  static Optional<Leader> leaderOf(String election, ObserveResponse answer, long cluster) {
     if (!answer.getHeld()) {
       return Optional.empty();
     }
@@ -162,7 +162,7 @@ final class LockRequests {
     return Optional.of(
         new Leader(
             answer.getState().getHolder(),
-            new FenceToken(election, answer.getToken()),
+            new FenceToken(election, answer.getToken(), cluster),
             Bytes.of(value),
             new Hlc(answer.getState().getSinceHlc())));
   }

@@ -15,7 +15,9 @@ public enum LossReason {
   /** Somebody took the lock away with {@link Fences#grant}. */
   TAKEN,
   /** The client was closed. */
-  CLIENT_CLOSED;
+  CLIENT_CLOSED,
+  /** Another cluster answers at the client's endpoints, or a restore has ended it. */
+  CLUSTER_CHANGED;
 
   static LossReason of(LeaseLoss loss) {
     return switch (loss) {
@@ -24,6 +26,7 @@ public enum LossReason {
       case PROBE_FAILED -> PROBE_FAILED;
       case ENDED -> ENDED;
       case CLIENT_CLOSED -> CLIENT_CLOSED;
+      case CLUSTER_CHANGED -> CLUSTER_CHANGED;
     };
   }
 }

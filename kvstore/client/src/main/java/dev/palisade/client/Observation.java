@@ -27,6 +27,9 @@ final class Observation implements Flow.Subscription {
   /** Null before the first answer. */
   private @Nullable ObserveResponse seen;
 
+  /** The cluster that gave the last answer. */
+  private long cluster = Origins.UNKNOWN;
+
   Observation(
       Calls calls,
       Platform platform,
@@ -69,14 +72,21 @@ final class Observation implements Flow.Subscription {
         last == null
             ? LockRequests.observe(election, ObserveResponse.getDefaultInstance(), Duration.ZERO)
             : LockRequests.observe(election, last, LONGEST_WAIT);
-    calls.start(question).whenCompleteAsync(this::onAnswer, platform::callBack);
+    calls
+        .start(question.of(cluster))
+        .whenCompleteAsync(
+            (answer, failure) -> {
+              cluster = question.cluster();
+              onAnswer(answer, failure);
+            },
+            platform::callBack);
   }
 
   private void onAnswer(ObserveResponse answer, @Nullable Throwable failure) {
     if (failure == null) {
       if (isNews(answer)) {
         seen = answer;
-        tell(LockRequests.leaderOf(election, answer));
+        tell(LockRequests.leaderOf(election, answer, cluster));
       }
       if (wantsMore()) {
         ask();

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 
 /**
  * A client of one cluster. Thread-safe. Create one and share it, because it sends concurrent calls
@@ -57,6 +59,14 @@ public final class PalisadeClient implements AutoCloseable {
         .circuits()
         .forEach((endpoint, state) -> states.put(endpoint, CircuitState.valueOf(state.name())));
     return states;
+  }
+
+  /**
+   * The identity of the cluster that answered last; 0 before the first answer, and if that cluster
+   * has none. It differs for each cluster that starts empty, and after each restore.
+   */
+  public long cluster() {
+    return calls.origins().current();
   }
 
   /** What this client has done so far. For observers. */
@@ -178,12 +188,23 @@ public final class PalisadeClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "a query that only counts has no pages; use range() instead of rangePages()");
     }
-    return () -> new RangePages(this::range, query, options);
+    return () -> new RangePages(pagesOfOneCluster(), query, options);
   }
 
   /** Reads the pairs of a range of any size, linearizably. */
   public Iterable<KeyValue> rangePages(RangeQuery query) {
     return rangePages(query, ReadOptions.linearizable());
+  }
+
+  /** Reads pages from the cluster that gave the first one. */
+  private BiFunction<RangeQuery, ReadOptions, RangeResult> pagesOfOneCluster() {
+    AtomicLong cluster = new AtomicLong(Origins.UNKNOWN);
+    return (query, options) -> {
+      Request<RangeResult> page = KvRequests.range(query, options).of(cluster.get());
+      RangeResult result = calls.await(page);
+      cluster.compareAndSet(Origins.UNKNOWN, page.cluster());
+      return result;
+    };
   }
 
   public CompletableFuture<RangeResult> rangeAsync(RangeQuery query) {
@@ -244,7 +265,7 @@ public final class PalisadeClient implements AutoCloseable {
 
   /** The changes of these keys: a publisher, and an iterator that waits for them. */
   public Watch watch(KeyRange range, WatchOptions options) {
-    return new Watch(watches, range, options, calls.callbacks());
+    return new Watch(watches, range, options, calls.callbacks(), calls.origins());
   }
 
   // ---- the rest

@@ -45,7 +45,12 @@ final class Refusals {
       case CHANGE_REFUSED:
         return new ChangeRefusedException(message);
       case LEASE_ENDED:
-        return new LeaseLostException(message, error.getLeaseEnded().getLease(), LossReason.ENDED);
+        return new LeaseLostException(
+            message,
+            error.getLeaseEnded().getLease(),
+            error.hasOtherCluster() ? LossReason.CLUSTER_CHANGED : LossReason.ENDED);
+      case OTHER_CLUSTER:
+        return new ClusterChangedException(message, error.getOtherCluster().getRestored());
       case OVER_QUOTA:
         return new OverQuotaException(message, error.getOverQuota());
       case UNKNOWN_CALLER:
@@ -113,6 +118,8 @@ final class Refusals {
         return FencedException.Reason.NO_SUCH_FENCE;
       case PARENT_ENDED:
         return FencedException.Reason.PARENT_ENDED;
+      case OTHER_CLUSTER:
+        return FencedException.Reason.OTHER_CLUSTER;
       default:
         return FencedException.Reason.OTHER;
     }

@@ -11,6 +11,7 @@ public sealed class RefusedException extends PalisadeException
         ChangeRefusedException,
         ClientClosedException,
         ClockSkewException,
+        ClusterChangedException,
         CompactedException,
         FencedException,
         InvalidRequestException,

@@ -22,6 +22,8 @@ abstract class Request<T> {
   final int bytes;
   private final Result.OutcomeCase expected;
 
+  private volatile long cluster = Origins.UNKNOWN;
+
   /**
    * @param expected the type of its answer
    * @param message the request as it is sent, without session and sequence
@@ -38,6 +40,17 @@ abstract class Request<T> {
   }
 
   abstract void fill(Operation.Builder operation);
+
+  /** Says which cluster its numbers come from. Call it before the request starts. */
+  final Request<T> of(long origin) {
+    cluster = origin;
+    return this;
+  }
+
+  /** The cluster that its numbers come from, if known; after the answer, the one that gave it. */
+  final long cluster() {
+    return cluster;
+  }
 
   /** The request as listeners see it: without id, session and deadline. */
   final Operation onWire() {
@@ -73,6 +86,7 @@ abstract class Request<T> {
               + result.getOutcomeCase()
               + "; use a client of the server's version");
     }
+    cluster = result.getCluster();
     return read(result);
   }
 

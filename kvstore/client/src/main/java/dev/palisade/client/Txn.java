@@ -42,6 +42,9 @@ public final class Txn {
   private final TxnRequest.Builder request = TxnRequest.newBuilder();
   private Optional<Duration> timeout = Optional.empty();
 
+  /** The oldest cluster that granted one of its leases. */
+  private long leaseCluster = Origins.UNKNOWN;
+
   Txn(Calls calls) {
     this.calls = calls;
   }
@@ -244,10 +247,11 @@ public final class Txn {
 
   private Request<TxnResult> request() {
     TxnRequest txn = request.build();
+    long ofLeases = leaseCluster;
     return new Request<>(Result.OutcomeCase.TXN, Call.Kind.MUTATION, timeout, txn) {
       @Override
       void fill(Operation.Builder operation) {
-        operation.setTxn(txn);
+        operation.setTxn(txn).setLeaseCluster(ofLeases);
       }
 
       @Override
@@ -260,6 +264,10 @@ public final class Txn {
   private TxnOperation put(Bytes key, Bytes value, WriteOptions options) {
     options.tokens().forEach(this::withFence);
     options.timeout().ifPresent(this::withTimeout);
+    long granter = options.leaseCluster();
+    if (granter != Origins.UNKNOWN && (leaseCluster == Origins.UNKNOWN || granter < leaseCluster)) {
+      leaseCluster = granter;
+    }
     return TxnOperation.newBuilder()
         .setPut(
             TxnPut.newBuilder()

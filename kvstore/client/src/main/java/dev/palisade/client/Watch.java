@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A watch delivers every change once, in the order of revisions, and all changes of a revision
  * together. It continues by itself, on another node if necessary, until it is cancelled or cannot
  * continue. Then it ends with a {@link RefusedException}; with a {@link CompactedException} if
- * changes that it has not delivered are gone. In this case read the keys again, and watch {@link
- * WatchOptions#after after} the revision of that read.
+ * changes that it has not delivered are gone, or if its position belongs to another cluster. In
+ * this case read the keys again, and watch {@link WatchOptions#after after} the revision of that
+ * read.
  *
  * <p>A subscriber gets as many items as it requests. Until it requests more, at most 256 KiB of
  * changes and one revision wait in the client, and the rest stays in the store.
@@ -23,16 +24,19 @@ public final class Watch implements Flow.Publisher<Changes> {
   private final KeyRange range;
   private final WatchOptions options;
   private final @Nullable Executor callbacks;
+  private final WireOrigins origins;
 
   Watch(
       WatchDispatcher dispatcher,
       KeyRange range,
       WatchOptions options,
-      @Nullable Executor callbacks) {
+      @Nullable Executor callbacks,
+      WireOrigins origins) {
     this.dispatcher = dispatcher;
     this.range = range;
     this.options = options;
     this.callbacks = callbacks;
+    this.origins = origins;
   }
 
   /**
@@ -43,7 +47,7 @@ public final class Watch implements Flow.Publisher<Changes> {
   public void subscribe(Flow.Subscriber<? super Changes> subscriber) {
     Executor executor = callbacks == null ? Runnable::run : new SerialExecutor(callbacks);
     WatchSubscription subscription =
-        new WatchSubscription(dispatcher, range, options, subscriber, executor);
+        new WatchSubscription(dispatcher, range, options, subscriber, executor, origins);
     executor.execute(() -> subscriber.onSubscribe(subscription));
     subscription.begin();
   }
@@ -52,7 +56,8 @@ public final class Watch implements Flow.Publisher<Changes> {
   public WatchIterator iterator() {
     WatchIterator iterator = new WatchIterator(dispatcher);
     WatchSubscription subscription =
-        new WatchSubscription(dispatcher, range, options, iterator.subscriber(), Runnable::run);
+        new WatchSubscription(
+            dispatcher, range, options, iterator.subscriber(), Runnable::run, origins);
     iterator.subscriber().onSubscribe(subscription);
     subscription.begin();
     return iterator;

@@ -1,7 +1,6 @@
 package dev.palisade.client;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.WatchStart;
 
 /** Where a watch starts and what it delivers. Immutable. */
@@ -45,6 +44,15 @@ public final class WatchOptions {
     return fromRevision(revision + 1);
   }
 
+  /**
+   * Says which cluster the first revision comes from: {@link PalisadeClient#cluster} at the time.
+   * In any other cluster the watch ends with a {@link CompactedException}. A client knows this for
+   * the revisions that it has returned itself; give it for one that was stored, or passed on.
+   */
+  public WatchOptions ofCluster(long cluster) {
+    return with(start.toBuilder().setCluster(cluster));
+  }
+
   /** Delivers the version that each change replaced. */
   public WatchOptions withPrevious() {
     return with(start.toBuilder().setPrevious(true));
@@ -72,9 +80,7 @@ public final class WatchOptions {
    * delivers no change that its node applied after that. Up to 16 tokens; it ends with the first.
    */
   public WatchOptions untilFenced(FenceToken token) {
-    return with(
-        start.toBuilder()
-            .addUntilFenced(Guard.newBuilder().setFence(token.fence()).setToken(token.token())));
+    return with(start.toBuilder().addUntilFenced(KvRequests.guard(token)));
   }
 
   /** Ends the watch when this lock is no longer held, as the store sees it. */

@@ -26,6 +26,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
   private final boolean wantsProgress;
   private final Flow.Subscriber<? super Changes> subscriber;
   private final Executor callbacks;
+  private final WireOrigins origins;
   private final ArrayDeque<Item> items = new ArrayDeque<>();
 
   /** Set by any thread: the subscriber gets nothing more, not even what waits in the executor. */
@@ -41,8 +42,10 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
       KeyRange range,
       WatchOptions options,
       Flow.Subscriber<? super Changes> subscriber,
-      Executor callbacks) {
-    super(options.startOf(range));
+      Executor callbacks,
+      WireOrigins origins) {
+    super(origins.labelled(options.startOf(range)));
+    this.origins = origins;
     this.dispatcher = dispatcher;
     this.range = range;
     this.wantsProgress = options.wantsProgress();
@@ -102,6 +105,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
 
   @Override
   protected void received(WatchRevision revision) {
+    origins.note(cluster(), revision);
     items.add(new Item(changesOf(revision), revision.getSerializedSize()));
     deliver();
   }
@@ -112,6 +116,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
     if (!wantsProgress) {
       return;
     }
+    origins.noteProgress(cluster(), revision);
     Item last = items.peekLast();
     if (last != null && last.changes.isProgress()) {
       items.removeLast();

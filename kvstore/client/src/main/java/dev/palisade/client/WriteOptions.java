@@ -8,15 +8,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The fencing tokens of a write, what it returns, and how long its caller waits. Immutable. */
 public final class WriteOptions {
-  private static final WriteOptions NONE = new WriteOptions(List.of(), 0, false, null);
+  /** A lease, and the cluster that granted it. */
+  private record Attachment(long id, long cluster) {
+    static final Attachment NONE = new Attachment(0, Origins.UNKNOWN);
+  }
+
+  private static final WriteOptions NONE =
+      new WriteOptions(List.of(), Attachment.NONE, false, null);
 
   private final List<FenceToken> tokens;
-  private final long lease;
+  private final Attachment lease;
   private final boolean returnPrevious;
   private final @Nullable Duration timeout;
 
   private WriteOptions(
-      List<FenceToken> tokens, long lease, boolean returnPrevious, @Nullable Duration timeout) {
+      List<FenceToken> tokens,
+      Attachment lease,
+      boolean returnPrevious,
+      @Nullable Duration timeout) {
     this.tokens = tokens;
     this.lease = lease;
     this.returnPrevious = returnPrevious;
@@ -49,12 +58,14 @@ public final class WriteOptions {
 
   /** The key is deleted when the lease ends. Only for a put. */
   public WriteOptions attachedTo(Lease lease) {
-    return attachedTo(lease.id());
+    return new WriteOptions(
+        tokens, new Attachment(lease.id(), lease.cluster()), returnPrevious, timeout);
   }
 
   /** The key is deleted when the lease with this id ends. Only for a put. */
   public WriteOptions attachedTo(long lease) {
-    return new WriteOptions(tokens, lease, returnPrevious, timeout);
+    return new WriteOptions(
+        tokens, new Attachment(lease, Origins.UNKNOWN), returnPrevious, timeout);
   }
 
   /** Also returns the versions that the write replaced or deleted. */
@@ -73,12 +84,16 @@ public final class WriteOptions {
 
   /** 0 for none. */
   long lease() {
-    return lease;
+    return lease.id();
+  }
+
+  long leaseCluster() {
+    return lease.cluster();
   }
 
   /** The same options, unless they attach a key to a lease, which only a put can do. */
   WriteOptions withoutLease(String what) {
-    if (lease != 0) {
+    if (lease.id() != 0) {
       throw new IllegalArgumentException(
           "a " + what + " cannot attach a key to a lease; use put with attachedTo(lease)");
     }

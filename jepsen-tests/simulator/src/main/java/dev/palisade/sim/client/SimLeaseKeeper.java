@@ -142,7 +142,7 @@ public final class SimLeaseKeeper {
     Held lease = new Held(result.getGrantLease().getLease(), window);
     held.put(lease.id, lease);
     world.trace().note(8, lease.id, () -> name + " has lease " + lease.id);
-    lease.kept = keeper.keep(lease.id, window, lease);
+    lease.kept = keeper.keep(lease.id, 0, window, lease);
     holders.renewed(lease.id, name, window.ttlNanos(), machine.timeOf(window.sent()));
     holders.claimed(lease.id, lease);
   }

@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
       "  PALISADE_FENCE      NAME:TOKEN, for 'palisade put KEY VALUE --fence \"$$PALISADE_FENCE\"'",
       "  PALISADE_TOKEN      the fencing token, higher than those of all earlier holders",
       "  PALISADE_ENDPOINTS  the cluster",
+      "  PALISADE_CLUSTER    its identity, so that no other cluster accepts PALISADE_FENCE",
       "",
       "If the lock is lost, palisade ends the command and all processes that it started. Still"
           + " pass the token with every write: a paused machine cannot end a process in time."
@@ -130,6 +131,8 @@ public final class LockCommand implements Callable<Integer> {
             held.name() + ":" + held.token().token(),
             "PALISADE_TOKEN",
             Long.toString(held.token().token()),
+            "PALISADE_CLUSTER",
+            Long.toUnsignedString(held.token().cluster()),
             "PALISADE_ENDPOINTS",
             String.join(",", options.endpoints()));
     ChildGroup started = ChildGroup.start(command, variables, options.environment());

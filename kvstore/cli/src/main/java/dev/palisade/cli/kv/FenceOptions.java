@@ -6,6 +6,7 @@ import dev.palisade.client.WatchOptions;
 import dev.palisade.client.WriteOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -47,8 +48,21 @@ final class FenceOptions {
     return options;
   }
 
-  /** {@code NAME:TOKEN}; the name itself may contain colons. */
+  /**
+   * {@code NAME:TOKEN}; the name itself may contain colons. The token that {@code palisade lock}
+   * gave its command is valid only in the cluster that granted it.
+   */
   static final class TokenText implements ITypeConverter<FenceToken> {
+    private final Map<String, String> variables;
+
+    TokenText() {
+      this(Map.of());
+    }
+
+    TokenText(Map<String, String> variables) {
+      this.variables = variables;
+    }
+
     @Override
     public FenceToken convert(String text) {
       int colon = text.lastIndexOf(':');
@@ -57,9 +71,23 @@ final class FenceOptions {
             "invalid token '" + text + "'; expected NAME:TOKEN, for example shard-7:42");
       }
       try {
-        return new FenceToken(text.substring(0, colon), Long.parseLong(text.substring(colon + 1)));
+        return new FenceToken(
+            text.substring(0, colon), Long.parseLong(text.substring(colon + 1)), clusterOf(text));
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+
+    private long clusterOf(String token) {
+      String cluster = variables.getOrDefault("PALISADE_CLUSTER", "0");
+      if (!token.equals(variables.get("PALISADE_FENCE"))) {
+        return 0;
+      }
+      try {
+        return Long.parseUnsignedLong(cluster);
+      } catch (NumberFormatException e) {
+        throw new TypeConversionException(
+            "invalid PALISADE_CLUSTER '" + cluster + "'; expected the number that 'lock' set");
       }
     }
   }

@@ -187,6 +187,7 @@ public final class ClientEngine {
     backpressure.answered(link, isOverload);
     if (!result.hasError()) {
       confirm(link, call);
+      sessions.onAnswered(call, result);
       end(call);
       call.answered(result);
       return;
@@ -287,6 +288,7 @@ public final class ClientEngine {
       endWith(call, error, false);
       return;
     }
+    sessions.onRefused(call.session, error);
     sessions.onExpired(call.session);
     if (renew(call)) {
       returned.add(call);
@@ -300,7 +302,7 @@ public final class ClientEngine {
   boolean renew(Call mutation) {
     if (mutation.maybeApplied) {
       end(mutation);
-      mutation.unknown("its session expired", mutation.lastError);
+      mutation.unknown(sessions.whyEnded(), mutation.lastError);
       return false;
     }
     mutation.sequence = 0;

@@ -6,7 +6,9 @@ import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -74,6 +76,10 @@ public final class LeaseKeeper {
     private final long lease;
     private final Holder holder;
     private final long order = ++arrivals;
+
+    /** The identity of the cluster that granted or last renewed it; 0 if it is unknown. */
+    private long cluster;
+
     private LeaseWindow window;
     private long renewalNanos;
     private long dueNanos;
@@ -81,8 +87,9 @@ public final class LeaseKeeper {
     private boolean unwanted;
     private boolean ended;
 
-    private Kept(long lease, LeaseWindow window, Holder holder) {
+    private Kept(long lease, long cluster, LeaseWindow window, Holder holder) {
       this.lease = lease;
+      this.cluster = cluster;
       this.window = window;
       this.holder = holder;
       renewalNanos = window.renewalNanos();
@@ -147,12 +154,16 @@ public final class LeaseKeeper {
     lastGlance = clocks.get();
   }
 
-  /** Renews a lease from now on. */
-  public Kept keep(long lease, LeaseWindow window, Holder holder) {
+  /**
+   * Renews a lease from now on.
+   *
+   * @param cluster the identity of the cluster that granted it; 0 if it is unknown
+   */
+  public Kept keep(long lease, long cluster, LeaseWindow window, Holder holder) {
     if (byDue.isEmpty()) {
       lastGlance = clocks.get();
     }
-    Kept kept = new Kept(lease, window, holder);
+    Kept kept = new Kept(lease, cluster, window, holder);
     kept.schedule(clocks.get());
     wakeForNext();
     return kept;
@@ -207,7 +218,8 @@ public final class LeaseKeeper {
   }
 
   private void renewWhatIsDue(ClockReading now) {
-    List<Kept> batch = new ArrayList<>();
+    // A message names one cluster.
+    Map<Long, List<Kept>> batches = new LinkedHashMap<>();
     for (Kept kept : List.copyOf(dueSoon(now.monotonicNanos()))) {
       if (kept.ended || kept.renewing) {
         continue;
@@ -223,15 +235,14 @@ public final class LeaseKeeper {
       byDue.remove(kept);
       kept.renewing = true;
       kept.schedule(now);
+      List<Kept> batch = batches.computeIfAbsent(kept.cluster, cluster -> new ArrayList<>());
       batch.add(kept);
       if (batch.size() == MAX_LEASES) {
+        batches.remove(kept.cluster);
         sender.accept(new Renewal(batch));
-        batch = new ArrayList<>();
       }
     }
-    if (!batch.isEmpty()) {
-      sender.accept(new Renewal(batch));
-    }
+    batches.values().forEach(batch -> sender.accept(new Renewal(batch)));
   }
 
   /** Those that are due, and those that are due so soon that they can share the message. */
@@ -249,11 +260,13 @@ public final class LeaseKeeper {
   /** One message for several leases, sent again until it is answered or useless. */
   private final class Renewal extends Call {
     private final List<Kept> leases;
+    private final long cluster;
     private ClockReading sent = clocks.get();
 
     Renewal(List<Kept> leases) {
       super(Kind.REPEATABLE, latestEnd(leases), ENVELOPE_BYTES + BYTES_PER_LEASE * leases.size());
       this.leases = leases;
+      cluster = leases.get(0).cluster;
     }
 
     private static long latestEnd(List<Kept> leases) {
@@ -272,17 +285,20 @@ public final class LeaseKeeper {
       RenewLeasesRequest.Builder request = RenewLeasesRequest.newBuilder();
       // A lease that has ended here must not live any longer in the store.
       leases.stream().filter(kept -> !kept.ended).forEach(kept -> request.addLeases(kept.lease));
-      operation.setRenewLeases(request);
+      operation.setRenewLeases(request).setCluster(cluster);
     }
 
     @Override
     protected void answered(Result result) {
       List<Long> ended = result.getRenewLeases().getEndedList();
       ClockReading now = clocks.get();
+      long answeredBy = result.getCluster() == 0 ? cluster : result.getCluster();
+      boolean isRestored = cluster != 0 && answeredBy != cluster;
       for (Kept kept : leases) {
+        kept.cluster = answeredBy;
         LeaseLoss late = kept.window.lossAt(now);
         if (!ended.isEmpty() && ended.contains(kept.lease)) {
-          kept.lose(LeaseLoss.ENDED);
+          kept.lose(isRestored ? LeaseLoss.CLUSTER_CHANGED : LeaseLoss.ENDED);
         } else if (late != null) {
           kept.lose(late); // The holder may have seen the loss already, and stopped its work.
         } else {
@@ -294,6 +310,9 @@ public final class LeaseKeeper {
 
     @Override
     protected void refused(Error error) {
+      if (error.hasOtherCluster()) {
+        leases.forEach(kept -> kept.lose(LeaseLoss.CLUSTER_CHANGED));
+      }
       tryAgain();
     }
 

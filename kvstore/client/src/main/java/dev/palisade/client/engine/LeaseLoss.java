@@ -11,5 +11,7 @@ public enum LeaseLoss {
   /** The store says that the lease has ended. */
   ENDED,
   /** The client was closed. */
-  CLIENT_CLOSED
+  CLIENT_CLOSED,
+  /** Another cluster answers, or one that was restored from a backup without the lease. */
+  CLUSTER_CHANGED
 }

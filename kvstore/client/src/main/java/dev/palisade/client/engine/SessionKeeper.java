@@ -27,8 +27,22 @@ final class SessionKeeper {
 
   private boolean opening;
 
-  /** 0 while there is none. */
+  /**
+   * Which of this client's sessions is open: 1, 2, 3, …; 0 while there is none. The store's id
+   * cannot tell, because another cluster may give the same one again.
+   */
   private long session;
+
+  private long openings;
+
+  /** The store's id of the session. */
+  private long id;
+
+  /** The identity of the cluster that opened it; 0 while it is unknown. */
+  private long cluster;
+
+  /** Whether the last session ended because another cluster answered. */
+  private boolean hasClusterChanged;
 
   private AckWindow window = new AckWindow();
   private long lastUseNanos;
@@ -77,7 +91,8 @@ final class SessionKeeper {
         session);
     lastUseNanos = nowNanos;
     return Once.newBuilder()
-        .setSession(session)
+        .setSession(id)
+        .setCluster(cluster)
         .setSequence(mutation.sequence)
         .setAcknowledgedBelow(window.acknowledgedBelow())
         .build();
@@ -102,6 +117,27 @@ final class SessionKeeper {
     }
   }
 
+  /** A call got an answer. A session can be older than the identity of its cluster. */
+  void onAnswered(Call call, Result result) {
+    if (cluster == 0 && call.sequence != 0 && call.session == session) {
+      cluster = result.getCluster();
+    }
+  }
+
+  /** A call of this session was refused. */
+  void onRefused(long ofSession, Error error) {
+    if (ofSession == session) {
+      hasClusterChanged = error.hasOtherCluster();
+    }
+  }
+
+  /** Why the last session ended, as text for people. */
+  String whyEnded() {
+    return hasClusterChanged
+        ? "the cluster that it was sent to has been restored or replaced"
+        : "its session expired";
+  }
+
   void onExpired(long expiredSession) {
     if (session == expiredSession) {
       session = 0;
@@ -124,7 +160,8 @@ final class SessionKeeper {
     this.whenClosed = whenClosed;
     Operation.Builder closing =
         Operation.newBuilder()
-            .setCloseSession(CloseSessionRequest.newBuilder().setSession(closed))
+            .setCloseSession(CloseSessionRequest.newBuilder().setSession(id))
+            .setCluster(cluster)
             .setTimeoutMillis(CLOSE_TIMEOUT_MILLIS);
     link.send(OperationBatch.newBuilder().addOperations(closing).build());
     link.halfClose();
@@ -151,7 +188,7 @@ final class SessionKeeper {
 
           @Override
           protected void answered(Result result) {
-            opened(result.getOpenSession());
+            opened(result.getOpenSession(), result.getCluster());
           }
 
           @Override
@@ -172,10 +209,12 @@ final class SessionKeeper {
         });
   }
 
-  private void opened(OpenSessionResponse response) {
+  private void opened(OpenSessionResponse response, long ofCluster) {
     opening = false;
     Invariant.check(session == 0, "one session is open at a time", session, response.getSession());
-    session = response.getSession();
+    session = ++openings;
+    id = response.getSession();
+    cluster = ofCluster;
     engine.sessionOpened();
     window = new AckWindow();
     lastUseNanos = timers.nanoTime();
@@ -199,18 +238,25 @@ final class SessionKeeper {
   }
 
   private void keepAlive(long timeoutNanos, long ofSession) {
+    KeepAliveRequest request = KeepAliveRequest.newBuilder().setSession(id).build();
+    long ofCluster = cluster;
     engine.addOwn(
         new OwnCall(timeoutNanos) {
           @Override
           protected void fill(Operation.Builder operation) {
-            operation.setKeepAlive(KeepAliveRequest.newBuilder().setSession(ofSession));
+            operation.setKeepAlive(request).setCluster(ofCluster);
           }
 
           @Override
-          protected void answered(Result result) {}
+          protected void answered(Result result) {
+            if (cluster == 0 && session == ofSession) {
+              cluster = result.getCluster();
+            }
+          }
 
           @Override
           protected void refused(Error error) {
+            onRefused(ofSession, error);
             // Any other refusal says nothing about the session, which stays open.
             if (error.getCode() == ErrorCode.SESSION_EXPIRED) {
               onExpired(ofSession);

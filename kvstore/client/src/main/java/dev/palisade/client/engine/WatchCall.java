@@ -17,6 +17,9 @@ public abstract class WatchCall {
   private final WatchStart start;
   final WatchPosition position;
 
+  /** The identity of the cluster that its position belongs to; 0 if it is unknown. */
+  private long cluster;
+
   /** Its id on the current stream; 0 while it is on none. */
   long id;
 
@@ -41,6 +44,7 @@ public abstract class WatchCall {
    */
   protected WatchCall(WatchStart start) {
     this.start = start;
+    this.cluster = start.getCluster();
     this.position = new WatchPosition(start.getFromRevision());
   }
 
@@ -59,6 +63,18 @@ public abstract class WatchCall {
   /** The watch has ended: the client was closed. */
   protected abstract void closed();
 
+  /** The identity of the cluster that serves it; 0 if it is unknown. */
+  protected final long cluster() {
+    return cluster;
+  }
+
+  /** A node of this cluster has accepted its position; 0 if the node knows no identity. */
+  void servedBy(long identity) {
+    if (identity != 0) {
+      cluster = identity;
+    }
+  }
+
   /** Whether its owner can hold more changes. */
   boolean hasRoom() {
     return heldBytes < WINDOW_BYTES;
@@ -71,6 +87,7 @@ public abstract class WatchCall {
     return start.toBuilder()
         .setWatch(newId)
         .setFromRevision(position.next())
+        .setCluster(cluster)
         .setWindowBytes(WINDOW_BYTES - heldBytes)
         .build();
   }

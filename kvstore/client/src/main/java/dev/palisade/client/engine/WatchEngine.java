@@ -214,12 +214,13 @@ public final class WatchEngine {
     stopped.clear();
   }
 
-  private void take(WatchItem item) {
+  private void take(WatchItem item, long cluster) {
     if (item.hasProgress()) {
       long revision = item.getProgress().getRevision();
       for (long id : item.getProgress().getWatchesList()) {
         WatchCall watch = open.get(id);
         if (watch != null) {
+          watch.servedBy(cluster);
           watch.position.progressed(revision);
           watch.progressed(revision);
         }
@@ -229,6 +230,9 @@ public final class WatchEngine {
     WatchCall watch = open.get(item.getWatch());
     if (watch == null) {
       return; // It was stopped.
+    }
+    if (!item.hasEnded()) {
+      watch.servedBy(cluster);
     }
     switch (item.getItemCase()) {
       case STARTED -> {
@@ -319,7 +323,7 @@ public final class WatchEngine {
         if (this != link) {
           return; // The rest is asked for again elsewhere.
         }
-        take(item);
+        take(item, response.getCluster());
       }
     }
 

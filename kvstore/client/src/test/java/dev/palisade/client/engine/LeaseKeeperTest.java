@@ -77,7 +77,7 @@ final class LeaseKeeperTest {
 
   private Holder grant(long lease, long ttlMillis) {
     Holder holder = new Holder();
-    var unused = keeper.keep(lease, new LeaseWindow(now(), ttlMillis * MILLIS), holder);
+    var unused = keeper.keep(lease, 0, new LeaseWindow(now(), ttlMillis * MILLIS), holder);
     return holder;
   }
 
@@ -221,7 +221,7 @@ final class LeaseKeeperTest {
   @Test
   void aLeaseThatWasGivenBackIsNeitherRenewedNorLost() {
     Holder holder = new Holder();
-    LeaseKeeper.Kept kept = keeper.keep(1, new LeaseWindow(now(), TTL * MILLIS), holder);
+    LeaseKeeper.Kept kept = keeper.keep(1, 0, new LeaseWindow(now(), TTL * MILLIS), holder);
     time.passMillis(3_000);
     kept.forget();
     answer(last());

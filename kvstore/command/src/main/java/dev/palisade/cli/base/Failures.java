@@ -127,7 +127,7 @@ public final class Failures {
               + token
               + " ended with its parent"
               + state.parent().map(parent -> ", " + parent).orElse("");
-      case OTHER -> "fenced: " + fenced.getMessage();
+      case OTHER, OTHER_CLUSTER -> "fenced: " + fenced.getMessage();
     };
   }
 

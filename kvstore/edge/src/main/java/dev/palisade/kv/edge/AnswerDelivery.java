@@ -1,7 +1,11 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.state.Lineage;
+import java.util.function.Supplier;
+
 /**
  * What it takes to send an answer: the turns in which it is sent, the memory that holds it, and
  * what this node tells clients about itself.
  */
-record AnswerDelivery(ClientTurns turns, AnswerMemory memory, Leadership leadership) {}
+record AnswerDelivery(
+    ClientTurns turns, AnswerMemory memory, Leadership leadership, Supplier<Lineage> lineage) {}

@@ -59,7 +59,7 @@ public final class Edge {
             ports,
             settings.maxClockOffsetMillis());
     operations = new Operations(parts);
-    answering = new AnswerDelivery(ports.turns(), parts.answers(), leadership);
+    answering = new AnswerDelivery(ports.turns(), parts.answers(), leadership, parts::lineage);
     maintenance = new Maintenance(parts, new HistoryCompaction(settings.keepRevisions()));
     watches = new Watches(parts);
     ownership = new OwnershipRounds(parts);

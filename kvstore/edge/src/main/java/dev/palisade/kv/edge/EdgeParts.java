@@ -3,6 +3,7 @@ package dev.palisade.kv.edge;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.Lineage;
 import dev.palisade.kv.state.Outcome;
 import dev.palisade.kv.state.Ownership;
 import dev.palisade.proto.kv.Error;
@@ -35,6 +36,11 @@ record EdgeParts(
   /** The roles and principals that this node has applied. Any thread. */
   Policy policy() {
     return state.get().policy();
+  }
+
+  /** The identity of the cluster, as far as this node has applied the log. Any thread. */
+  Lineage lineage() {
+    return state.get().lineage();
   }
 
   /** The room for operations of this class. */

@@ -218,7 +218,7 @@ abstract class InFlight {
       audited.ended(result, reply, parts);
     }
     tellObservers(result);
-    reply.add(result.setId(id).build());
+    reply.add(result.setId(id).setCluster(parts.lineage().identity()).build());
   }
 
   /** Whether the operation may have had an effect, although this error refuses it. */

@@ -5,6 +5,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.state.Authorizer;
 import dev.palisade.kv.state.Limits;
+import dev.palisade.kv.state.Lineage;
 import dev.palisade.kv.state.Need;
 import dev.palisade.kv.state.Needs;
 import dev.palisade.kv.state.Outcome;
@@ -73,6 +74,9 @@ final class Operations {
       refuse(operation, WireErrors.answersWait(), reply);
       return;
     }
+    if (isOfOtherCluster(operation, batch)) {
+      return;
+    }
     Request request = WireCommands.request(operation);
     if (request != null) {
       takeMutation(operation, request, batch);
@@ -92,6 +96,22 @@ final class Operations {
           WireErrors.invalid("operation %d is empty".formatted(operation.getId())),
           reply);
     }
+  }
+
+  /** Handles an operation that names another identity than the one that this node knows. */
+  private boolean isOfOtherCluster(Operation operation, Batch batch) {
+    Lineage lineage = parts.lineage();
+    Error refusal = IdentityCheck.refusalOf(operation, lineage);
+    if (refusal == null) {
+      return false;
+    }
+    if (lineage.identity() == Lineage.NO_IDENTITY) {
+      long deadline = batch.deadlineNanos(operation);
+      takeReading(operation, new IdentityRecheck(operation, deadline, batch.reply(), parts), batch);
+    } else {
+      refuse(operation, refusal, batch.reply());
+    }
+    return true;
   }
 
   private void takeMutation(Operation operation, Request decoded, Batch batch) {
@@ -229,6 +249,6 @@ final class Operations {
     if (parts.ports().audit().wants(AuditedAction.Kind.REFUSAL)) {
       AuditedOperation.of(operation).ended(result, reply, parts);
     }
-    reply.add(result.build());
+    reply.add(result.setCluster(parts.lineage().identity()).build());
   }
 }

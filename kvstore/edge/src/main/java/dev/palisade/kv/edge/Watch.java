@@ -37,6 +37,7 @@ final class Watch {
   }
 
   private final long id;
+  private final WatchStart start;
   private final WatchStream stream;
   private final Interest interest;
   private final List<Guard> untilFenced;
@@ -52,6 +53,7 @@ final class Watch {
 
   Watch(WatchStart start, Interest interest, List<Guard> untilFenced, WatchStream stream) {
     this.id = start.getWatch();
+    this.start = IdentityCheck.carriedBy(start);
     this.stream = stream;
     this.interest = interest;
     this.untilFenced = untilFenced;
@@ -62,6 +64,11 @@ final class Watch {
 
   long id() {
     return id;
+  }
+
+  /** Its first revision and its tokens, with the clusters that they come from. */
+  WatchStart start() {
+    return start;
   }
 
   WatchStream stream() {

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.Lineage;
 import dev.palisade.kv.state.Outcome;
 import dev.palisade.kv.state.Outcome.FenceKind;
 import dev.palisade.kv.state.Outcome.FenceState;
@@ -59,6 +60,11 @@ final class WatchAdmission {
         refuse(watch, denial);
         continue;
       }
+      Error ofOtherCluster = refusalOfCluster(machine, watch);
+      if (ofOtherCluster != null) {
+        refuse(watch, ofOtherCluster);
+        continue;
+      }
       Error stale = refusalOfToken(parts, machine, watch);
       refuse(watch, stale != null ? stale : refusalOfStart(machine, watch.next()));
     }
@@ -85,6 +91,17 @@ final class WatchAdmission {
     }
     Outcome.Fenced refusal = machine.refusalOf(watch.untilFenced());
     return refusal == null ? null : parts.refused(refusal);
+  }
+
+  /** A node without an identity may only lag, so it leaves the decision to another one. */
+  private static @Nullable Error refusalOfCluster(KvStateMachine machine, Watch watch) {
+    Lineage lineage = machine.lineage();
+    Error refusal = IdentityCheck.refusalOf(watch.start(), lineage, machine.revision());
+    return refusal == null || lineage.identity() != Lineage.NO_IDENTITY
+        ? refusal
+        : WireErrors.deadline(
+            "this node does not know the identity of its cluster yet; use another node",
+            Error.Outcome.REFUSED);
   }
 
   /** Whether the tokens of a fence come from another system, and can be any numbers. */

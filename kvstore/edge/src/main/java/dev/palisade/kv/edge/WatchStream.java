@@ -202,7 +202,11 @@ public final class WatchStream {
   /** Sends what was added in this turn. */
   void flush() {
     if (!ended && !items.isEmpty()) {
-      WatchResponse response = WatchResponse.newBuilder().addAllItems(items).build();
+      WatchResponse response =
+          WatchResponse.newBuilder()
+              .addAllItems(items)
+              .setCluster(answering.lineage().get().identity())
+              .build();
       items.clear();
       sentBytes += waitingBytes;
       waitingBytes = 0;

@@ -156,6 +156,7 @@ final class ClientPort {
   private ServerServiceDefinition guarded(BindableService service) {
     ServerServiceDefinition bytes =
         ServerInterceptors.useInputStreamMessages(service.bindService());
-    return ServerInterceptors.intercept(bytes, new OnceHeader(), access, guard);
+    return ServerInterceptors.intercept(
+        bytes, new OnceHeader(), new ClusterHeader(), access, guard);
   }
 }

@@ -74,7 +74,8 @@ final class ErrorStatus {
           CLOCK_SKEW,
           CHANGE_REFUSED,
           LEASE_ENDED,
-          OVER_QUOTA ->
+          OVER_QUOTA,
+          OTHER_CLUSTER ->
           Code.FAILED_PRECONDITION;
       case UNKNOWN_CALLER -> Code.UNAUTHENTICATED;
       case NOT_ALLOWED -> Code.PERMISSION_DENIED;

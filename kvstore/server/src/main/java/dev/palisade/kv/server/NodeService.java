@@ -325,6 +325,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
             .setRevision(stateMachine.revision())
             .setCompactedRevision(stateMachine.compactedRevision())
             .setHlc(stateMachine.lastHlc())
+            .setCluster(stateMachine.lineage().identity())
             .setVersion(version)
             .setUptimeMillis((System.nanoTime() - startedNanos) / 1_000_000)
             .setStateHash(ByteString.copyFrom(stateMachine.stateHash()))

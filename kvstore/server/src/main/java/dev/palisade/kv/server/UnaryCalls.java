@@ -35,6 +35,7 @@ final class UnaryCalls {
     caller.setOnCancelHandler(call::over);
     caller.setOnCloseHandler(call::over);
     OnceHeader.copyTo(operation);
+    ClusterHeader.copyTo(operation);
     call.run(operation.setTimeoutMillis(remainingMillis()).build());
   }
 

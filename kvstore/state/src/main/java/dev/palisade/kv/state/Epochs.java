@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The epochs of a state. Each restore begins one: the revisions jump above every one that the old
  * cluster can have made since the backup. Tokens and session ids derive from revisions and jump
  * too. The revisions in between never exist. All epochs are in memory; a state has one row for each
- * restore. Not thread-safe.
+ * restore. Each epoch has an identity of its own; see {@link Lineage}. Not thread-safe.
  *
  * <p>Example: a backup ends at revision 81,201. Restored at 2026-02-03T04:05:06Z, its first entry
  * makes revision 1,770,091,506,000,000, the microseconds since 1970, and the first put the next.
@@ -46,6 +46,11 @@ final class Epochs {
   /** In order of their revisions. */
   private final List<Epoch> epochs = new ArrayList<>();
 
+  /** The identity of the time before the first restore, if it had one. */
+  private long firstIdentity = Lineage.NO_IDENTITY;
+
+  private volatile Lineage lineage = Lineage.UNKNOWN;
+
   Epochs(StateHash hash) {
     this.hash = hash;
   }
@@ -64,6 +69,42 @@ final class Epochs {
                 BigEndian.getLong(row, Long.BYTES)));
       }
     }
+    byte[] identity = store.get(Layout.CLUSTER_KEY);
+    if (identity != null) {
+      RowDamage.requireLength("the identity", identity, Long.BYTES);
+      firstIdentity = BigEndian.getLong(identity, 0);
+    }
+    publishLineage();
+  }
+
+  /** Makes this timestamp the identity of the cluster, unless it has one. */
+  void identify(long hlc, Batch batch) {
+    if (lineage.identity() != Lineage.NO_IDENTITY) {
+      return;
+    }
+    firstIdentity = hlc;
+    byte[] row = new byte[Long.BYTES];
+    BigEndian.putLong(row, 0, hlc);
+    batch.put(Layout.CLUSTER_KEY, row);
+    hash.add(Layout.META, Layout.CLUSTER_KEY, row);
+    publishLineage();
+  }
+
+  /** The identities of all epochs. Any thread. */
+  Lineage lineage() {
+    return lineage;
+  }
+
+  private void publishLineage() {
+    List<Lineage.Ancestor> ancestors = new ArrayList<>();
+    long identity = firstIdentity;
+    for (Epoch epoch : epochs) {
+      if (identity != Lineage.NO_IDENTITY) {
+        ancestors.add(new Lineage.Ancestor(identity, epoch.lastBefore));
+      }
+      identity = epoch.hlc;
+    }
+    lineage = new Lineage(identity, ancestors);
   }
 
   /**
@@ -91,6 +132,7 @@ final class Epochs {
     batch.put(key, row);
     hash.add(Layout.EPOCHS, key, row);
     epochs.add(epoch);
+    publishLineage();
     return epoch;
   }
 

@@ -5,6 +5,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.StateMachine;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final MembershipRow membership;
 
   /** The state was restored, and the next entry begins an epoch. */
-  private boolean restored;
+  private volatile boolean restored;
 
   private Batch batch = new Batch();
 
@@ -230,6 +231,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return fences.check(tokens);
   }
 
+  /** The identity of the cluster; a restored state has none until its first entry. Any thread. */
+  public Lineage lineage() {
+    return restored ? Lineage.UNKNOWN : epochs.lineage();
+  }
+
   /** The roles and principals after the last command. Any thread. */
   public Policy policy() {
     return access.policy();
@@ -306,6 +312,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       outcome = applyCommand(entry, decoded, hlc);
     } else if (entry.kind() == EntryKind.MEMBERSHIP) {
       membership.change(entry.payload(), batch);
+      if (featureLevel() >= FeatureLevel.DRAINING) {
+        epochs.identify(hlc, batch);
+      }
     }
     position.lastHlc = hlc;
     position.appliedIndex = entry.id().index();

@@ -43,7 +43,7 @@ final class Layout {
   /** Exists after a restore until the first entry is applied. */
   static final byte[] RESTORED_KEY = {META, 4};
 
-  /** Reserved: the cluster that the state belongs to. */
+  /** The identity of the cluster before its first restore; see {@link Lineage}. */
   static final byte[] CLUSTER_KEY = {META, 2};
 
   /** Bytes of revision and sub-number at the end of a row's key. */

@@ -81,6 +81,10 @@ public final class Scrub {
     if (membership != null) {
       hash.add(Layout.META, Layout.MEMBERSHIP_KEY, membership);
     }
+    byte[] identity = store.get(Layout.CLUSTER_KEY);
+    if (identity != null) {
+      hash.add(Layout.META, Layout.CLUSTER_KEY, identity);
+    }
     addRows(Layout.EPOCHS);
     addRows(Layout.FENCES);
     addRows(Layout.PROTECTIONS);

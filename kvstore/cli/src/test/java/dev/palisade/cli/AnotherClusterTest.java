@@ -1,0 +1,359 @@
+package dev.palisade.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.local.FreePorts;
+import dev.palisade.client.AcquireOptions;
+import dev.palisade.client.Changes;
+import dev.palisade.client.ClusterChangedException;
+import dev.palisade.client.CompactedException;
+import dev.palisade.client.ElectionListener;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.FencedException;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.KeyValue;
+import dev.palisade.client.Leader;
+import dev.palisade.client.Leadership;
+import dev.palisade.client.Lease;
+import dev.palisade.client.LeaseLostException;
+import dev.palisade.client.LossReason;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.RangeQuery;
+import dev.palisade.client.ReadOptions;
+import dev.palisade.client.WatchOptions;
+import dev.palisade.client.WriteOptions;
+import dev.palisade.kv.rocks.RocksState;
+import dev.palisade.kv.server.NodeStorage;
+import dev.palisade.kv.server.PalisadeServer;
+import dev.palisade.kv.server.ServerConfig;
+import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.NodeGrpc;
+import dev.palisade.proto.kv.StatusRequest;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client lives on while its cluster is replaced by one with the very same settings. */
+@Tag("slow")
+class AnotherClusterTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** The first renewal comes after a third of it, and has the rest to reach the next cluster. */
+  private static final Duration TTL = Duration.ofSeconds(30);
+
+  private final List<Integer> ports = FreePorts.choose(2, ThreadLocalRandom.current());
+  private final String endpoint = "127.0.0.1:" + ports.get(1);
+  private final String members = "1=127.0.0.1:" + ports.get(0) + "," + endpoint;
+  private final PalisadeClient client = newClient();
+  private final Path folder;
+  private @Nullable RocksState state;
+  private @Nullable PalisadeServer server;
+
+  AnotherClusterTest(@TempDir Path folder) throws IOException {
+    this.folder = folder;
+  }
+
+  @BeforeEach
+  void startTheFirst() throws IOException {
+    replaceBy("first");
+  }
+
+  @AfterEach
+  void stopAll() throws IOException {
+    client.close();
+    stop();
+  }
+
+  @Test
+  void aTokenIsRefusedWhereTheSameNumberIsLive() throws IOException {
+    FenceToken old = client.fences().grant("job", "old");
+    replaceBy("second");
+    try (PalisadeClient other = newClient()) {
+      assertThat(other.fences().grant("job", "new")).isEqualTo(old);
+
+      assertOfOtherCluster(() -> client.put("k", "late", WriteOptions.fencedBy(old)));
+      assertOfOtherCluster(() -> other.put("k", "late", WriteOptions.fencedBy(old)));
+      assertOfOtherCluster(() -> other.fences().check(old));
+      assertOfOtherCluster(() -> client.fences().release(new FenceToken("job", old.token())));
+    }
+    String fence = "job:" + old.token();
+    Run underTheLock =
+        Run.in(folder)
+            .with("PALISADE_FENCE", fence)
+            .with("PALISADE_CLUSTER", Long.toString(old.cluster()))
+            .palisade("put", "k", "late", "--fence", fence, "--endpoints", endpoint);
+
+    assertThat(underTheLock.exitCode()).isEqualTo(ExitCode.FENCED);
+    assertThat(underTheLock.err()).contains("belongs to cluster " + old.cluster());
+    assertThat(client.get("k").kv()).isEmpty();
+    client.put("k", "new", WriteOptions.fencedBy(client.fences().grant("job", "again")));
+  }
+
+  @Test
+  void revisionsEndAndWhatIsReadAgainWorks() throws Exception {
+    long old = client.put("a", "old").revision();
+    client.put("b", "old");
+    long first = client.cluster();
+    Iterator<KeyValue> pages =
+        client.rangePages(RangeQuery.over(KeyRange.all()).limit(1)).iterator();
+    pages.next();
+    QueueingSubscriber<Changes> watch = watch(WatchOptions.fromRevision(1));
+    watch.next();
+    watch.subscription.join().request(Long.MAX_VALUE);
+    replaceBy("second");
+    try (PalisadeClient other = newClient()) {
+      assertThat(other.put("a", "new").revision()).isEqualTo(old);
+      other.put("b", "new");
+      assertCompacted(
+          () ->
+              other
+                  .watch(KeyRange.all(), WatchOptions.after(old).ofCluster(first))
+                  .iterator()
+                  .next());
+    }
+
+    assertThat(endOf(watch)).isInstanceOf(CompactedException.class).hasMessageContaining("cluster");
+    assertCompacted(() -> client.get("a", ReadOptions.linearizable().atRevision(old)));
+    long now = client.get("unrelated").revision();
+    assertCompacted(pages::next);
+    assertThatExceptionOfType(ClusterChangedException.class).isThrownBy(() -> swap("a", old));
+
+    assertThat(swap("a", client.get("a").kv().orElseThrow().modRevision())).isTrue();
+    assertThat(watch(WatchOptions.after(now)).next().revision()).isEqualTo(now + 1);
+    assertThat(client.cluster()).isNotIn(0L, first);
+  }
+
+  @Test
+  void aLeaseIsLostAndLeavesTheOneWithItsIdAlone() throws Exception {
+    Lease old = client.leases().grant(TTL);
+    CompletableFuture<LossReason> loss = new CompletableFuture<>();
+    old.onLost(loss::complete);
+    replaceBy("second");
+    Lease fresh = client.leases().grant(TTL);
+    assertThat(fresh.id()).isEqualTo(old.id());
+    WriteOptions attached = WriteOptions.none().attachedTo(old);
+
+    assertThatExceptionOfType(LeaseLostException.class)
+        .isThrownBy(() -> client.put("k", "v", attached));
+    assertThatExceptionOfType(LeaseLostException.class)
+        .isThrownBy(() -> client.txn().thenPut("k", "v", attached).commit());
+    assertThat(loss).succeedsWithin(PATIENCE).isEqualTo(LossReason.CLUSTER_CHANGED);
+    old.close();
+
+    assertThat(client.leases().state(fresh.id())).isPresent();
+  }
+
+  @Test
+  void aLeaderIsToldAndIsElectedAgainWithALowerToken() throws Exception {
+    List<Object> heard = new CopyOnWriteArrayList<>();
+    Leadership candidate =
+        client.elections().join("boss", AcquireOptions.standard().ttl(TTL), recordingTo(heard));
+    await().atMost(PATIENCE).until(() -> heard.size() == 1);
+    candidate.resign();
+    await().atMost(PATIENCE).until(() -> heard.size() == 2);
+    QueueingSubscriber<Optional<Leader>> observer = QueueingSubscriber.of(candidate.observe());
+    observer.next();
+    observer.subscription.join().request(Long.MAX_VALUE);
+
+    replaceBy("second");
+
+    await().atMost(PATIENCE).until(() -> heard.size() == 4);
+    assertThat(heard.subList(2, 4)).containsExactly(LossReason.CLUSTER_CHANGED, heard.getFirst());
+    assertThat(endOf(observer)).isInstanceOf(ClusterChangedException.class);
+  }
+
+  @Test
+  void aRestoreKeepsOnlyTheRevisionsAndLeasesOfItsBackup() throws Exception {
+    long inBackup = client.put("a", "before").revision();
+    Lease lease = client.leases().grant(TTL);
+    CompletableFuture<LossReason> loss = new CompletableFuture<>();
+    client.locks().acquire("job", AcquireOptions.standard().ttl(TTL)).onLost(loss::complete);
+    ok("snapshot", "save", "backup", "--endpoints", endpoint);
+    long afterBackup = client.put("b", "after").revision();
+    ok(
+        "snapshot",
+        "restore",
+        "backup",
+        "--data=next",
+        "--node-id=1",
+        "--cluster-id=8",
+        "--members=" + members);
+
+    replaceBy("next", 8);
+
+    assertThat(client.get("a", ReadOptions.linearizable().atRevision(inBackup)).kv()).isPresent();
+    assertThat(swap("a", inBackup)).isTrue();
+    assertThatExceptionOfType(ClusterChangedException.class)
+        .isThrownBy(() -> swap("b", afterBackup))
+        .matches(ClusterChangedException::restored);
+    assertThat(loss).succeedsWithin(PATIENCE).isEqualTo(LossReason.CLUSTER_CHANGED);
+    client.put("c", "attached", WriteOptions.none().attachedTo(lease));
+    assertThat(lease.isHeld()).isTrue();
+  }
+
+  @Test
+  void aRestartKeepsEverything() throws Exception {
+    FenceToken token = client.fences().grant("job", "holder");
+    QueueingSubscriber<Changes> watch = watch(WatchOptions.after(token.token()));
+
+    replaceBy("first");
+
+    long revision = client.put("k", "v", WriteOptions.fencedBy(token)).revision();
+    assertThat(watch.next().revision()).isEqualTo(revision);
+    assertThat(client.counts().sessions()).isEqualTo(1);
+  }
+
+  @Test
+  void aUnaryCallNamesItsClusterInTheMetadata() throws IOException {
+    ManagedChannel channel =
+        Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create()).build();
+    try {
+      long identity =
+          NodeGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance()).getCluster();
+
+      assertThat(getIn(channel, Long.toString(identity))).isEqualTo(Status.Code.OK);
+      assertThat(getIn(channel, Long.toString(identity + 1)))
+          .isEqualTo(Status.Code.FAILED_PRECONDITION);
+      assertThat(getIn(channel, "prod")).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static Status.Code getIn(ManagedChannel channel, String cluster) {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("palisade-cluster", Metadata.ASCII_STRING_MARSHALLER), cluster);
+    try {
+      var unused =
+          KvGrpc.newBlockingStub(channel)
+              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+              .get(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+      return Status.Code.OK;
+    } catch (StatusRuntimeException refused) {
+      return refused.getStatus().getCode();
+    }
+  }
+
+  private static ElectionListener recordingTo(List<Object> heard) {
+    return new ElectionListener() {
+      @Override
+      public void onElected(FenceToken token) {
+        heard.add(token);
+      }
+
+      @Override
+      public void onRevoked(LossReason reason) {
+        heard.add(reason);
+      }
+    };
+  }
+
+  private static void assertOfOtherCluster(ThrowingCallable call) {
+    assertThatExceptionOfType(FencedException.class)
+        .isThrownBy(call)
+        .extracting(FencedException::reason)
+        .isEqualTo(FencedException.Reason.OTHER_CLUSTER);
+  }
+
+  private static void assertCompacted(ThrowingCallable call) {
+    assertThatExceptionOfType(CompactedException.class)
+        .isThrownBy(call)
+        .withMessageContaining("answers at this address now");
+  }
+
+  private static Throwable endOf(QueueingSubscriber<?> subscriber) throws Exception {
+    return subscriber.failure.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private QueueingSubscriber<Changes> watch(WatchOptions options) {
+    return QueueingSubscriber.of(client.watch(KeyRange.all(), options));
+  }
+
+  private boolean swap(String key, long revision) {
+    return client.txn().ifModRevisionEquals(key, revision).thenPut(key, "x").commit().succeeded();
+  }
+
+  private void ok(String... args) {
+    Run run = Run.in(folder).palisade(args);
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
+  }
+
+  private PalisadeClient newClient() {
+    return PalisadeClient.builder().endpoints(endpoint).timeout(PATIENCE).build();
+  }
+
+  private void replaceBy(String name) throws IOException {
+    replaceBy(name, 7);
+  }
+
+  /** Stops the node, starts one on this data folder, and waits until it has an identity. */
+  private void replaceBy(String name, int clusterId) throws IOException {
+    stop();
+    Path data = Files.createDirectories(folder.resolve(name));
+    Map<String, String> flags =
+        Map.of(
+            "node-id",
+            "1",
+            "cluster-id",
+            Integer.toString(clusterId),
+            "data",
+            data.toString(),
+            "members",
+            members,
+            "canary-seconds",
+            "0", // Both clusters must give the same numbers.
+            "compare-states-seconds",
+            "0");
+    RocksState opened = RocksState.open(data.resolve("state"));
+    state = opened;
+    server =
+        PalisadeServer.start(
+            ServerConfig.load(flags, Map.of(), Optional.empty()),
+            new NodeStorage(opened, opened),
+            (actor, cause) -> {
+              throw new AssertionError(actor + " halted", cause);
+            });
+    try (PalisadeClient probe = newClient()) {
+      await()
+          .atMost(PATIENCE)
+          .until(() -> probe.get("probe").kv().isEmpty() && probe.cluster() != 0);
+    }
+  }
+
+  private void stop() throws IOException {
+    if (server != null) {
+      server.close();
+    }
+    if (state != null) {
+      state.close();
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.palisade.kv.edge;
+
+import dev.palisade.kv.state.Need;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.Operation;
+import java.util.List;
+
+/**
+ * An operation that names a cluster, at a node that knows no identity. Either this cluster has none
+ * yet, and is another one, or the node has not applied that far, as after a restart. So the node
+ * confirms that it leads, as for a read, and checks again with everything committed until then. If
+ * it is the named cluster after all, the caller sends the operation again.
+ */
+final class IdentityRecheck extends Reading {
+  private final Operation operation;
+
+  IdentityRecheck(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
+    super(operation, deadlineNanos, reply, parts);
+    this.operation = operation;
+  }
+
+  @Override
+  List<Need> needs() {
+    return List.of();
+  }
+
+  /** A denial keeps the caller from the answer to an earlier attempt. */
+  @Override
+  boolean mayHaveChangedState(Error error) {
+    return operation.hasOnce() && error.getCode() == ErrorCode.UNKNOWN_CALLER;
+  }
+
+  @Override
+  void read() {
+    Error refusal = IdentityCheck.refusalOf(operation, parts().lineage());
+    end(refusal != null ? refusal : WireErrors.overloaded("this node has just caught up"));
+  }
+}
