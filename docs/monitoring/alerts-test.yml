@@ -26,6 +26,30 @@ tests:
               summary: "n1 knows no leader"
               description: "If all nodes say so, the cluster serves no clients: start enough nodes for a majority. If only this one does, it cannot reach the others."
 
+  - name: a limit and a quota that are nearly reached
+    interval: 15s
+    input_series:
+      - series: 'palisade_limit_used{instance="n1",limit="leases"}'
+        values: '75000x20'
+      - series: 'palisade_limit_allowed{instance="n1",limit="leases"}'
+        values: '100000x20'
+      - series: 'palisade_limit_used{instance="n1",limit="fences"}'
+        values: '60000x20'
+      - series: 'palisade_limit_allowed{instance="n1",limit="fences"}'
+        values: '100000x20'
+      - series: 'palisade_saturation_ratio{instance="n1",resource="quota"}'
+        values: '0.9x20'
+      - series: 'palisade_saturation_ratio{instance="n1",resource="cpu"}'
+        values: '0.9x20'
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname, limit, resource)
+        eval_time: 3m
+        exp_samples:
+          - labels: '{alertname="PalisadeLimitNear",limit="leases"}'
+            value: 1
+          - labels: '{alertname="PalisadeQuotaAlmostFull",resource="quota"}'
+            value: 1
+
   - name: one slow disk of two
     interval: 15s
     input_series:

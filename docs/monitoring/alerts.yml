@@ -116,3 +116,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: "Raise the limit (ulimit -n) and restart the node."
+
+      - alert: PalisadeLimitNear
+        expr: palisade_limit_used / palisade_limit_allowed >= 0.7
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the limit of {{ $labels.limit }}"
+          description: "'palisade health' says what frees it."
+
+      - alert: PalisadeQuotaAlmostFull
+        expr: palisade_saturation_ratio{resource="quota"} >= 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a quota of which {{ $value | humanizePercentage }} is used"
+          description: "'palisade quota list' shows which. Delete keys below its prefix, or raise it."

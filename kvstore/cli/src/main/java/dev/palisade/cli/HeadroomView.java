@@ -37,6 +37,14 @@ record HeadroomView(List<NodeStatus> nodes) {
     return OneNodeLess.warning(members.size(), loads);
   }
 
+  /** The warnings of limits that are nearly reached. */
+  List<String> limitWarnings() {
+    return LimitWarnings.of(
+        nodes.stream()
+            .map(node -> new LimitWarnings.Node(node.node(), node.headroom(), node.limits()))
+            .toList());
+  }
+
   private static OneNodeLess.Load load(NodeStatus node) {
     Headroom headroom = node.headroom();
     return new OneNodeLess.Load(
@@ -94,6 +102,15 @@ record HeadroomView(List<NodeStatus> nodes) {
         json.put(each.resource() + "_full_in_seconds", each.fullInSeconds());
       }
     }
-    return json;
+    return json.put(
+        "limits",
+        node.limits().stream()
+            .map(
+                each ->
+                    Json.object()
+                        .put("name", each.name())
+                        .put("used", each.used())
+                        .put("limit", each.limit()))
+            .toList());
   }
 }

@@ -36,7 +36,8 @@ import picocli.CommandLine.Command;
       "The third table shows how much of what a node needs is used, from 0 to 1: the processors,"
           + " the disk, the threads that write the log and apply it, the memory for calls and"
           + " answers, and the fullest quota. FULL IN extrapolates the growth of the last half"
-          + " hour. A warning follows if one node less would not hold the current load."
+          + " hour. A warning follows if one node less would not hold the current load,"
+          + " and for each limit that is nearly reached."
     })
 final class HealthCommand implements Callable<Integer> {
   private final GlobalOptions options;
@@ -58,6 +59,7 @@ final class HealthCommand implements Callable<Integer> {
         () -> table(views) + "\n" + observed.table() + "\n" + headroom.table());
     observed.failures().forEach(options::note);
     headroom.warning().ifPresent(options::note);
+    headroom.limitWarnings().forEach(options::note);
     List<String> unready =
         views.stream().filter(view -> !isReady(view)).map(NodeView::endpoint).toList();
     if (unready.isEmpty()) {
@@ -118,6 +120,7 @@ final class HealthCommand implements Callable<Integer> {
         .put("nodes", nodes)
         .put("headroom", headroom.json())
         .put("warning", headroom.warning().orElse(null))
+        .put("limit_warnings", headroom.limitWarnings())
         .put("failures", observed.failuresAsJson())
         .put("observed_nodes", observed.nodesAsJson())
         .put("observed_links", observed.linksAsJson());

@@ -64,6 +64,7 @@ class RolesIT {
       assertThat(transfer.err()).contains("principal 'billing' lacks the verb member");
     }
     benchmarksLogIn();
+    onlyAnAdministratorFreesWhatOthersHold();
     ok("certs", "client", "stranger");
     String tls = "--tls=.palisade/certs/client-stranger";
     Run stranger = Run.in(folder).palisade("get", "jobs/1", "--timeout=5s", tls);
@@ -78,6 +79,25 @@ class RolesIT {
       logs.forEach(log -> ok("audit", "verify", log.toString()));
     }
     aRestoredClusterEnforcesTheSameRoles();
+  }
+
+  private void onlyAnAdministratorFreesWhatOthersHold() {
+    ok("auth", "role", "hoarder", "lease");
+    ok("auth", "add", "billing", "--roles=worker,hoarder");
+    ok("lease", "grant", "1h", "--login=token");
+    ok("fence", "grant", "jobs/abandoned");
+    assertThat(ok("auth", "holdings")).containsPattern("billing +\\d+ +\\d+ +\\d+ +1 ");
+    assertThat(palisade("auth", "end", "billing", "--login=token").exitCode()).isNotZero();
+    assertThat(palisade("fence", "delete", "jobs/abandoned", "--force", "--login=token").err())
+        .contains("admin");
+
+    ok("auth", "end", "billing");
+    assertThat(ok("auth", "holdings")).doesNotContain("billing");
+    assertThat(palisade("fence", "delete", "jobs/abandoned").exitCode()).isEqualTo(ExitCode.FENCED);
+    ok("fence", "delete", "jobs/abandoned", "--force");
+    assertThat(palisade("fence", "delete", "jobs/abandoned").exitCode())
+        .isEqualTo(ExitCode.NOT_FOUND);
+    ok("auth", "add", "billing", "--roles=worker");
   }
 
   private void aRestoredClusterEnforcesTheSameRoles() throws Exception {

@@ -3,6 +3,7 @@ package dev.palisade.client;
 import dev.palisade.client.engine.Call;
 import dev.palisade.proto.kv.CheckRequest;
 import dev.palisade.proto.kv.DeclareExternalRequest;
+import dev.palisade.proto.kv.DeleteFenceRequest;
 import dev.palisade.proto.kv.FenceHistoryRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ListFencesRequest;
@@ -145,6 +146,23 @@ final class FenceRequests {
       @Override
       Long read(Result result) {
         return result.getUnprotect().getRevision();
+      }
+    };
+  }
+
+  static Request<Boolean> delete(String fence, boolean force) {
+    DeleteFenceRequest delete =
+        DeleteFenceRequest.newBuilder().setFence(fence).setForce(force).build();
+    return new Request<>(
+        Result.OutcomeCase.DELETE_FENCE, Call.Kind.MUTATION, Optional.empty(), delete) {
+      @Override
+      void fill(Operation.Builder operation) {
+        operation.setDeleteFence(delete);
+      }
+
+      @Override
+      Boolean read(Result result) {
+        return result.getDeleteFence().getExisted();
       }
     };
   }

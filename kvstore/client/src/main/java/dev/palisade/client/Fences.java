@@ -178,6 +178,27 @@ public final class Fences {
   }
 
   /**
+   * Removes a fence that is free, with its history. Its tokens stay refused. Needs the verb {@code
+   * admin}.
+   *
+   * @return whether it existed
+   * @throws FencedException if it has a live token
+   * @throws InvalidRequestException if it is external, protects a prefix, or clients hold or await
+   *     it as a lock
+   */
+  public boolean delete(String fence) {
+    return calls.await(FenceRequests.delete(fence, false));
+  }
+
+  /**
+   * As {@link #delete}, but also if the fence is external or has a token from {@link #grant}. That
+   * token ends; an external mark is lost.
+   */
+  public boolean forceDelete(String fence) {
+    return calls.await(FenceRequests.delete(fence, true));
+  }
+
+  /**
    * All fences and protected prefixes, by name. This reads several pages, each at its own revision,
    * so it may or may not see concurrent changes.
    */

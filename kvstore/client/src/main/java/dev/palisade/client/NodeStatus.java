@@ -86,6 +86,14 @@ public final class NodeStatus {
         response.getHeadroom().getServing());
   }
 
+  /** How much of each limit is used; empty in the first seconds, and from a node of 0.1.0. */
+  public List<LimitUse> limits() {
+    return response.getHeadroom().getLimitsList().stream()
+        .map(
+            each -> new LimitUse(each.getName(), each.getUsed(), each.getLimit(), each.getAdvice()))
+        .collect(Collectors.toUnmodifiableList());
+  }
+
   public List<Member> members() {
     return members(response.getMembersList());
   }

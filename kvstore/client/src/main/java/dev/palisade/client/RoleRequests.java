@@ -7,6 +7,7 @@ import dev.palisade.proto.kv.AccessRange;
 import dev.palisade.proto.kv.AccessRole;
 import dev.palisade.proto.kv.AccessRule;
 import dev.palisade.proto.kv.ChangeAccessRequest;
+import dev.palisade.proto.kv.EndHoldingsRequest;
 import dev.palisade.proto.kv.ListAccessRequest;
 import dev.palisade.proto.kv.ListAccessResponse;
 import dev.palisade.proto.kv.Operation;
@@ -53,6 +54,48 @@ final class RoleRequests {
             found.getPrincipalsList().stream()
                 .map(RoleRequests::principal)
                 .collect(Collectors.toList()));
+      }
+    };
+  }
+
+  static Request<List<Holding>> holdings() {
+    ListAccessRequest list = ListAccessRequest.getDefaultInstance();
+    return new Request<>(
+        Result.OutcomeCase.LIST_ACCESS, Call.Kind.REPEATABLE, Optional.empty(), list) {
+      @Override
+      void fill(Operation.Builder operation) {
+        operation.setListAccess(list);
+      }
+
+      @Override
+      List<Holding> read(Result result) {
+        return result.getListAccess().getHoldingsList().stream()
+            .map(
+                each ->
+                    new Holding(
+                        each.getPrincipal(),
+                        each.getSessions(),
+                        each.getAnswers(),
+                        each.getAnswerBytes(),
+                        each.getLeases(),
+                        each.getPlaceBytes()))
+            .collect(Collectors.toUnmodifiableList());
+      }
+    };
+  }
+
+  static Request<Long> endHoldings(String principal) {
+    EndHoldingsRequest end = EndHoldingsRequest.newBuilder().setPrincipal(principal).build();
+    return new Request<>(
+        Result.OutcomeCase.END_HOLDINGS, Call.Kind.MUTATION, Optional.empty(), end) {
+      @Override
+      void fill(Operation.Builder operation) {
+        operation.setEndHoldings(end);
+      }
+
+      @Override
+      Long read(Result result) {
+        return result.getEndHoldings().getLeasesLeft();
       }
     };
   }

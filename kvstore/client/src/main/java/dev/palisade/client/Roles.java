@@ -41,6 +41,21 @@ public final class Roles {
     return calls.await(RoleRequests.who());
   }
 
+  /** What each principal holds of the limits that all share, by name. */
+  public List<Holding> holdings() {
+    return calls.await(RoleRequests.holdings());
+  }
+
+  /**
+   * Ends the sessions of a principal, also a dropped one, and revokes up to 1,024 of its leases.
+   * Their locks pass on at once, while their holders may still believe that they have them.
+   *
+   * @return how many leases it still has; call this again until that is 0
+   */
+  public long endHoldings(String principal) {
+    return calls.await(RoleRequests.endHoldings(principal));
+  }
+
   /** Defines a role, or replaces it. */
   public void put(Role role) {
     change(ChangeAccessRequest.newBuilder().setPutRole(RoleRequests.wire(role)));
@@ -58,7 +73,7 @@ public final class Roles {
             .setPutPrincipal(AccessPrincipal.newBuilder().setName(name).addAllRoles(roles)));
   }
 
-  /** Drops a principal: its watches and leases end within a second. */
+  /** Drops a principal: its sessions and watches end within a second, and its leases run out. */
   public void dropPrincipal(String name) {
     change(ChangeAccessRequest.newBuilder().setDropPrincipal(name));
   }

@@ -7,6 +7,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
+import dev.palisade.client.Holding;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
@@ -157,7 +158,8 @@ public final class AuthCommand implements Runnable {
   @Command(
       name = "drop",
       mixinStandardHelpOptions = true,
-      description = "Drop a principal. Its watches, streams and leases end within a second.")
+      description =
+          "Drop a principal. Its sessions and watches end within a second, and its leases run out.")
   int drop(@Parameters(paramLabel = "NAME", description = "Name of the principal.") String name) {
     return change("dropped principal " + name, client -> client.roles().dropPrincipal(name));
   }
@@ -173,6 +175,46 @@ public final class AuthCommand implements Runnable {
           long credential) {
     return change(
         "revoked credential " + credential, client -> client.roles().revoke(name, credential));
+  }
+
+  @Command(
+      name = "holdings",
+      mixinStandardHelpOptions = true,
+      description = "Show how many sessions, kept answers, leases and places each principal has.")
+  int holdings() {
+    List<Holding> found;
+    try (PalisadeClient client = Connection.open(options)) {
+      found = client.roles().holdings();
+    }
+    options.show(
+        () -> HoldingPrinter.json(found),
+        () -> options.fit(HoldingPrinter.table(found)).toString());
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "end",
+      mixinStandardHelpOptions = true,
+      description = {
+        "End the sessions and leases of a principal, also a dropped one.",
+        "",
+        "Its locks pass on at once, while their holders may still believe that they have them. The"
+            + " store refuses their tokens."
+      })
+  int end(@Parameters(paramLabel = "NAME", description = "Name of the principal.") String name) {
+    try (PalisadeClient client = Connection.open(options)) {
+      long before = Long.MAX_VALUE;
+      for (long left; (left = client.roles().endHoldings(name)) > 0; before = left) {
+        if (left >= before) {
+          throw new CommandFailed(
+              ExitCode.ERROR,
+              "principal '%s' takes new leases as fast as they end; drop it first".formatted(name));
+        }
+        options.note("%,d leases are left".formatted(left));
+      }
+    }
+    options.note("ended the sessions and leases of " + name);
+    return ExitCode.OK;
   }
 
   @Command(

@@ -216,6 +216,31 @@ public final class FenceCommand implements Runnable {
   }
 
   @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Remove a fence and its history. Its tokens stay refused.",
+        "",
+        "The store forgets free fences by itself when it needs their room. Use this for external"
+            + " fences, and for tokens that nobody will release. Exits with 3 if there is no such"
+            + " fence."
+      })
+  int delete(
+      @Parameters(paramLabel = "FENCE", description = "Name of the fence.") String fence,
+      @Option(
+              names = "--force",
+              description = "Also if it is external, or has a token from 'fence grant'.")
+          boolean force) {
+    try (PalisadeClient client = Connection.open(options)) {
+      if (!(force ? client.fences().forceDelete(fence) : client.fences().delete(fence))) {
+        throw new CommandFailed(ExitCode.NOT_FOUND, "there is no fence '" + fence + "'");
+      }
+    }
+    options.show(() -> Json.object().put("deleted", fence), () -> "deleted fence " + fence + "\n");
+    return ExitCode.OK;
+  }
+
+  @Command(
       name = "list",
       mixinStandardHelpOptions = true,
       description = "Show all fences and protected prefixes.")

@@ -49,10 +49,15 @@ final class Backpressure {
    * @return false if that is too late, or if too many calls are repeated
    */
   boolean postpone(Call call, Error error) {
+    return pause(call, error) && mayRepeat();
+  }
+
+  /** The same without the budget of retries; returns false if that is too late. */
+  boolean pause(Call call, Error error) {
     long pauseMillis = Math.max(1, error.getOverloaded().getRetryAfterMillis());
     long jitterNanos = random.nextLong((pauseMillis * 1_000_000) << Math.min(call.refusals++, 5));
     call.notBeforeNanos = timers.nanoTime() + pauseMillis * 1_000_000 + jitterNanos;
-    return call.notBeforeNanos - call.deadlineNanos < 0 && mayRepeat();
+    return call.notBeforeNanos - call.deadlineNanos < 0;
   }
 
   /** Takes one retry from the budget; returns false if none is left. */

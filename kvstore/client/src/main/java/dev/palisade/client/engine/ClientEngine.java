@@ -179,7 +179,8 @@ public final class ClientEngine {
   /** The link received the result of a call and has removed the call. */
   void onResult(Link link, Call call, Result result) {
     Invariant.check(!call.hasEnded(), "only a live call gets a result", call.order, call.id);
-    boolean isOverload = result.getError().getCode() == ErrorCode.OVERLOADED;
+    boolean lacksRoom = result.getError().getOverloaded().getFinal();
+    boolean isOverload = result.getError().getCode() == ErrorCode.OVERLOADED && !lacksRoom;
     if (isOverload && call.patienceNanos > 0) {
       endWith(call, result.getError(), false); // Waiting calls have a limit of their own.
       return;
@@ -199,7 +200,13 @@ public final class ClientEngine {
         tracker.onNotLeader(link, error);
         retryElsewhere(call, error);
       }
-      case OVERLOADED -> park(call, error);
+      case OVERLOADED -> {
+        if (lacksRoom) {
+          awaitRoom(link, call, error);
+        } else {
+          park(call, error);
+        }
+      }
       case SESSION_EXPIRED -> onSessionExpired(call, error);
       case CLOCK_SKEW, DEADLINE -> endWith(call, error, call.maybeApplied);
       default -> {
@@ -261,6 +268,24 @@ public final class ClientEngine {
   private void park(Call call, Error error) {
     sessions.onOverloaded(call);
     if (!outbox.overflows(call, timers.nanoTime()) && backpressure.postpone(call, error)) {
+      counts = counts.withRetries(1);
+      outbox.park(call);
+    } else {
+      endWith(call, error, call.maybeApplied);
+    }
+  }
+
+  /**
+   * The log refused a mutation because a limit is reached. That says nothing about the leader's
+   * load, so it is sent again until its deadline, and other calls are not slowed down.
+   */
+  private void awaitRoom(Link link, Call call, Error error) {
+    confirm(link, call);
+    if (call.sequence != 0) {
+      call.maybeApplied = false; // All attempts with its sequence get this answer.
+    }
+    sessions.onOverloaded(call);
+    if (backpressure.pause(call, error)) {
       counts = counts.withRetries(1);
       outbox.park(call);
     } else {

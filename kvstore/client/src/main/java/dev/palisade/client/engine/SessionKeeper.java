@@ -21,6 +21,11 @@ final class SessionKeeper {
   private static final int CLOSE_TIMEOUT_MILLIS = 1_000;
   private static final int CALL_BYTES = 64;
 
+  /** An idle client acknowledges so many answers soon, and fewer with its next keep-alive. */
+  private static final int MANY_ANSWERS = 16;
+
+  private static final long IDLE_NANOS = 100_000_000;
+
   private final Timers timers;
   private final long ttlMillis;
   private final ClientEngine engine;
@@ -46,6 +51,11 @@ final class SessionKeeper {
 
   private AckWindow window = new AckWindow();
   private long lastUseNanos;
+
+  /** What the last mutation or keep-alive acknowledged. */
+  private long sentBelow = 1;
+
+  private boolean acknowledging;
 
   /** The link on which the session is being closed, and what runs once it is. */
   private @Nullable Link closingLink;
@@ -90,6 +100,7 @@ final class SessionKeeper {
         mutation.session,
         session);
     lastUseNanos = nowNanos;
+    sentBelow = window.acknowledgedBelow();
     return Once.newBuilder()
         .setSession(id)
         .setCluster(cluster)
@@ -102,6 +113,22 @@ final class SessionKeeper {
   void onEnded(Call mutation) {
     if (mutation.sequence != 0 && mutation.session == session) {
       window.settle(mutation.sequence);
+      if (!acknowledging && hasManyAnswers()) {
+        acknowledging = true;
+        timers.schedule(this::acknowledgeIfIdle, IDLE_NANOS);
+      }
+    }
+  }
+
+  /** Whether the store keeps many answers that this client has. */
+  private boolean hasManyAnswers() {
+    return session != 0 && window.acknowledgedBelow() - sentBelow >= MANY_ANSWERS;
+  }
+
+  private void acknowledgeIfIdle() {
+    acknowledging = false;
+    if (hasManyAnswers()) {
+      keepAlive(ttlMillis * 1_000_000 / 3, session);
     }
   }
 
@@ -217,6 +244,7 @@ final class SessionKeeper {
     cluster = ofCluster;
     engine.sessionOpened();
     window = new AckWindow();
+    sentBelow = 1;
     lastUseNanos = timers.nanoTime();
     keepAliveAfter(response.getTtlMillis() * 1_000_000 / 3, session);
     engine.flush();
@@ -238,7 +266,9 @@ final class SessionKeeper {
   }
 
   private void keepAlive(long timeoutNanos, long ofSession) {
-    KeepAliveRequest request = KeepAliveRequest.newBuilder().setSession(id).build();
+    sentBelow = window.acknowledgedBelow();
+    KeepAliveRequest request =
+        KeepAliveRequest.newBuilder().setSession(id).setAcknowledgedBelow(sentBelow).build();
     long ofCluster = cluster;
     engine.addOwn(
         new OwnCall(timeoutNanos) {

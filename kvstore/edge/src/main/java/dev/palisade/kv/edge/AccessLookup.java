@@ -2,6 +2,7 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.state.Holding;
 import dev.palisade.kv.state.Need;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.proto.kv.Operation;
@@ -30,7 +31,10 @@ final class AccessLookup extends Reading {
     Policy policy = parts().policy();
     if (isList) {
       StateView view = parts().state().get().view();
-      parts().ports().reader().run(connection(), view, new ListRead(policy));
+      parts()
+          .ports()
+          .reader()
+          .run(connection(), view, new ListRead(policy, parts().state().get().holdings()));
     } else if (!hasRoom(true)) {
       end(WireErrors.answersWait());
     } else if (claim()) {
@@ -41,8 +45,10 @@ final class AccessLookup extends Reading {
   /** Lists the roles and principals as of the moment when the read became ready. */
   private final class ListRead implements RangeReader.LongRead {
     private final Policy policy;
+    private final List<Holding> holdings;
 
-    ListRead(Policy policy) {
+    ListRead(Policy policy, List<Holding> holdings) {
+      this.holdings = holdings;
       this.policy = policy;
     }
 
@@ -51,7 +57,7 @@ final class AccessLookup extends Reading {
       if (!hasRoom(false)) {
         end(WireErrors.answersWait());
       } else if (claim()) {
-        acknowledge(Result.newBuilder().setListAccess(WireAccess.list(policy)));
+        acknowledge(Result.newBuilder().setListAccess(WireAccess.list(policy, holdings)));
       }
       parts().ports().turns().run();
     }

@@ -45,6 +45,8 @@ record AuditedOperation(
       case LEAVE -> write(request, operation.getLeave().getLockBytes());
       case PROCLAIM -> write(request, operation.getProclaim().getGuard().getFenceBytes());
       case OPEN_SESSION, CLOSE_SESSION, GRANT_LEASE, REVOKE_LEASE -> write(request, NOTHING);
+      case DELETE_FENCE -> administration(request, operation.getDeleteFence().getFenceBytes());
+      case END_HOLDINGS -> administration(request, operation.getEndHoldings().getPrincipalBytes());
       case PROTECT -> administration(request, operation.getProtect().getPrefix());
       case UNPROTECT -> administration(request, operation.getUnprotect().getPrefix());
       case SET_QUOTA -> administration(request, operation.getSetQuota().getPrefix());
@@ -153,6 +155,7 @@ record AuditedOperation(
       case TXN -> result.getTxn().getRevision();
       case GRANT -> result.getGrant().getToken(); // A token is the revision that minted it.
       case RELEASE -> result.getRelease().getRevision();
+      case DELETE_FENCE -> result.getDeleteFence().getRevision();
       case PROTECT -> result.getProtect().getRevision();
       case UNPROTECT -> result.getUnprotect().getRevision();
       case GET -> result.getGet().getRevision();

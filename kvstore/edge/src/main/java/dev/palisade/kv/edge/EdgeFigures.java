@@ -24,8 +24,14 @@ public record EdgeFigures(
    *
    * @param lagging those of them that lack revisions
    * @param started all that have started since the start of the node
+   * @param keyBytes the size of the keys that the open ones name
    */
-  public record Watching(long open, long lagging, long started) {}
+  public record Watching(long open, long lagging, long started, Share keyBytes) {
+    /** The open ones, and their limit. */
+    public Share count() {
+      return new Share(open, WatchLimits.MOST_OF_NODE);
+    }
+  }
 
   /** How much of a limit is used. */
   public record Share(long used, long limit) {}

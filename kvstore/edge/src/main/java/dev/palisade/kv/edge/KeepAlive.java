@@ -9,10 +9,12 @@ import java.util.List;
 /** A sign of life of a session's client: only the leader measures its time to live. */
 final class KeepAlive extends Reading {
   private final long session;
+  private final long acknowledgedBelow;
 
   KeepAlive(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
     super(operation, deadlineNanos, reply, parts);
     session = operation.getKeepAlive().getSession();
+    acknowledgedBelow = operation.getKeepAlive().getAcknowledgedBelow();
   }
 
   @Override
@@ -28,6 +30,7 @@ final class KeepAlive extends Reading {
     }
     if (isOpen) {
       parts().sessions().heard(session, parts().nowNanos());
+      parts().sessions().answers().acknowledged(parts().state().get(), session, acknowledgedBelow);
       acknowledge(Result.newBuilder().setKeepAlive(KeepAliveResponse.getDefaultInstance()));
     } else {
       answer(Result.newBuilder().setError(WireErrors.sessionExpired(session)));

@@ -136,6 +136,14 @@ final class Operations {
       refuse(operation, EarlyRequests.ambiguousPut(), batch.reply());
       return;
     }
+    int level = parts.state().get().featureLevel();
+    if (request.command().featureLevel() > level) {
+      refuse(
+          operation,
+          WireErrors.levelTooLow(level, request.command().featureLevel()),
+          batch.reply());
+      return;
+    }
     Error noRoom = parts.space().refusal(request.command(), operation.getSerializedSize());
     if (noRoom != null) {
       refuse(operation, noRoom, batch.reply());

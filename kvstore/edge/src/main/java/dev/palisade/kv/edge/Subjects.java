@@ -21,6 +21,8 @@ final class Subjects {
       case RELEASE -> operation.getRelease().getGuard().getFenceBytes();
       case CHECK -> operation.getCheck().getFenceBytes();
       case DECLARE_EXTERNAL -> operation.getDeclareExternal().getFenceBytes();
+      case DELETE_FENCE -> operation.getDeleteFence().getFenceBytes();
+      case END_HOLDINGS -> operation.getEndHoldings().getPrincipalBytes();
       case PROTECT -> operation.getProtect().getPrefix();
       case UNPROTECT -> operation.getUnprotect().getPrefix();
       case ACQUIRE -> operation.getAcquire().getLockBytes();

@@ -49,6 +49,11 @@ final class WatchLimits {
     return started;
   }
 
+  /** The size of the keys that all watches name. */
+  EdgeFigures.Share keyBytes() {
+    return new EdgeFigures.Share(keyBytes, MOST_KEY_BYTES);
+  }
+
   /** The watch has ended. */
   void remove(Watch watch) {
     ofConnection.computeIfPresent(

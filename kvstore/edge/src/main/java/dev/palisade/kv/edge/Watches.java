@@ -65,7 +65,8 @@ final class Watches {
   private volatile boolean stopping;
 
   /** For observers, once a second. */
-  private volatile EdgeFigures.Watching figures = new EdgeFigures.Watching(0, 0, 0);
+  private volatile EdgeFigures.Watching figures =
+      new EdgeFigures.Watching(0, 0, 0, limits.keyBytes());
 
   Watches(EdgeParts parts) {
     this.parts = parts;
@@ -192,7 +193,7 @@ final class Watches {
   private void count() {
     int open = streams.stream().mapToInt(stream -> stream.open().size()).sum();
     int behind = open - current.watches().size();
-    figures = new EdgeFigures.Watching(open, behind, limits.started());
+    figures = new EdgeFigures.Watching(open, behind, limits.started(), limits.keyBytes());
   }
 
   /** Ends the watches that the roles do not allow. Call it after taking revisions to send. */

@@ -10,7 +10,9 @@ import dev.palisade.kv.access.Role;
 import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.Command;
+import dev.palisade.kv.state.Holding;
 import dev.palisade.proto.kv.AccessCredential;
+import dev.palisade.proto.kv.AccessHolding;
 import dev.palisade.proto.kv.AccessPrincipal;
 import dev.palisade.proto.kv.AccessRange;
 import dev.palisade.proto.kv.AccessRole;
@@ -110,11 +112,21 @@ final class WireAccess {
   }
 
   /** Everything without secrets. */
-  static ListAccessResponse.Builder list(Policy policy) {
+  static ListAccessResponse.Builder list(Policy policy, List<Holding> holdings) {
     ListAccessResponse.Builder list =
         ListAccessResponse.newBuilder().setEnforced(policy.isEnforced());
     policy.roles().forEach(role -> list.addRoles(wire(role)));
     policy.principals().forEach(principal -> list.addPrincipals(wire(principal)));
+    for (Holding each : holdings) {
+      list.addHoldings(
+          AccessHolding.newBuilder()
+              .setPrincipal(each.principal())
+              .setSessions(each.sessions())
+              .setAnswers(each.answers())
+              .setAnswerBytes(each.answerBytes())
+              .setLeases(each.leases())
+              .setPlaceBytes(each.placeBytes()));
+    }
     return list;
   }
 

@@ -71,6 +71,10 @@ final class WireCommands {
           new Command.Unprotect(
               operation.getUnprotect().getPrefix().toByteArray(),
               guards(operation.getUnprotect().getGuardsList()));
+      case DELETE_FENCE ->
+          new Command.DeleteFence(
+              operation.getDeleteFence().getFence(), operation.getDeleteFence().getForce());
+      case END_HOLDINGS -> new Command.EndHoldings(operation.getEndHoldings().getPrincipal());
       case OPEN_SESSION -> openSession(operation.getOpenSession());
       case CLOSE_SESSION -> new Command.CloseSession(operation.getCloseSession().getSession());
       case GRANT_LEASE, REVOKE_LEASE, ACQUIRE, LEAVE, PROCLAIM -> WireOwnership.command(operation);

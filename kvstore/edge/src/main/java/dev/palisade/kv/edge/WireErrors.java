@@ -55,7 +55,7 @@ public final class WireErrors {
                   message)
               .build();
       case Outcome.Invalid(var message) -> invalid(message);
-      case Outcome.NoRoom(var message) -> overloaded(message, NO_ROOM_MILLIS);
+      case Outcome.NoRoom(var message) -> noRoom(message);
       case Outcome.RevisionCompacted(var compactedRevision) ->
           refused(
                   ErrorCode.COMPACTED,
@@ -128,6 +128,20 @@ public final class WireErrors {
     return refused(ErrorCode.OVERLOADED, what + "; try again in " + retryMillis + " ms or later")
         .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(retryMillis))
         .build();
+  }
+
+  private static Error noRoom(String what) {
+    Error.Builder error = overloaded(what, NO_ROOM_MILLIS).toBuilder();
+    error.getOverloadedBuilder().setFinal(true);
+    return error.build();
+  }
+
+  /** The cluster does not know the command yet; a new one learns it within a moment. */
+  static Error levelTooLow(int level, int needed) {
+    return overloaded(
+        "this needs feature level %d, and the cluster runs at %d; it rises once all members run this version"
+            .formatted(needed, level),
+        NO_ROOM_MILLIS);
   }
 
   /** The caller must read earlier answers first. */

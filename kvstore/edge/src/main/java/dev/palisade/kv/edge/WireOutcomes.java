@@ -10,7 +10,9 @@ import dev.palisade.proto.kv.CheckResponse;
 import dev.palisade.proto.kv.CloseSessionResponse;
 import dev.palisade.proto.kv.CompactResponse;
 import dev.palisade.proto.kv.DeclareExternalResponse;
+import dev.palisade.proto.kv.DeleteFenceResponse;
 import dev.palisade.proto.kv.DeleteResponse;
+import dev.palisade.proto.kv.EndHoldingsResponse;
 import dev.palisade.proto.kv.FenceKind;
 import dev.palisade.proto.kv.FenceState;
 import dev.palisade.proto.kv.GetResponse;
@@ -73,10 +75,16 @@ final class WireOutcomes {
       case Outcome.SessionOpened(var session, var ttlMillis) ->
           result.setOpenSession(
               OpenSessionResponse.newBuilder().setSession(session).setTtlMillis(ttlMillis));
-      case Outcome.RefusalsNoted _,
-          Outcome.AnswersDropped _,
-          Outcome.FenceDeleted _,
-          Outcome.HoldingsEnded _ ->
+      case Outcome.FenceDeleted(var existed, var revision) ->
+          result.setDeleteFence(
+              DeleteFenceResponse.newBuilder().setExisted(existed).setRevision(revision));
+      case Outcome.HoldingsEnded(var sessions, var leases, var leasesLeft) ->
+          result.setEndHoldings(
+              EndHoldingsResponse.newBuilder()
+                  .setSessions(sessions)
+                  .setLeases(leases)
+                  .setLeasesLeft(leasesLeft));
+      case Outcome.RefusalsNoted _, Outcome.AnswersDropped _ ->
           throw new IllegalArgumentException("only the leader proposes this: " + outcome);
       case Outcome.SessionClosed(), Outcome.SessionsExpired(_) ->
           result.setCloseSession(CloseSessionResponse.getDefaultInstance());

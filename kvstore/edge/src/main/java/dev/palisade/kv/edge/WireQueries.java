@@ -57,6 +57,8 @@ final class WireQueries {
           DECLARE_EXTERNAL,
           PROTECT,
           UNPROTECT,
+          DELETE_FENCE,
+          END_HOLDINGS,
           OPEN_SESSION,
           KEEP_ALIVE,
           CLOSE_SESSION,

@@ -39,6 +39,7 @@ enum WorkClass {
           DECLARE_EXTERNAL,
           PROTECT,
           UNPROTECT,
+          DELETE_FENCE,
           OPEN_SESSION,
           GRANT_LEASE,
           ACQUIRE,
@@ -57,6 +58,7 @@ enum WorkClass {
           LIST_PLACES,
           FENCE_HISTORY,
           LIST_ACCESS,
+          END_HOLDINGS,
           SET_QUOTA, // It counts keys.
           LIST_QUOTAS ->
           BULK;

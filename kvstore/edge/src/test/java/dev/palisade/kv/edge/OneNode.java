@@ -5,8 +5,10 @@ import dev.palisade.kv.state.MemoryStore;
 import dev.palisade.kv.state.Outcome;
 import dev.palisade.kv.state.Ownership;
 import dev.palisade.kv.state.RestorableStateMachine;
+import dev.palisade.kv.state.SessionView;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.StoreWithoutSnapshots;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -65,6 +67,10 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
 
   /** A node that does not know a leader yet. */
   OneNode(EdgeSettings settings) throws IOException {
+    this(settings, FeatureLevel.OLDEST);
+  }
+
+  private OneNode(EdgeSettings settings, int featureLevel) throws IOException {
     leadership =
         new Leadership(
             Map.of(SELF, new MemberAddress("peer:1", "client:1")), 1_000_000_000, nowNanos);
@@ -81,7 +87,7 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
                 new NoSnapshots(),
                 SnapshotOptions.DEFAULT,
                 Long.MAX_VALUE,
-                1,
+                featureLevel,
                 (_, _) -> {},
                 this,
                 new Replica.Signals(nothing, nothing, nothing, nothing),
@@ -104,7 +110,17 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   }
 
   static OneNode leading(EdgeSettings settings) throws IOException {
-    OneNode node = new OneNode(settings);
+    return elected(new OneNode(settings));
+  }
+
+  /** A node that leads, and has raised the feature level to this one. */
+  static OneNode leadingAt(int featureLevel) throws IOException {
+    OneNode node = elected(new OneNode(SETTINGS, featureLevel));
+    node.pass(500);
+    return node;
+  }
+
+  private static OneNode elected(OneNode node) throws IOException {
     for (int i = 0; i < 100 && !node.leadership.isHere(); i++) {
       node.pass(100);
     }
@@ -123,6 +139,10 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   /** The next entry begins an epoch, as the first one after a restore does. */
   void restore() {
     state.machine().continueIn(Continuation.NEW_EPOCH);
+  }
+
+  List<SessionView> sessions() {
+    return state.machine().sessions();
   }
 
   long compactedRevision() {

@@ -81,7 +81,8 @@ class WatchStreamTest {
 
     assertThat(watcher.of(1)).containsExactly("started 2");
     assertThat(watcher.heldBytes()).isZero();
-    assertThat(node.edge.figures().watching()).isEqualTo(new EdgeFigures.Watching(0, 0, 1));
+    assertThat(node.edge.figures().watching())
+        .isEqualTo(new EdgeFigures.Watching(0, 0, 1, new EdgeFigures.Share(0, 1 << 20)));
   }
 
   @Test

@@ -77,7 +77,12 @@ class WatchesTest {
                 .setRangeEnd(copyFromUtf8("a").concat(endOfKeys))
                 .build());
     assertThat(node.edge.openWatches(1)).hasSize(1);
-    assertThat(node.edge.figures().watching()).isEqualTo(new EdgeFigures.Watching(2, 1, 2));
+    assertThat(node.edge.figures().watching())
+        .extracting(
+            EdgeFigures.Watching::open,
+            EdgeFigures.Watching::lagging,
+            EdgeFigures.Watching::started)
+        .containsExactly(2L, 1L, 2L);
   }
 
   @Test

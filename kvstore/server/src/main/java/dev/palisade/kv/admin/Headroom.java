@@ -6,8 +6,19 @@ import java.util.List;
  * How much of what a node needs is used.
  *
  * @param serving the share of the time in which the threads that serve clients were busy, 0 to 1
+ * @param limits the limits that are counts or bytes
  */
-public record Headroom(List<Saturation> saturations, double serving) {
+public record Headroom(List<Saturation> saturations, double serving, List<LimitUse> limits) {
+  /** Without limits. */
+  public Headroom(List<Saturation> saturations, double serving) {
+    this(saturations, serving, List.of());
+  }
+
+  /** The same with these limits. */
+  public Headroom with(List<LimitUse> now) {
+    return new Headroom(saturations, serving, now);
+  }
+
   /** Before the first measurement. */
   public static final Headroom UNKNOWN = new Headroom(List.of(), 0);
 

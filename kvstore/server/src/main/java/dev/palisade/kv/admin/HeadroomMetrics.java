@@ -7,6 +7,16 @@ final class HeadroomMetrics {
   private HeadroomMetrics() {}
 
   static void add(Headroom headroom, Exposition into) {
+    for (LimitUse each : headroom.limits()) {
+      into.gauge(
+          "palisade_limit_used",
+          "How much of a limit is used, as a count or in bytes.",
+          each.used(),
+          "limit",
+          each.name());
+      into.gauge(
+          "palisade_limit_allowed", "How much a limit allows.", each.limit(), "limit", each.name());
+    }
     for (Saturation each : headroom.saturations()) {
       into.gauge(
           "palisade_saturation_ratio",

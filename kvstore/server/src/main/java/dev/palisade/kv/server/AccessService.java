@@ -3,6 +3,8 @@ package dev.palisade.kv.server;
 import dev.palisade.proto.kv.AccessGrpc;
 import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.ChangeAccessResponse;
+import dev.palisade.proto.kv.EndHoldingsRequest;
+import dev.palisade.proto.kv.EndHoldingsResponse;
 import dev.palisade.proto.kv.ListAccessRequest;
 import dev.palisade.proto.kv.ListAccessResponse;
 import dev.palisade.proto.kv.Operation;
@@ -32,5 +34,11 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void who(WhoRequest request, StreamObserver<WhoResponse> observer) {
     unary.run(Operation.newBuilder().setWho(request), observer, Result::getWho);
+  }
+
+  @Override
+  public void endHoldings(
+      EndHoldingsRequest request, StreamObserver<EndHoldingsResponse> observer) {
+    unary.run(Operation.newBuilder().setEndHoldings(request), observer, Result::getEndHoldings);
   }
 }

@@ -4,6 +4,8 @@ import dev.palisade.proto.kv.CheckRequest;
 import dev.palisade.proto.kv.CheckResponse;
 import dev.palisade.proto.kv.DeclareExternalRequest;
 import dev.palisade.proto.kv.DeclareExternalResponse;
+import dev.palisade.proto.kv.DeleteFenceRequest;
+import dev.palisade.proto.kv.DeleteFenceResponse;
 import dev.palisade.proto.kv.FenceHistoryRequest;
 import dev.palisade.proto.kv.FenceHistoryResponse;
 import dev.palisade.proto.kv.FencesGrpc;
@@ -69,5 +71,10 @@ final class FenceService extends FencesGrpc.FencesImplBase {
   @Override
   public void history(FenceHistoryRequest request, StreamObserver<FenceHistoryResponse> observer) {
     unary.run(Operation.newBuilder().setFenceHistory(request), observer, Result::getFenceHistory);
+  }
+
+  @Override
+  public void delete(DeleteFenceRequest request, StreamObserver<DeleteFenceResponse> observer) {
+    unary.run(Operation.newBuilder().setDeleteFence(request), observer, Result::getDeleteFence);
   }
 }

@@ -41,6 +41,7 @@ final class HeadroomWatch {
                 Math.max(shareOf(now.edge().operationBytes()), shareOf(now.edge().answerBytes())),
                 quota));
     figures.measured(headroom);
+    figures.askForLimits(now);
     figures.askForQuotas(used -> quota = used); // For the next time: it must not wait here.
   }
 

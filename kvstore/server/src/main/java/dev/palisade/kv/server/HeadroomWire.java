@@ -1,6 +1,7 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.proto.kv.Headroom;
+import dev.palisade.proto.kv.LimitUse;
 import dev.palisade.proto.kv.Saturation;
 
 /** Shows clients how much of what a node needs is used. */
@@ -18,6 +19,14 @@ final class HeadroomWire {
                         .setResource(each.resource())
                         .setUsed(each.used())
                         .setFullInSeconds(each.fullInSeconds())));
+    for (var each : headroom.limits()) {
+      wire.addLimits(
+          LimitUse.newBuilder()
+              .setName(each.name())
+              .setUsed(each.used())
+              .setLimit(each.limit())
+              .setAdvice(each.advice()));
+    }
     return wire.build();
   }
 }

@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.admin.Headroom;
+import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.edge.Edge;
@@ -36,6 +37,7 @@ final class ServerFigures {
   private final Supplier<ClientTraffic> traffic;
   private volatile String adminEndpoint = "";
   private volatile Headroom headroom = Headroom.UNKNOWN;
+  private volatile List<LimitUse> limits = List.of();
 
   ServerFigures(
       RaftNode<Outcome> node,
@@ -66,7 +68,19 @@ final class ServerFigures {
   }
 
   Headroom headroom() {
-    return headroom;
+    return headroom.with(limits);
+  }
+
+  /** Updates the limits in {@link #headroom}, once the applying thread has looked. */
+  void askForLimits(NodeReadings now) {
+    node.replica()
+        .readForObserver(
+            new ObserverRead(
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.EVERY_MILLIS),
+                () ->
+                    limits =
+                        LimitUse.all(state.machine().usage(), node.replica().membership(), now),
+                () -> {}));
   }
 
   /** Passes on how full the fullest quota is, from 0 to 1, once the applying thread has looked. */

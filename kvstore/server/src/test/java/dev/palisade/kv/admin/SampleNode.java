@@ -74,7 +74,7 @@ public final class SampleNode implements ObservedNode {
             new Share(0, 1 << 25),
             new Share(7, 4_096),
             3,
-            new EdgeFigures.Watching(7, 1, 50)),
+            new EdgeFigures.Watching(7, 1, 50, new EdgeFigures.Share(70, 1 << 20))),
         BusyClients.counts(),
         new EventCounts(),
         List.of(new LoopFigures("clients", true, 0, 0)),
@@ -116,7 +116,10 @@ public final class SampleNode implements ObservedNode {
 
   @Override
   public Headroom headroom() {
-    return new Headroom(List.of(new Headroom.Saturation("disk", 0.5, 86_400)), 0.1);
+    return new Headroom(
+        List.of(new Headroom.Saturation("disk", 0.5, 86_400)),
+        0.1,
+        List.of(new LimitUse("leases", 3, 100_000, "revoke some")));
   }
 
   @Override
