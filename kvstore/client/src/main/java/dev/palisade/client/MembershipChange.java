@@ -13,8 +13,9 @@ import dev.palisade.proto.kv.Member;
  * </pre>
  */
 public final class MembershipChange {
+  private static final int MOST_REASON_CHARS = 1_000;
   private static final MembershipChange NONE =
-      new MembershipChange(ChangeMembershipRequest.getDefaultInstance());
+      new MembershipChange(ChangeMembershipRequest.newBuilder().setEvict(0).build());
 
   private final ChangeMembershipRequest request;
 
@@ -52,6 +53,23 @@ public final class MembershipChange {
   /** Also removes this member; its id can never be used again. */
   public MembershipChange remove(int node) {
     return new MembershipChange(request.toBuilder().addRemove(node).build());
+  }
+
+  /**
+   * Also removes this member, and has the leader call its {@code fence-command} for it; {@link
+   * NodeStatus#evictions} shows the progress. A leader of version 0.1.0 only removes the member.
+   *
+   * @param reason one line for the fence command; the leader keeps its first 1,000 bytes
+   * @throws IllegalStateException if this change already evicts a member
+   */
+  public MembershipChange evict(int node, String reason) {
+    if (request.getEvict() != 0) {
+      throw new IllegalStateException(
+          "this change already evicts node " + request.getEvict() + "; evict one at a time");
+    }
+    String start = reason.substring(0, Math.min(reason.length(), MOST_REASON_CHARS));
+    return new MembershipChange(
+        request.toBuilder().addRemove(node).setEvict(node).setReason(start).build());
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.palisade.proto.kv.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /** The status that a node in any role reports. Immutable. */
@@ -120,6 +121,19 @@ public final class NodeStatus {
     return List.copyOf(response.getRetiredList());
   }
 
+  /** The latest evictions for which there was a fence command to call. */
+  public List<Eviction> evictions() {
+    return response.getEvictionsList().stream()
+        .map(
+            each ->
+                new Eviction(
+                    each.getNode(),
+                    each.getCaller(),
+                    each.getStopped(),
+                    each.hasExitCode() ? OptionalInt.of(each.getExitCode()) : OptionalInt.empty()))
+        .collect(Collectors.toUnmodifiableList());
+  }
+
   /**
    * Whether the node has lost data to disk damage and is fetching it from the other nodes.
    * Meanwhile it serves no stale reads.
@@ -204,6 +218,16 @@ public final class NodeStatus {
    * @param voter whether it votes; a learner only receives the log
    */
   public record Member(int node, String peerEndpoint, String clientEndpoint, boolean voter) {}
+
+  /**
+   * How far the eviction of a node has come.
+   *
+   * @param caller the node that calls the fence command; 0 until a leader has taken that on
+   * @param stopped whether the fence command has succeeded
+   * @param exitCode of the latest call by the node that reports this; empty if it has made none, or
+   *     while one runs
+   */
+  public record Eviction(int node, int caller, boolean stopped, OptionalInt exitCode) {}
 
   /**
    * One condition for a node to be ready.

@@ -1,5 +1,6 @@
 package dev.palisade.raft;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
  *     are never reused
  * @param addresses of members, by id, as far as they are known
  * @param featureLevel the level at which the cluster runs, see {@link FeatureLevel}
+ * @param evictions of retired nodes, the oldest first; none below {@link FeatureLevel#DRAINING}
  */
 public record Membership(
     List<NodeId> voters,
@@ -26,7 +28,8 @@ public record Membership(
     List<NodeId> learners,
     List<NodeId> retired,
     SortedMap<NodeId, MemberAddress> addresses,
-    int featureLevel) {
+    int featureLevel,
+    List<Eviction> evictions) {
   /**
    * The limit for a cluster, learners included. Every member connects to every other one and
    * reports on it, so each costs all of them memory.
@@ -35,6 +38,9 @@ public record Membership(
 
   /** After this many removals, no member can be added, since ids are never reused. */
   public static final int MOST_RETIRED = 10_000;
+
+  /** A further eviction displaces the oldest finished one, or the oldest if none is finished. */
+  public static final int MOST_EVICTIONS = 64;
 
   public Membership {
     if (voters.isEmpty()) {
@@ -49,6 +55,18 @@ public record Membership(
     learners = sortedDistinct(learners);
     retired = sortedDistinct(retired);
     addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
+    evictions = List.copyOf(evictions);
+  }
+
+  /** Without evictions. */
+  public Membership(
+      List<NodeId> voters,
+      List<NodeId> outgoing,
+      List<NodeId> learners,
+      List<NodeId> retired,
+      SortedMap<NodeId, MemberAddress> addresses,
+      int featureLevel) {
+    this(voters, outgoing, learners, retired, addresses, featureLevel, List.of());
   }
 
   /** At the oldest feature level. */
@@ -75,12 +93,18 @@ public record Membership(
   public Membership withAddresses(Map<NodeId, MemberAddress> known) {
     TreeMap<NodeId, MemberAddress> ofMembers = new TreeMap<>(known);
     ofMembers.keySet().removeIf(node -> !isMember(node));
-    return new Membership(voters, outgoing, learners, retired, ofMembers, featureLevel);
+    return new Membership(voters, outgoing, learners, retired, ofMembers, featureLevel, evictions);
   }
 
   /** The same membership at this feature level. */
   public Membership atFeatureLevel(int level) {
-    return new Membership(voters, outgoing, learners, retired, addresses, level);
+    return new Membership(voters, outgoing, learners, retired, addresses, level, evictions);
+  }
+
+  /** The same membership with this eviction, in the place of an earlier one of the same node. */
+  public Membership with(Eviction eviction) {
+    List<Eviction> all = merged(evictions, List.of(eviction));
+    return new Membership(voters, outgoing, learners, retired, addresses, featureLevel, all);
   }
 
   public boolean isVoter(NodeId node) {
@@ -108,8 +132,8 @@ public record Membership(
 
   /**
    * This membership as the successor of {@code before}. Members that are missing here retire, those
-   * that stay keep their address unless this membership has a new one, and the feature level does
-   * not fall. Neither may be joint.
+   * that stay keep their address unless this membership has a new one, evictions stay likewise, and
+   * the feature level does not fall. Neither may be joint.
    */
   public Membership after(Membership before) {
     List<NodeId> gone = new ArrayList<>(before.retired);
@@ -117,7 +141,8 @@ public record Membership(
     TreeMap<NodeId, MemberAddress> known = new TreeMap<>(before.addresses);
     known.putAll(addresses);
     int level = Math.max(featureLevel, before.featureLevel);
-    return new Membership(voters, List.of(), learners, gone, Collections.emptySortedMap(), level)
+    List<Eviction> all = merged(before.evictions, evictions);
+    return new Membership(voters, List.of(), learners, gone, known, level, all)
         .withAddresses(known);
   }
 
@@ -128,12 +153,13 @@ public record Membership(
     TreeMap<NodeId, MemberAddress> known = new TreeMap<>(addresses);
     known.putAll(target.addresses);
     int level = Math.max(featureLevel, target.featureLevel);
-    return new Membership(target.voters, voters, target.learners, target.retired, known, level);
+    return new Membership(
+        target.voters, voters, target.learners, target.retired, known, level, target.evictions);
   }
 
   /** The configuration that follows a joint one. */
   public Membership left() {
-    return new Membership(voters, List.of(), learners, retired, addresses, featureLevel)
+    return new Membership(voters, List.of(), learners, retired, addresses, featureLevel, evictions)
         .withAddresses(addresses);
   }
 
@@ -143,6 +169,9 @@ public record Membership(
     int bytes = 24 + 4 * ids;
     for (MemberAddress address : addresses.values()) {
       bytes += 8 + address.utf8Bytes();
+    }
+    for (Eviction eviction : evictions) {
+      bytes += 20 + eviction.reason().getBytes(StandardCharsets.UTF_8).length;
     }
     return bytes;
   }
@@ -162,7 +191,24 @@ public record Membership(
         + (outgoing.isEmpty() ? "" : " outgoing " + outgoing)
         + (learners.isEmpty() ? "" : " learners " + learners)
         + (retired.isEmpty() ? "" : " retired " + retired)
+        + (evictions.isEmpty() ? "" : " evictions " + evictions)
         + (featureLevel == FeatureLevel.OLDEST ? "" : " feature level " + featureLevel);
+  }
+
+  private static List<Eviction> merged(List<Eviction> earlier, List<Eviction> later) {
+    List<Eviction> all = new ArrayList<>(earlier);
+    for (Eviction each : later) {
+      int at = all.stream().map(Eviction::node).toList().indexOf(each.node());
+      if (at >= 0) {
+        all.set(at, each);
+      } else {
+        all.add(each);
+      }
+    }
+    while (all.size() > MOST_EVICTIONS) {
+      all.remove(all.stream().filter(Eviction::isStopped).findFirst().orElse(all.getFirst()));
+    }
+    return all;
   }
 
   private static List<NodeId> sortedDistinct(List<NodeId> nodes) {

@@ -51,6 +51,7 @@ public final class AppliedLog {
   private final LeaseOracle holders;
   private final TokenEnds tokenEnds = new TokenEnds();
   private final Claims claims = new Claims(outcomes::tokens);
+  private final LoggedEvictions evictions = new LoggedEvictions();
   private @Nullable Membership membership;
 
   AppliedLog(Elections elections, LeaseOracle holders) {
@@ -175,6 +176,7 @@ public final class AppliedLog {
     stampedBy(entry);
     if (entry.kind() == EntryKind.MEMBERSHIP) {
       membership = MembershipCodec.decode(entry.payload());
+      evictions.applied(membership);
     }
     boolean isKnownToAll =
         entry.kind() != EntryKind.STATE_MARK && entry.kind() != EntryKind.STATE_VERDICT
@@ -346,6 +348,11 @@ public final class AppliedLog {
   /** What applications believe about their locks. */
   public Claims claims() {
     return claims;
+  }
+
+  /** The evictions in the applied configurations. */
+  public LoggedEvictions evictions() {
+    return evictions;
   }
 
   /** When tokens ended. */

@@ -40,7 +40,8 @@ public enum Oracle {
   OBSERVERS("observers of an election see leaders in order, and learn when nobody leads"),
   EVACUATION(
       "a leader that fails hands over at most once a minute, and never to a node that fails"),
-  EVICTION("a spare replaces only a voter that was silent for long enough, and one at a time"),
+  EVICTION(
+      "a spare replaces only a voter that was silent for long enough, and one at a time; only a committed eviction stops a node"),
   ACCUSATION("a node does not accuse others of what its own pause caused"),
   INVARIANTS("the replica's own invariants, of its state and of each step, hold"),
   PROGRESS("without faults, or with one that a majority survives, requests complete in time"),

@@ -1,10 +1,17 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.raft.Eviction;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.Effect.RoleName;
+import dev.palisade.raft.core.Event.Caution;
+import dev.palisade.raft.core.Event.MembershipRequested;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.detect.Health;
+import dev.palisade.raft.replica.FencePolicy;
+import dev.palisade.raft.replica.FencePolicy.Result;
 import dev.palisade.raft.replica.HealthMonitor;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.SparePolicy;
@@ -12,6 +19,7 @@ import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Silences;
 import dev.palisade.sim.oracle.Violation;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +32,16 @@ final class ProcessMonitor {
   /** A canary that gets no answer takes this long, with the pause before it. */
   private static final long CANARY_NANOS = 3_500_000_000L;
 
+  private static final long FENCE_PATIENCE_NANOS = 5_000_000_000L;
+
   private final SimNode node;
   private final SimProcess process;
   private final HealthMonitor monitor;
   private final Rng rng;
   private final @Nullable SparePolicy spares;
 
+  private final FencePolicy fences;
+  private final TreeSet<NodeId> fenced = new TreeSet<>();
   private final Silences silences;
   private long canaryNanos;
 
@@ -45,6 +57,7 @@ final class ProcessMonitor {
             process.replica(), links, node.hardware().clock(), process, settings, rng.next());
     long evictAfterNanos = world.reactions().evictAfterNanos();
     spares = evictAfterNanos == 0 ? null : new SparePolicy(evictAfterNanos);
+    fences = new FencePolicy(node.id(), FENCE_PATIENCE_NANOS);
     silences = new Silences(node.id(), evictAfterNanos, startNanos);
     canaryNanos = startNanos;
   }
@@ -82,6 +95,7 @@ final class ProcessMonitor {
       process.edge().suspected(monitor.health().mayLag());
     }
     replaceDeadVoter();
+    stopEvictedNodes();
     start();
   }
 
@@ -110,7 +124,33 @@ final class ProcessMonitor {
     World world = node.world();
     world.trace().note(node.id() + " replaces " + plan.dead() + " with " + plan.spare());
     silences.evicts(plan, world.scheduler().nowNanos());
-    world.change(node, replica, plan.request());
+    boolean isLogged = plan.request().from().featureLevel() >= FeatureLevel.DRAINING;
+    world.change(node, replica, isLogged ? plan.request().with(plan.eviction()) : plan.request());
+  }
+
+  /** Stands in for the fence command, which succeeds at once. Other callers cannot be asked. */
+  private void stopEvictedNodes() {
+    Replica<?> replica = process.replica();
+    Membership now = replica.membership();
+    if (replica.status().role() != RoleName.LEADER) {
+      return;
+    }
+    for (Eviction each : now.evictions()) {
+      boolean hasCalled = node.id().equals(each.caller()) && fenced.contains(each.node());
+      Result result = hasCalled ? Result.SUCCEEDED : Result.UNKNOWN;
+      switch (fences.next(each, result, replica.status().lastIndex(), node.monotonicNanos())) {
+        case null -> {}
+        case FencePolicy.Step.Call() -> {
+          node.world().trace().note(node.id() + " calls the fence command for " + each.node());
+          node.world().oracles().applied().evictions().fenced(node.id(), each.node());
+          fenced.add(each.node());
+        }
+        case FencePolicy.Step.Write(var next) ->
+            replica.change(
+                new MembershipRequested(now, now.with(next), Caution.WAIT_FOR_MAJORITIES),
+                (_, _) -> {});
+      }
+    }
   }
 
   private long nextTurn() {

@@ -130,8 +130,7 @@ public final class MemberCommand implements Runnable {
       throws InterruptedException {
     try (Members members = open()) {
       members.requireMember(positive(node));
-      MembershipChange change = force.apply(MembershipChange.none().remove(node));
-      String state = members.evict(node, reason, change);
+      String state = members.evict(node, reason, force.apply(MembershipChange.none()));
       options.show(
           () -> Json.object().put("node", node).put("fence_command", state),
           () -> "node %d evicted; the fence command %s\n".formatted(node, state));

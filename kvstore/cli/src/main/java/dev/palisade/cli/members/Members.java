@@ -12,6 +12,7 @@ import dev.palisade.client.NotLeaderException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RefusedException;
 import dev.palisade.client.UnknownOutcomeException;
+import dev.palisade.raft.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -28,8 +29,10 @@ import java.util.function.Consumer;
 public final class Members implements AutoCloseable {
   private static final long POLL_MILLIS = 50;
 
-  /** The leader calls its fence command for these. */
+  /** These keys show evictions; a leader of 0.1.0 also takes its orders from them. */
   private static final String EVICTIONS = "palisade/evictions/";
+
+  private static final String NOT_SET = "is not set on the leader, so the node was only removed";
 
   private final PalisadeClient client;
   private final Set<String> endpoints;
@@ -115,11 +118,20 @@ public final class Members implements AutoCloseable {
    * @throws ChangeRefusedException if the cluster refuses
    */
   public List<NodeStatus.Member> change(MembershipChange change) throws InterruptedException {
+    return changeAtLeader(change).members();
+  }
+
+  /**
+   * @param leader the status of the leader that made a change, from before the change
+   */
+  private record Changed(NodeStatus leader, List<NodeStatus.Member> members) {}
+
+  private Changed changeAtLeader(MembershipChange change) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
-      String endpoint = endpointOf(leader());
+      NodeStatus leader = leader();
       try {
-        return client.nodes().changeMembership(endpoint, change);
+        return new Changed(leader, client.nodes().changeMembership(endpointOf(leader), change));
       } catch (NotLeaderException moved) {
         if (System.nanoTime() - deadline >= 0) {
           throw moved;
@@ -130,21 +142,34 @@ public final class Members implements AutoCloseable {
   }
 
   /**
-   * Removes a member, and waits until the fence command has answered, at most for the timeout.
+   * Evicts a member, and waits until the fence command has answered, at most for the timeout.
    *
    * @param reason one line for the fence command
-   * @param change that removes the node
+   * @param rest the other parts of the change
    * @return the result of the fence command, as text for the user
    */
-  public String evict(int node, String reason, MembershipChange change)
-      throws InterruptedException {
+  public String evict(int node, String reason, MembershipChange rest) throws InterruptedException {
+    NodeStatus leader = changeAtLeader(rest.evict(node, reason)).leader();
     String key = EVICTIONS + node;
-    client.put(key, "decided\n" + reason.replace('\n', ' '));
-    change(change);
+    if (leader.supportedFeatureLevel() < FeatureLevel.DRAINING) {
+      try {
+        client.put(key, "decided\n" + reason.replace('\n', ' '));
+      } catch (RefusedException | UnknownOutcomeException e) {
+        throw new CommandFailed(
+            ExitCode.ERROR,
+            "node %d is removed, but its leader may not call the fence command: %s; stop the node yourself"
+                .formatted(node, e.getMessage()));
+      }
+    }
     long deadline = System.nanoTime() + timeout.toNanos();
+    String state = "decided";
     while (true) {
-      String state = client.get(key).text().orElse("").split("\n", 2)[0];
-      if (state.startsWith("answered")) {
+      try {
+        state = stateOfEviction(node, leader);
+      } catch (RefusedException | CommandFailed silent) {
+        // The eviction has taken place, whether or not a node says how it goes on.
+      }
+      if (state.startsWith("answered") || state.equals(NOT_SET)) {
         return state;
       }
       if (System.nanoTime() - deadline >= 0) {
@@ -152,6 +177,33 @@ public final class Members implements AutoCloseable {
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  /**
+   * @param decider the leader that removed the node
+   */
+  private String stateOfEviction(int node, NodeStatus decider) throws InterruptedException {
+    if (decider.supportedFeatureLevel() < FeatureLevel.DRAINING) {
+      return client.get(EVICTIONS + node).text().orElse("").split("\n", 2)[0];
+    }
+    boolean isLogged = decider.featureLevel() >= FeatureLevel.DRAINING;
+    NodeStatus knows =
+        isLogged || decider.node() == node ? leader() : client.nodes().status(endpointOf(decider));
+    return knows.evictions().stream()
+        .filter(eviction -> eviction.node() == node)
+        .map(Members::stateOf)
+        .findFirst()
+        .orElse(knows.retired().contains(node) ? NOT_SET : "decided");
+  }
+
+  private static String stateOf(NodeStatus.Eviction eviction) {
+    if (eviction.stopped()) {
+      return "answered with exit code 0";
+    }
+    if (eviction.exitCode().orElse(0) != 0) {
+      return "failed with exit code " + eviction.exitCode().getAsInt();
+    }
+    return eviction.caller() == 0 ? "decided" : "called by n" + eviction.caller();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.raft.Invariant;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection, and how much memory this node uses for it. Thread-safe. */
@@ -16,6 +17,9 @@ public abstract class Connection {
 
   /** By class, what waits to begin; used by turns that serve clients only. */
   private final @Nullable ConnectionQueue[] flows = new ConnectionQueue[WorkClass.values().length];
+
+  /** The last one that arrived on this connection, until a removal has used it. */
+  final AtomicReference<@Nullable AnnouncedEviction> announced = new AtomicReference<>();
 
   // Written by the connection's own thread only.
   private volatile long writtenBytes;

@@ -1,8 +1,11 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.access.Proof;
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.clock.TimeSource;
 import java.util.Comparator;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open connections of clients, the oldest first. Closes connections of clients that do not
@@ -32,6 +35,23 @@ public final class Connections {
   /** The connection ended. */
   public void ended(Connection connection) {
     open.remove(connection);
+  }
+
+  /**
+   * The eviction of this node that this caller has {@linkplain AnnouncedEviction announced} on an
+   * open connection; null if there is none. It is given out once, so a refusal uses it up too.
+   */
+  public @Nullable Eviction takeAnnounced(int node, Proof caller) {
+    Eviction found = null;
+    for (Connection each : open) {
+      AnnouncedEviction announced = each.announced.get();
+      if (announced != null
+          && announced.isFor(node, caller, time.monotonicNanos())
+          && each.announced.compareAndSet(announced, null)) {
+        found = announced.eviction();
+      }
+    }
+    return found;
   }
 
   /** Closes connections that have stalled for a long time. Call it every few seconds. */

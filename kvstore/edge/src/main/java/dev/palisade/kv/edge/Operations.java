@@ -154,6 +154,11 @@ final class Operations {
       return;
     }
     parts.space().admitted(request.command(), operation.getSerializedSize());
+    AnnouncedEviction eviction =
+        AnnouncedEviction.of(request.command(), batch.reply().proof(), batch.nowNanos());
+    if (eviction != null) {
+      batch.reply().connection().announced.set(eviction);
+    }
     Request.Once once = request.once();
     if (once != null) {
       parts.sessions().heard(once.session(), batch.nowNanos());

@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -12,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the change that an operator requests to the membership in force. */
 final class MembershipChange {
@@ -40,6 +43,21 @@ final class MembershipChange {
   static MembershipRequested of(Membership now, ChangeMembershipRequest request) {
     Caution caution = request.getForce() ? Caution.FORCE : Caution.WAIT_FOR_MAJORITIES;
     return new MembershipRequested(now, target(now, request), caution);
+  }
+
+  /**
+   * The eviction that is part of this request; null for none. Call it first, once for each request.
+   *
+   * @param announced takes the eviction of a node that the caller has announced, if any
+   */
+  static @Nullable Eviction evictionOf(
+      ChangeMembershipRequest request, IntFunction<@Nullable Eviction> announced) {
+    if (!request.hasEvict()) {
+      return request.getRemoveCount() == 1 ? announced.apply(request.getRemove(0)) : null;
+    }
+    return request.getEvict() > 0
+        ? Eviction.decided(new NodeId(request.getEvict()), request.getReason())
+        : null;
   }
 
   private static Membership target(Membership now, ChangeMembershipRequest request) {
@@ -82,6 +100,11 @@ final class MembershipChange {
   private static void requireValid(ChangeMembershipRequest request) {
     if (request.getAddCount() + request.getPromoteCount() + request.getRemoveCount() == 0) {
       throw new InvalidRequest("name a node to add, to promote or to remove");
+    }
+    if (request.getEvict() != 0 && !request.getRemoveList().contains(request.getEvict())) {
+      throw new InvalidRequest(
+          "node %d is evicted but not removed; name it in remove too"
+              .formatted(Integer.toUnsignedLong(request.getEvict())));
     }
     request.getRemoveList().forEach(MembershipChange::requireId);
     request.getPromoteList().forEach(MembershipChange::requireId);

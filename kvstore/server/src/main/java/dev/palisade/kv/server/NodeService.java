@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.kv.edge.Connections;
 import dev.palisade.kv.edge.Leadership;
 import dev.palisade.kv.edge.ObserverRead;
 import dev.palisade.kv.edge.RangeReader;
@@ -24,11 +25,13 @@ import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Shares;
+import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Event.MembershipRequested;
 import dev.palisade.raft.core.Status;
@@ -43,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** The status of this node in any role, and the actions of operators. */
 final class NodeService extends NodeGrpc.NodeImplBase {
@@ -66,6 +70,8 @@ final class NodeService extends NodeGrpc.NodeImplBase {
   private final Semaphore recomputing = new Semaphore(1);
   private final String version;
   private final ServerFigures figures;
+  private final Connections connections;
+  private final Evictions evictions;
   private final long startedNanos = System.nanoTime();
 
   /** The running parts. */
@@ -73,7 +79,9 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       ScheduledExecutorService timer,
       ClientLoop clients,
       LongReads longReads,
-      ServerFigures figures) {}
+      ServerFigures figures,
+      Connections connections,
+      Evictions evictions) {}
 
   NodeService(
       ServerConfig config,
@@ -89,6 +97,8 @@ final class NodeService extends NodeGrpc.NodeImplBase {
     clients = helpers.clients();
     longReads = helpers.longReads();
     figures = helpers.figures();
+    connections = helpers.connections();
+    evictions = helpers.evictions();
     String implementation = NodeService.class.getPackage().getImplementationVersion();
     version = implementation == null ? "development" : implementation;
   }
@@ -214,6 +224,9 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       observer.onError(ErrorStatus.of(leadership.refusal(System.nanoTime())));
       return;
     }
+    Eviction eviction =
+        MembershipChange.evictionOf(
+            request, node -> connections.takeAnnounced(node, AccessGuard.shown()));
     MembershipRequested change;
     try {
       change = MembershipChange.of(replica.membership(), request);
@@ -226,15 +239,19 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       observer.onError(ErrorStatus.of(WireErrors.changeRefused(why)));
       return;
     }
-    replica.change(
-        change,
+    BiConsumer<Effect.Outcome, String> ended =
         (outcome, detail) -> {
           switch (outcome) {
             case DONE -> observer.answer(changed());
             case REFUSED -> observer.onError(ErrorStatus.of(WireErrors.changeRefused(detail)));
             case UNKNOWN -> observer.onError(ErrorStatus.of(WireErrors.changeUnknown(detail)));
           }
-        });
+        };
+    if (eviction == null) {
+      replica.change(change, ended);
+    } else {
+      evictions.decide(change, eviction, ended);
+    }
   }
 
   private ChangeMembershipResponse changed() {
@@ -351,6 +368,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
     response
         .addAllMembers(members(membership))
         .setJoint(membership.isJoint())
+        .addAllEvictions(evictions.states())
         .setFeatureLevel(membership.featureLevel())
         .setSupportedFeatureLevel(FeatureLevel.newest())
         .addAllRetired(membership.retired().stream().map(NodeId::value).toList());

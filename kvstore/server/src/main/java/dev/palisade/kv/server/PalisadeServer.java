@@ -124,7 +124,9 @@ public final class PalisadeServer implements AutoCloseable {
             new Ports(time, connections, clients, longReads, audit, new CallEvents(observers)),
             config.edge());
     canary = new Canary(edge, clients, events.canaries());
-    evictions = new EvictionHook(node, config.failures(), leadership, tls);
+    evictions =
+        new EvictionHook(
+            node, config.failures(), leadership, () -> state.machine().revision(), tls);
     ClientConnections accepted =
         new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config));
     figures =
@@ -171,7 +173,8 @@ public final class PalisadeServer implements AutoCloseable {
             replica,
             state,
             leadership,
-            new NodeService.Helpers(timer.thread(), clients, longReads, figures)),
+            new NodeService.Helpers(
+                timer.thread(), clients, longReads, figures, connections, evictions.evictions())),
         snapshots,
         new DiagnosticsService(
             config.self().value(), diagnostics, figures, timer.thread(), clients));

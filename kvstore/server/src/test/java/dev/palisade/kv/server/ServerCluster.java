@@ -54,12 +54,21 @@ final class ServerCluster implements AutoCloseable {
   final ConcurrentLinkedQueue<String> halts = new ConcurrentLinkedQueue<>();
 
   ServerCluster(Path directory, Map<String, String> settings) throws IOException {
+    this(directory, settings, 0);
+  }
+
+  /**
+   * @param absent further voters, from id 4 on, that never start and so keep the feature level at 1
+   */
+  ServerCluster(Path directory, Map<String, String> settings, int absent) throws IOException {
     this.directory = directory;
     this.settings = settings;
     List<String> texts = new ArrayList<>();
-    for (int i = 1; i <= 3; i++) {
+    for (int i = 1; i <= 3 + absent; i++) {
       int clientPort = LoopbackPorts.next();
-      clientPorts.put(new NodeId(i), clientPort);
+      if (i <= 3) {
+        clientPorts.put(new NodeId(i), clientPort);
+      }
       texts.add(i + "=127.0.0.1:" + LoopbackPorts.next() + ",127.0.0.1:" + clientPort);
     }
     members = String.join(";", texts);

@@ -1,5 +1,6 @@
 package dev.palisade.raft.core;
 
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -56,8 +57,12 @@ public sealed interface Event {
    * @param target not joint; its retired nodes are ignored, and its addresses are used only for new
    *     members
    */
-  record MembershipRequested(Membership from, Membership target, Caution caution)
-      implements Event {}
+  record MembershipRequested(Membership from, Membership target, Caution caution) implements Event {
+    /** The same change, which also records this eviction. */
+    public MembershipRequested with(Eviction eviction) {
+      return new MembershipRequested(from, target.with(eviction), caution);
+    }
+  }
 
   /** How much risk a membership change may take. */
   enum Caution {

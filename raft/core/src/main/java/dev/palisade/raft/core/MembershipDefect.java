@@ -1,5 +1,7 @@
 package dev.palisade.raft.core;
 
+import dev.palisade.raft.Eviction;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -30,6 +32,15 @@ final class MembershipDefect {
     for (NodeId member : target.members()) {
       if (current.isRetired(member)) {
         return member + " was a member before, and ids are never reused: choose a new id";
+      }
+    }
+    for (Eviction eviction : target.evictions()) {
+      if (current.featureLevel() < FeatureLevel.DRAINING) {
+        return "the membership records evictions from feature level %d on, and the cluster is at %d"
+            .formatted(FeatureLevel.DRAINING, current.featureLevel());
+      }
+      if (!target.after(current).isRetired(eviction.node())) {
+        return eviction.node() + " cannot be evicted unless it is removed";
       }
     }
     Map<NodeId, MemberAddress> all = target.after(current).addresses();

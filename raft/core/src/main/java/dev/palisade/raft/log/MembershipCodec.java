@@ -1,5 +1,6 @@
 package dev.palisade.raft.log;
 
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
  * <pre>
  *  0  1  version: 1
  *  1  1  feature level; 0 for 1
- *  2  2  zero
+ *  2  2  count of evictions; 0 below feature level 3
  *  4  4  count of voters, at least 1
  *  8  4  count of outgoing voters, 0 unless joint
  * 12  4  count of learners
@@ -26,6 +27,8 @@ import java.util.stream.IntStream;
  * 20  4  count of addresses
  * 24     the node ids, 4 bytes each: voters, outgoing, learners, retired, each ascending
  *        the addresses, ascending by node: id (4), bytes of each (2, 2), peer, client, in UTF-8
+ *        the evictions, the oldest first: node (4), caller or 0 (4), number (8), 1 if stopped (2),
+ *        bytes of the reason (2), the reason in UTF-8
  * </pre>
  *
  * Static and thread-safe.
@@ -43,7 +46,8 @@ public final class MembershipCodec {
   public static ByteBuffer encode(Membership membership) {
     ByteBuffer payload = ByteBuffer.allocate(membership.payloadBytes());
     int level = membership.featureLevel();
-    payload.put(VERSION).put((byte) (level == FeatureLevel.OLDEST ? 0 : level)).putShort((short) 0);
+    payload.put(VERSION).put((byte) (level == FeatureLevel.OLDEST ? 0 : level));
+    payload.putShort((short) membership.evictions().size());
     payload.putInt(membership.voters().size());
     payload.putInt(membership.outgoing().size());
     payload.putInt(membership.learners().size());
@@ -53,6 +57,7 @@ public final class MembershipCodec {
       group.forEach(node -> payload.putInt(node.value()));
     }
     membership.addresses().forEach((node, address) -> put(payload, node, address));
+    membership.evictions().forEach(eviction -> put(payload, eviction));
     return payload.flip().asReadOnlyBuffer();
   }
 
@@ -68,9 +73,14 @@ public final class MembershipCodec {
       throw new BadRecordException("a membership of " + bytes.remaining() + " bytes");
     }
     int level = bytes.get(1);
-    if ((bytes.getInt(0) & 0xff00_ffff) != VERSION << 24 || level < 0) {
+    int evictions = Short.toUnsignedInt(bytes.getShort(2));
+    if (bytes.get(0) != VERSION || level < 0) {
       throw new BadRecordException(
           "a membership of version " + bytes.get(0) + "; this program knows version " + VERSION);
+    }
+    if (evictions > (level < FeatureLevel.DRAINING ? 0 : Membership.MOST_EVICTIONS)) {
+      throw new BadRecordException(
+          "a membership of " + evictions + " evictions at feature level " + level);
     }
     int voters = bytes.getInt(4);
     int outgoing = bytes.getInt(8);
@@ -94,7 +104,8 @@ public final class MembershipCodec {
             ids(bytes, learners),
             ids(bytes, retired),
             addresses(bytes, addresses),
-            Math.max(level, FeatureLevel.OLDEST));
+            Math.max(level, FeatureLevel.OLDEST),
+            evictions(bytes, evictions));
     if (bytes.hasRemaining()) {
       throw new BadRecordException(bytes.remaining() + " bytes after a membership");
     }
@@ -114,6 +125,37 @@ public final class MembershipCodec {
     payload.put(peer).put(client);
   }
 
+  private static void put(ByteBuffer payload, Eviction eviction) {
+    NodeId caller = eviction.caller();
+    byte[] reason = eviction.reason().getBytes(StandardCharsets.UTF_8);
+    payload.putInt(eviction.node().value()).putInt(caller == null ? 0 : caller.value());
+    payload.putLong(eviction.number()).putShort((short) (eviction.isStopped() ? 1 : 0));
+    payload.putShort((short) reason.length).put(reason);
+  }
+
+  private static List<Eviction> evictions(ByteBuffer bytes, int count) {
+    List<Eviction> evictions = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      if (bytes.remaining() < 20) {
+        throw new BadRecordException("a membership ends within an eviction");
+      }
+      int node = bytes.getInt();
+      int caller = bytes.getInt();
+      long number = bytes.getLong();
+      int stopped = bytes.getShort();
+      boolean isValid = caller == 0 ? number == 0 && stopped == 0 : caller > 0 && number > 0;
+      if (node < 1 || !isValid || (stopped & ~1) != 0) {
+        throw new BadRecordException(
+            "an eviction of node %d with caller %d, number %d and state %d in a membership"
+                .formatted(node, caller, number, stopped));
+      }
+      String reason = text(bytes, bytes.getShort(), Eviction.MOST_REASON_BYTES, "a reason");
+      NodeId by = caller == 0 ? null : new NodeId(caller);
+      evictions.add(new Eviction(new NodeId(node), reason, by, number, stopped == 1));
+    }
+    return evictions;
+  }
+
   private static TreeMap<NodeId, MemberAddress> addresses(ByteBuffer bytes, int count) {
     TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
     int before = 0;
@@ -128,21 +170,26 @@ public final class MembershipCodec {
       }
       int peer = bytes.getShort();
       int client = bytes.getShort();
-      addresses.put(new NodeId(id), new MemberAddress(text(bytes, peer), text(bytes, client)));
+      addresses.put(
+          new NodeId(id), new MemberAddress(address(bytes, peer), address(bytes, client)));
       before = id;
     }
     return addresses;
   }
 
-  private static String text(ByteBuffer bytes, int length) {
-    if (length < 0 || length > MemberAddress.MAX_BYTES || length > bytes.remaining()) {
-      throw new BadRecordException("an address of " + length + " bytes in a membership");
+  private static String address(ByteBuffer bytes, int length) {
+    return text(bytes, length, MemberAddress.MAX_BYTES, "an address");
+  }
+
+  private static String text(ByteBuffer bytes, int length, int mostBytes, String what) {
+    if (length < 0 || length > mostBytes || length > bytes.remaining()) {
+      throw new BadRecordException(what + " of " + length + " bytes in a membership");
     }
     byte[] encoded = new byte[length];
     bytes.get(encoded);
     String text = new String(encoded, StandardCharsets.UTF_8);
     if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), encoded)) {
-      throw new BadRecordException("an address in a membership that is not UTF-8: " + text);
+      throw new BadRecordException(what + " in a membership that is not UTF-8: " + text);
     }
     return text;
   }

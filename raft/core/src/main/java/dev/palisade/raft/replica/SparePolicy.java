@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica;
 
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -34,7 +35,12 @@ public final class SparePolicy {
    * @param reason for the operator, in one line
    * @param request removes the dead voter and promotes the spare in one change
    */
-  public record Plan(NodeId dead, NodeId spare, String reason, MembershipRequested request) {}
+  public record Plan(NodeId dead, NodeId spare, String reason, MembershipRequested request) {
+    /** The decision to stop the dead voter. */
+    public Eviction eviction() {
+      return Eviction.decided(dead, reason);
+    }
+  }
 
   private final long waitNanos;
   private long leadingTerm;

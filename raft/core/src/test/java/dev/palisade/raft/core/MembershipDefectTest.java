@@ -2,6 +2,7 @@ package dev.palisade.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -39,6 +40,17 @@ class MembershipDefectTest {
     assertThat(MembershipDefect.of(old, withLearners(nodes(4, 6))))
         .startsWith("this cluster has removed 10000 members and accepts no new ones");
     assertThat(MembershipDefect.of(old, withLearners(nodes(4, 4)))).isNull();
+  }
+
+  @Test
+  void anEvictionNeedsLevelThreeAndTheRemovalOfItsNode() {
+    Membership now = withLearners(nodes(4, 4));
+    Eviction eviction = Eviction.decided(new NodeId(4), "it hangs");
+    Membership without = Membership.ofVoters(THREE).with(eviction);
+    assertThat(MembershipDefect.of(now.atFeatureLevel(3), without)).isNull();
+    assertThat(MembershipDefect.of(now.atFeatureLevel(2), without)).contains("the cluster is at 2");
+    assertThat(MembershipDefect.of(now.atFeatureLevel(3), now.with(eviction)))
+        .isEqualTo("n4 cannot be evicted unless it is removed");
   }
 
   private static Membership withLearners(List<NodeId> learners) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.Eviction;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
@@ -60,6 +61,24 @@ class MembershipCodecTest {
     assertThatThrownBy(() -> MembershipCodec.decode(changed(64, (byte) 0x80)))
         .isInstanceOf(BadRecordException.class)
         .hasMessageContaining("not UTF-8");
+  }
+
+  @Test
+  void evictionsArriveWholeAndOnlyFromLevelThreeOn() {
+    Eviction decided = Eviction.decided(new NodeId(3), "größe");
+    Membership evicting =
+        JOINT
+            .with(Eviction.decided(new NodeId(9), "x").calledBy(new NodeId(1), 7).stopped())
+            .with(decided);
+    Membership atThree = evicting.atFeatureLevel(3);
+    assertThat(MembershipCodec.decode(MembershipCodec.encode(atThree))).isEqualTo(atThree);
+    assertThatThrownBy(() -> MembershipCodec.decode(MembershipCodec.encode(evicting)))
+        .hasMessageContaining("2 evictions at feature level 1");
+    ByteBuffer whole = MembershipCodec.encode(atThree);
+    for (int bytes = 0; bytes < whole.remaining(); bytes++) {
+      ByteBuffer cut = whole.slice(0, bytes);
+      assertThatThrownBy(() -> MembershipCodec.decode(cut)).isInstanceOf(BadRecordException.class);
+    }
   }
 
   @Test
