@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.Steps;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.FolderLock;
@@ -18,6 +19,7 @@ import dev.palisade.cli.output.Table;
 import dev.palisade.client.MembershipChange;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import dev.palisade.processes.ProcessIdentity.Life;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -300,12 +302,19 @@ final class ClusterCommand implements Runnable {
         int number = cluster.add(members.usedIds());
         cluster.start(number);
         ClusterFile.Node node = cluster.file().node(number);
+        Steps steps = new Steps();
+        steps.took("node " + number + " runs", () -> discard(cluster, number));
         options.progress("adding node " + number + " …");
-        members.change(
-            MembershipChange.none().add(number, node.peerEndpoint(), node.clientEndpoint()));
-        if (!learner) {
-          members.promote(
-              MembershipChange.none().promote(number), number, CATCH_UP, options::progress);
+        try {
+          members.change(
+              MembershipChange.none().add(number, node.peerEndpoint(), node.clientEndpoint()));
+          steps.took("it was added as a learner");
+          if (!learner) {
+            members.promote(
+                MembershipChange.none().promote(number), number, CATCH_UP, options::progress);
+          }
+        } catch (PalisadeException | CommandFailed failure) {
+          throw steps.failed(failure, "'palisade cluster remove " + number + "' removes it");
         }
         options.show(
             () ->
@@ -355,6 +364,13 @@ final class ClusterCommand implements Runnable {
       }
       return act(node, true, delete ? "removed and deleted" : "removed");
     }
+  }
+
+  private static void discard(LocalCluster cluster, int node)
+      throws IOException, InterruptedException {
+    cluster.stop(node);
+    cluster.removed(node);
+    cluster.delete(node);
   }
 
   private Members membersOf(LocalCluster cluster) {

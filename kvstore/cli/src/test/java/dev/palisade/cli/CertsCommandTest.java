@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.tls.Tls;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,33 @@ class CertsCommandTest {
     assertRefused(ExitCode.USAGE, "invalid client name 'a b'", "client", "a b");
     assertRefused(ExitCode.USAGE, "expected 1 to 3650", "rotate", "--days=0");
     assertRefused(ExitCode.ERROR, "there is no certificate node-9", "revoke", "node-9");
+  }
+
+  @Test
+  void aRotationThatMeetsADamagedCertificateReplacesNone() throws IOException {
+    palisade("certs", "init");
+    palisade("certs", "client", "a");
+    palisade("certs", "client", "b");
+    Path first = folder.resolve(".palisade/certs/client-a/tls.crt");
+    String before = Files.readString(first);
+    Files.writeString(folder.resolve(".palisade/certs/client-b/tls.crt"), "damaged");
+
+    assertRefused(ExitCode.ERROR, "client-b", "rotate");
+
+    assertThat(first).hasContent(before);
+  }
+
+  @Test
+  void aRevocationReachesTheOthersThoughItsFolderHoldsOtherFiles() throws IOException {
+    palisade("certs", "init");
+    palisade("certs", "client", "a");
+    palisade("certs", "client", "b");
+    Path notes = Files.writeString(folder.resolve(".palisade/certs/client-b/notes"), "mine");
+
+    assertThat(palisade("certs", "revoke", "client-b").out()).startsWith("client-a now refuse");
+
+    assertThat(folder.resolve(".palisade/certs/client-a/ca.crl")).exists();
+    assertThat(notes).exists();
   }
 
   private void assertRefused(int exitCode, String why, String... command) {

@@ -5,6 +5,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.palisade.client.engine.Call;
 import dev.palisade.client.transport.StatusText;
 import dev.palisade.proto.kv.Error;
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 
@@ -13,12 +21,41 @@ final class NodeCall {
   private final String what;
   private final Call.Kind kind;
 
+  /** UNAVAILABLE means both that there was no connection and that it broke after the request. */
+  private volatile boolean mayBeSent;
+
   /**
    * @param verb what the node is asked for, for messages
    */
   NodeCall(String verb, String endpoint, Call.Kind kind) {
     this.what = verb + " of " + endpoint;
     this.kind = kind;
+  }
+
+  /** Notes whether the call gets as far as a connection. Every mutation must pass through it. */
+  ClientInterceptor tracer() {
+    ClientStreamTracer tracer =
+        new ClientStreamTracer() {
+          @Override
+          public void streamCreated(Attributes transport, Metadata headers) {
+            mayBeSent = true;
+          }
+        };
+    ClientStreamTracer.Factory factory =
+        new ClientStreamTracer.Factory() {
+          @Override
+          public ClientStreamTracer newClientStreamTracer(
+              ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return tracer;
+          }
+        };
+    return new ClientInterceptor() {
+      @Override
+      public <Q, R> ClientCall<Q, R> interceptCall(
+          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return next.newCall(method, options.withStreamTracerFactory(factory));
+      }
+    };
   }
 
   PalisadeException failed(String reason) {
@@ -48,7 +85,7 @@ final class NodeCall {
       return new AccessDeniedException(
           what + ": " + StatusText.of(status), status.getCode() == Status.Code.PERMISSION_DENIED);
     }
-    if (kind == Call.Kind.MUTATION && status.getCode() != Status.Code.UNAVAILABLE) {
+    if (kind == Call.Kind.MUTATION && (mayBeSent || status.getCode() != Status.Code.UNAVAILABLE)) {
       return new UnknownOutcomeException(what + ": " + StatusText.of(status), null);
     }
     return switch (status.getCode()) {

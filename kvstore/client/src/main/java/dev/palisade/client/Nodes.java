@@ -112,6 +112,7 @@ public final class Nodes {
    *
    * @param to a voter; 0 for the one whose log is most complete
    * @throws NotLeaderException if the node does not lead; the exception may name the leader
+   * @throws UnknownOutcomeException if the other node has not taken over in time; it still may
    */
   public ClusterLeader transferLeadership(String endpoint, int to) {
     return calls.await(transferLeadershipAsync(endpoint, to), "leadership transfer", MUTATION);
@@ -125,6 +126,7 @@ public final class Nodes {
             MUTATION,
             response -> new ClusterLeader(response.getLeader(), response.getTerm()));
     stub(endpoint)
+        .withInterceptors(answer.call.tracer())
         .transferLeadership(TransferLeadershipRequest.newBuilder().setTo(to).build(), answer);
     return answer.future;
   }
@@ -135,7 +137,8 @@ public final class Nodes {
    * @return all members afterwards
    * @throws NotLeaderException if the node does not lead; the exception may name the leader
    * @throws ChangeRefusedException if the leader refuses the change
-   * @throws UnknownOutcomeException if the leader stepped down in the meantime; check the members
+   * @throws UnknownOutcomeException if the leader stepped down or the connection broke meanwhile;
+   *     check the members
    */
   public List<NodeStatus.Member> changeMembership(String endpoint, MembershipChange change) {
     return calls.await(changeMembershipAsync(endpoint, change), "membership change", MUTATION);
@@ -149,7 +152,9 @@ public final class Nodes {
             endpoint,
             MUTATION,
             response -> NodeStatus.members(response.getMembersList()));
-    stub(endpoint).changeMembership(change.request(), answer);
+    stub(endpoint)
+        .withInterceptors(answer.call.tracer())
+        .changeMembership(change.request(), answer);
     return answer.future;
   }
 

@@ -23,11 +23,21 @@ public final class Quotas {
    * @param limitBytes at least 0; if more is used already, the store refuses only writes that add
    *     more
    * @return how many bytes are used
+   * @throws UnknownOutcomeException also if a request after the first one is refused
    */
   public long set(Bytes prefix, long limitBytes) {
     Quota quota = calls.await(QuotaRequests.set(prefix, limitBytes));
-    while (!quota.counted()) {
-      quota = calls.await(QuotaRequests.set(prefix, limitBytes));
+    try {
+      while (!quota.counted()) {
+        quota = calls.await(QuotaRequests.set(prefix, limitBytes));
+      }
+    } catch (RefusedException later) {
+      throw new UnknownOutcomeException(
+          "the quota of '"
+              + prefix
+              + "' exists, but is not in force until all keys are counted; set it again: "
+              + later.getMessage(),
+          later);
     }
     return quota.usedBytes();
   }

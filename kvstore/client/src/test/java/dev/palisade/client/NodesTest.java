@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import dev.palisade.proto.kv.ChangeMembershipRequest;
+import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.HealthCheck;
@@ -106,6 +108,21 @@ final class NodesTest {
   }
 
   @Test
+  void aChangeWhoseConnectionBreaksHasAnUnknownOutcome() {
+    assertThatThrownBy(
+            () -> client.nodes().changeMembership(endpoint, MembershipChange.none().remove(3)))
+        .isInstanceOf(UnknownOutcomeException.class);
+  }
+
+  @Test
+  void aChangeThatReachesNoNodeIsRefused() throws InterruptedException {
+    server.shutdownNow().awaitTermination();
+    assertThatThrownBy(
+            () -> client.nodes().changeMembership(endpoint, MembershipChange.none().remove(3)))
+        .isInstanceOf(NodeFailedException.class);
+  }
+
+  @Test
   void aStatusNamesTheAdminPortAndTheChecksOfReadiness() {
     NodeStatus status = client.nodes().status(endpoint);
     assertThat(status.adminEndpoint()).isEqualTo(Optional.of("127.0.0.1:7003"));
@@ -113,6 +130,13 @@ final class NodesTest {
   }
 
   private static final class Node extends NodeGrpc.NodeImplBase {
+    /** Ends as a call does whose connection breaks after the request has arrived. */
+    @Override
+    public void changeMembership(
+        ChangeMembershipRequest request, StreamObserver<ChangeMembershipResponse> response) {
+      response.onError(Status.UNAVAILABLE.withDescription("connection reset").asException());
+    }
+
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> response) {
       response.onNext(

@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.Steps;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
@@ -14,6 +15,7 @@ import dev.palisade.client.PalisadeException;
 import dev.palisade.client.Principal;
 import dev.palisade.client.Role;
 import dev.palisade.client.RoleList;
+import dev.palisade.client.Roles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -119,25 +121,47 @@ public final class AuthCommand implements Runnable {
         change(
             "principal " + name,
             client -> {
+              Steps steps = new Steps();
+              Roles access = client.roles();
               Principal before = find(client, name);
-              if (before == null || roles != null) {
-                client.roles().putPrincipal(name, roles == null ? List.of() : roles);
-              }
-              if (certificate != null) {
-                client.roles().addCertificate(name, certificate);
-              } else if (before == null && !token && password == null) {
-                client.roles().addCertificate(name, name);
-              }
-              if (password != null) {
-                client.roles().setPassword(name, password.toCharArray());
-              }
-              if (token) {
-                made.add(client.roles().addToken(name));
+              boolean needsCertificate = before == null && !token && password == null;
+              try {
+                putPrincipal(access, name, before, roles, steps);
+                if (certificate != null || needsCertificate) {
+                  long id = access.addCertificate(name, certificate == null ? name : certificate);
+                  steps.took("it has the certificate", () -> access.revoke(name, id));
+                }
+                if (password != null) {
+                  access.setPassword(name, password.toCharArray());
+                  steps.took("it has the password");
+                }
+                if (token) {
+                  made.add(access.addToken(name));
+                }
+              } catch (PalisadeException failure) {
+                throw steps.failed(failure, "see 'palisade auth list'");
               }
             });
     made.forEach(
         secret -> options.show(() -> Json.object().put("token", secret), () -> secret + "\n"));
     return exit;
+  }
+
+  private static void putPrincipal(
+      Roles access,
+      String name,
+      @Nullable Principal before,
+      @Nullable List<String> roles,
+      Steps steps) {
+    if (before == null) {
+      access.putPrincipal(name, roles == null ? List.of() : roles);
+      steps.took("principal '" + name + "' exists", () -> access.dropPrincipal(name));
+    } else if (roles != null) {
+      access.putPrincipal(name, roles);
+      steps.took(
+          "principal '" + name + "' has the new roles",
+          () -> access.putPrincipal(name, before.roles()));
+    }
   }
 
   private String firstLineOf(String file) throws IOException {

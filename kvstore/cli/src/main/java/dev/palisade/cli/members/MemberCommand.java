@@ -3,11 +3,13 @@ package dev.palisade.cli.members;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.Steps;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.MembershipChange;
 import dev.palisade.client.NodeStatus;
+import dev.palisade.client.PalisadeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +147,8 @@ public final class MemberCommand implements Runnable {
         "Replace a member by a new node.",
         "",
         "Adds the new node as a learner, waits until it has caught up, and then swaps the two in"
-            + " one step, so that the number of voters never drops."
+            + " one step, so that the number of voters never drops. If the new node is a learner"
+            + " already, the command goes on from there."
       })
   int replace(
       @Parameters(paramLabel = "OLD", description = "Id of the member that leaves.") int old,
@@ -156,9 +159,17 @@ public final class MemberCommand implements Runnable {
     int id = id(node);
     try (Members members = open()) {
       members.requireMember(positive(old));
-      members.change(add);
+      Steps steps = new Steps();
+      if (members.leader().members().stream().noneMatch(each -> isLearner(each, node))) {
+        members.change(add);
+        steps.took("node " + id + " was added as a learner");
+      }
       MembershipChange swap = force.apply(MembershipChange.none().promote(id).remove(old));
-      return show(members.promote(swap, id, CATCH_UP, options::progress));
+      try {
+        return show(members.promote(swap, id, CATCH_UP, options::progress));
+      } catch (PalisadeException | CommandFailed failure) {
+        throw steps.failed(failure, "see 'palisade member list', and repeat the command to go on");
+      }
     }
   }
 
@@ -255,6 +266,12 @@ public final class MemberCommand implements Runnable {
         .put("voter", member.voter())
         .put("peer_endpoint", member.peerEndpoint())
         .put("client_endpoint", member.clientEndpoint());
+  }
+
+  /** Whether this member is a learner with the id and the addresses that the user gave. */
+  private static boolean isLearner(NodeStatus.Member member, String node) {
+    return !member.voter()
+        && node.equals(member.node() + "=" + member.peerEndpoint() + "," + member.clientEndpoint());
   }
 
   private static MembershipChange adding(String node) {

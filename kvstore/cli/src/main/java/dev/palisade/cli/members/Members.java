@@ -217,24 +217,32 @@ public final class Members implements AutoCloseable {
       throws InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();
     String told = "";
-    while (true) {
-      try {
-        return change(change);
-      } catch (ChangeRefusedException | UnknownOutcomeException notYet) {
-        NodeStatus leader = leader();
-        if (isVoter(leader, learner)) {
-          return leader.members();
+    UnknownOutcomeException mayYetApply = null;
+    try {
+      while (true) {
+        try {
+          return change(change);
+        } catch (ChangeRefusedException | UnknownOutcomeException notYet) {
+          if (notYet instanceof UnknownOutcomeException unknown) {
+            mayYetApply = unknown;
+          }
+          NodeStatus leader = leader();
+          if (isVoter(leader, learner) && !leader.joint()) { // A joint one may be rolled back.
+            return leader.members();
+          }
+          if (System.nanoTime() - deadline >= 0 || !isMember(leader, learner)) {
+            throw notYet;
+          }
+          String now = behind(leader, learner);
+          if (!now.equals(told)) {
+            progress.accept(now);
+            told = now;
+          }
+          Thread.sleep(4 * POLL_MILLIS);
         }
-        if (System.nanoTime() - deadline >= 0 || !isMember(leader, learner)) {
-          throw notYet;
-        }
-        String now = behind(leader, learner);
-        if (!now.equals(told)) {
-          progress.accept(now);
-          told = now;
-        }
-        Thread.sleep(4 * POLL_MILLIS);
       }
+    } catch (RefusedException | CommandFailed last) {
+      throw mayYetApply == null ? last : mayYetApply;
     }
   }
 

@@ -210,8 +210,12 @@ final class NodeService extends NodeGrpc.NodeImplBase {
                     .setTerm(replica.status().term())
                     .build());
           } else {
+            // A node that was asked to take over may still do so.
             observer.onError(
-                ErrorStatus.of(WireErrors.overloaded("leadership was not transferred: " + detail)));
+                ErrorStatus.of(
+                    WireErrors.overloaded("leadership has not moved so far: " + detail).toBuilder()
+                        .setOutcome(dev.palisade.proto.kv.Error.Outcome.UNKNOWN)
+                        .build()));
           }
         });
   }

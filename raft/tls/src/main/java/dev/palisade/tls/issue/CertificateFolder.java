@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -122,12 +123,16 @@ public final class CertificateFolder {
   /** Replaces every certificate and its key; returns their folders. */
   public List<Path> renewAll() throws IOException {
     List<Path> holders = holders();
-    for (Path holder : holders) {
+    List<Subject> subjects = new ArrayList<>();
+    for (Path holder : holders) { // All first: one that is damaged must not stop it halfway.
       try {
-        issue(holder, Subject.of(read(holder.resolve(TlsFolder.CERTIFICATE)).get(0)));
+        subjects.add(Subject.of(read(holder.resolve(TlsFolder.CERTIFICATE)).get(0)));
       } catch (GeneralSecurityException e) {
         throw new IOException(holder + ": " + e.getMessage(), e);
       }
+    }
+    for (int i = 0; i < holders.size(); i++) {
+      issue(holders.get(i), subjects.get(i));
     }
     return holders;
   }
@@ -190,12 +195,17 @@ public final class CertificateFolder {
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot write the list of revoked certificates: " + e.getMessage(), e);
     }
+    distributeAuthorities(); // While the certificate is there, this call can be repeated.
     for (String file :
         List.of(TlsFolder.KEY, TlsFolder.CERTIFICATE, TlsFolder.AUTHORITIES, TlsFolder.REVOKED)) {
       Files.deleteIfExists(revoked.resolve(file));
     }
-    Files.deleteIfExists(revoked);
-    return distributeAuthorities();
+    try {
+      Files.deleteIfExists(revoked);
+    } catch (DirectoryNotEmptyException othersFiles) {
+      // They stay; without a certificate the folder is no holder.
+    }
+    return holders();
   }
 
   private Set<BigInteger> revokedSerials() throws IOException, GeneralSecurityException {
