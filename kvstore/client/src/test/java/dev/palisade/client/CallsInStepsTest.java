@@ -42,6 +42,18 @@ final class CallsInStepsTest {
         .isInstanceOf(AccessDeniedException.class);
   }
 
+  @Test
+  void aCompactionIsRefusedOnlyIfNoAttemptMayHaveTakenAStep() {
+    Error.Builder steppedDown =
+        Error.newBuilder().setCode(ErrorCode.NO_QUORUM).setOutcome(Error.Outcome.UNKNOWN);
+    denyAfter(Operation.RequestCase.COMPACT, operation -> Scripts.error(operation, steppedDown));
+
+    assertThatThrownBy(() -> client.compact(5))
+        .isInstanceOf(UnknownOutcomeException.class)
+        .hasCauseInstanceOf(AccessDeniedException.class);
+    assertThatThrownBy(() -> client.compact(5)).isInstanceOf(AccessDeniedException.class);
+  }
+
   /**
    * The node answers the first operation of this kind as the script says, and denies the others.
    */

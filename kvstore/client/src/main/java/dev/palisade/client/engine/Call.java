@@ -58,6 +58,9 @@ public abstract class Call {
   /** Whether an attempt was sent whose outcome is unknown. */
   boolean maybeApplied;
 
+  /** Whether the leader takes steps for it that its session does not record. */
+  boolean worksInSteps;
+
   /** Why the latest attempt failed. */
   @Nullable Error lastError;
 
@@ -127,6 +130,9 @@ public abstract class Call {
   final Error note(Result failed) {
     attemptFailed(failed);
     lastError = failed.getError();
+    if (worksInSteps && maybeApplied) { // The error knows nothing of an earlier attempt's steps.
+      lastError = lastError.toBuilder().setOutcome(Error.Outcome.UNKNOWN).build();
+    }
     return lastError;
   }
 

@@ -204,6 +204,7 @@ final class Outbox {
         operation.setOnce(once);
       }
       call.fill(operation);
+      call.worksInSteps = operation.hasCompact();
       operations.addOperations(operation);
       bytes += call.bytes;
     }
