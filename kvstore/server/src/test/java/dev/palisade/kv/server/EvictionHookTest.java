@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.AnnouncedEviction;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.EvictionState;
 import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.StatusRequest;
@@ -132,10 +133,12 @@ class EvictionHookTest {
   @Tag("slow")
   void anEvictionNeedsNoKey() throws Exception {
     try (ServerCluster cluster = recordingCalls(0)) {
+      GrantRequest fence = GrantRequest.newBuilder().setFence("another").build();
+      cluster.atLeader(leader -> cluster.fences(leader).grant(fence));
       ProtectRequest noWrites =
           ProtectRequest.newBuilder()
               .setPrefix(ByteString.copyFromUtf8("palisade/"))
-              .setFence("nobody")
+              .setFence("another")
               .build();
       cluster.atLeader(leader -> cluster.fences(leader).protect(noWrites));
       NodeId evicted = cluster.follower();

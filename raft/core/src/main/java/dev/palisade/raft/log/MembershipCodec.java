@@ -80,7 +80,10 @@ public final class MembershipCodec {
     }
     if (evictions > (level < FeatureLevel.DRAINING ? 0 : Membership.MOST_EVICTIONS)) {
       throw new BadRecordException(
-          "a membership of " + evictions + " evictions at feature level " + level);
+          "a membership of "
+              + evictions
+              + " evictions at feature level "
+              + Math.max(level, FeatureLevel.OLDEST));
     }
     int voters = bytes.getInt(4);
     int outgoing = bytes.getInt(8);
