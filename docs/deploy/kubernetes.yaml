@@ -62,14 +62,16 @@ spec:
       containers:
         - name: palisade
           image: palisade:0.1.0
-          # The pod palisade-0 is node 1, and so on.
+          # The pod palisade-0 has the first id of NODE_IDS, and so on.
           command:
             - /bin/sh
             - -c
             - |
-              node=$((${HOSTNAME##*-} + 1))
+              node=$(set -- $NODE_IDS; shift "${HOSTNAME##*-}"; echo "$1")
               exec /opt/palisade/bin/palisade server --node-id $node --tls /tls/node-$node
           env:
+            # A pod that lost its volume needs a new id; see docs/install.md.
+            - {name: NODE_IDS, value: "1 2 3"}
             - {name: PALISADE_CLUSTER_ID, value: "4711"}
             - {name: PALISADE_DATA, value: /data/node}
             - name: PALISADE_MEMBERS
@@ -102,7 +104,7 @@ spec:
                   - /bin/sh
                   - -c
                   - |
-                    node=$((${HOSTNAME##*-} + 1))
+                    node=$(set -- $NODE_IDS; shift "${HOSTNAME##*-}"; echo "$1")
                     exec /opt/palisade/bin/palisade member transfer --from $node --timeout 5s \
                       --endpoints "$HOSTNAME.palisade:7002" --tls /tls/node-$node
           resources:

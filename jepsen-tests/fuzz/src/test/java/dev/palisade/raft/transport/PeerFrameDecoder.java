@@ -9,12 +9,14 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.Checksums;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.EntryCodec;
 import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.replica.RosterMessage;
 import dev.palisade.raft.replica.StateReport;
 import dev.palisade.raft.replica.TracedEntry;
 import java.nio.ByteBuffer;
@@ -39,6 +41,10 @@ public final class PeerFrameDecoder implements Decoder {
 
   /** Decodes a frame as {@link PeerService} does; the result encodes the message. */
   private static Supplier<PeerFrame> decoded(PeerFrame frame) {
+    if (RosterCodec.isIn(frame)) {
+      RosterMessage message = RosterCodec.decode(frame);
+      return () -> RosterCodec.encode(message);
+    }
     if (frame.hasStateReport()) {
       StateReport report = MessageCodec.report(frame);
       return () -> MessageCodec.encode(report);
@@ -67,7 +73,10 @@ public final class PeerFrameDecoder implements Decoder {
     EntryBatch none = EntryBatch.none(1);
     TraceNotes notes = new TraceNotes();
     notes.add(new TracedEntry(last, "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01"));
+    Roster roster = Roster.EMPTY.with(new NodeId(2), -5, membership);
     return Stream.of(
+            RosterCodec.encode(new RosterMessage.Question()),
+            RosterCodec.encode(new RosterMessage.Known(9, membership.voters(), roster)),
             MessageCodec.encode(new Message.PreVote(4, last), none),
             MessageCodec.encode(new Message.Vote(4, last, true), none),
             MessageCodec.encode(new Message.Append(4, last, entries.ids(), 6), entries),

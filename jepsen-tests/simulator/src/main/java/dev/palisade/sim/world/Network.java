@@ -190,11 +190,16 @@ public final class Network {
    * the same with and without such messages.
    */
   void carryAside(NodeId from, NodeId to, Runnable arrival) {
+    carryAside(from, to, asides, arrival);
+  }
+
+  /** The same with the sender's own draws. */
+  void carryAside(NodeId from, NodeId to, Rng draws, Runnable arrival) {
     Link link = link(from, to);
     boolean isLost =
-        link.cuts > 0 || link.clogs > 0 || asides.chance(weather.loss) || asides.chance(link.loss);
+        link.cuts > 0 || link.clogs > 0 || draws.chance(weather.loss) || draws.chance(link.loss);
     if (!isLost) {
-      long delay = weather.leastDelayNanos + asides.around(weather.meanDelayNanos);
+      long delay = weather.leastDelayNanos + draws.around(weather.meanDelayNanos);
       scheduler.after(delay + link.delayNanos, arrival);
     }
   }

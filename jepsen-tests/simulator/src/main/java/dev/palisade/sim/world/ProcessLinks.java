@@ -45,10 +45,16 @@ final class ProcessLinks implements Transport {
 
   @Override
   public void send(NodeId to, Message message) {
+    if (node.hasLostItsLog()) {
+      throw new Violation(
+          Oracle.EMPTY_START,
+          "%s sends %s to %s, although it has run on another disk"
+              .formatted(node.id(), message, to));
+    }
     EntryIds wanted = message instanceof Message.Append append ? append.entries() : null;
     if (wanted == null || wanted.isEmpty()) {
       promise(to, message);
-      world.carry(node.id(), to, message, EntryBatch.none(1));
+      world.carry(node.id(), process.roster().folder(), to, message, EntryBatch.none(1));
     } else {
       sendEntries(to, (Message.Append) message, wanted);
     }
@@ -82,7 +88,7 @@ final class ProcessLinks implements Transport {
 
   private void carryEntries(NodeId to, Message.Append append, EntryBatch entries) {
     oracles.logs().sent(node.id(), append.base(), entries);
-    world.carry(node.id(), to, append, entries);
+    world.carry(node.id(), process.roster().folder(), to, append, entries);
   }
 
   private void goesOn(CorruptLogException damage) {

@@ -15,6 +15,7 @@ import dev.palisade.raft.replica.FencePolicy.Result;
 import dev.palisade.raft.replica.HealthMonitor;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.SparePolicy;
+import dev.palisade.raft.replica.Transport;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Silences;
 import dev.palisade.sim.oracle.Violation;
@@ -45,7 +46,7 @@ final class ProcessMonitor {
   private final Silences silences;
   private long canaryNanos;
 
-  ProcessMonitor(SimNode node, SimProcess process, ProcessLinks links) {
+  ProcessMonitor(SimNode node, SimProcess process, Transport links) {
     this.node = node;
     this.process = process;
     World world = node.world();

@@ -91,6 +91,16 @@ public final class SimNode {
     return supervisor.featureLevel();
   }
 
+  /** Whether its disk has a record that this node has run. */
+  boolean knows(NodeId other) {
+    return supervisor.roster().has(other);
+  }
+
+  /** Whether it had a log on a disk that was wiped. */
+  boolean hasLostItsLog() {
+    return supervisor.hasLostItsLog();
+  }
+
   /** Whether it has lost nothing. */
   public boolean isSound() {
     return hardware.isSound() && !losses.isQuarantined() && processState() != ProcessState.LOST;

@@ -16,10 +16,12 @@ import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.detect.Verdict;
 import dev.palisade.raft.log.LogDamage;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.replica.HeldTransport;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.ReplicaListener;
 import dev.palisade.raft.replica.ReplicaParts;
 import dev.palisade.raft.replica.StateComparison;
+import dev.palisade.raft.replica.Transport;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;
@@ -40,6 +42,7 @@ final class SimProcess implements ReplicaListener {
   private final Replica<Outcome> replica;
   private final ProcessEdge edge;
   private final @Nullable ProcessMonitor monitor;
+  private final ProcessRoster roster;
   private boolean replicaDue;
   private boolean writerDue;
   private boolean applierDue;
@@ -71,11 +74,17 @@ final class SimProcess implements ReplicaListener {
             node, this, new KvStateMachine(node.hardware().store()), wal.entryIds().lastIndex());
     edge = new ProcessEdge(node, this);
     replica = new Replica<>(parts(seed));
+    roster = new ProcessRoster(node, this, wal, seed);
     edge.serve(replica);
-    monitor =
-        world.settings().detectors() == null
-            ? null
-            : new ProcessMonitor(node, this, new ProcessLinks(node, this, wal));
+    monitor = world.settings().detectors() == null ? null : new ProcessMonitor(node, this, links());
+  }
+
+  private Transport links() {
+    return new HeldTransport(new ProcessLinks(node, this, wal), () -> roster().takesPart());
+  }
+
+  ProcessRoster roster() {
+    return roster;
   }
 
   private ReplicaParts<Outcome> parts(long seed) {
@@ -90,7 +99,7 @@ final class SimProcess implements ReplicaListener {
         settings.snapshots(),
         settings.compareEveryNanos(),
         node.featureLevel(),
-        new ProcessLinks(node, this, wal),
+        links(),
         node.hardware().clock(),
         new Replica.Signals(
             this::wakeReplica, this::wakeWriter, this::wakeApplier, this::wakeSnapshotter),
@@ -105,6 +114,7 @@ final class SimProcess implements ReplicaListener {
     clockSuspect = replica.clock().aheadMillis() > world.settings().maxClockOffsetMillis();
     world.oracles().trueTime().starts(node.id());
     replica.start();
+    roster.wake();
     edge.start();
     setTimer();
     if (monitor != null) {
@@ -113,6 +123,7 @@ final class SimProcess implements ReplicaListener {
   }
 
   void hears(NodeId from, Beat beat) {
+    roster.received(from, beat);
     if (monitor != null) {
       monitor.received(from, beat);
     }

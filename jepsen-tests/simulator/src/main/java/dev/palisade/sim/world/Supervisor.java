@@ -3,12 +3,14 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.state.StateDamagedException;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.log.CorruptLogException;
 import dev.palisade.raft.log.LogFailedException;
 import dev.palisade.raft.log.LogIdentity;
 import dev.palisade.raft.log.LogMissingException;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
+import dev.palisade.raft.replica.IdHasRunException;
 import dev.palisade.raft.replica.StateDivergedException;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -30,6 +32,14 @@ final class Supervisor {
   private @Nullable SimProcess process;
   private ProcessState state = ProcessState.DOWN;
   private boolean hasLog;
+
+  private boolean hasLostItsLog;
+
+  /** The durable records of the last process. */
+  private Roster lastRoster = Roster.EMPTY;
+
+  /** Whether the disk was wiped, and only the peers keep the node from running on it. */
+  private boolean reliesOnPeers;
 
   /** The highest feature level that the program of the node supports. */
   private int featureLevel;
@@ -58,6 +68,15 @@ final class Supervisor {
     return state;
   }
 
+  boolean hasLostItsLog() {
+    return hasLostItsLog;
+  }
+
+  /** The nodes that have run, according to the disk. */
+  Roster roster() {
+    return process == null ? lastRoster : process.roster().roster();
+  }
+
   /** Starts the process unless it runs or never may run again. */
   void start() {
     if (state != ProcessState.DOWN) {
@@ -76,6 +95,8 @@ final class Supervisor {
     } catch (LogMissingException e) {
       note("is lost: its log is gone");
       state = ProcessState.LOST;
+    } catch (IdHasRunException e) {
+      refused(e);
     } catch (IOException e) {
       note("cannot start: " + e.getMessage());
       end();
@@ -95,16 +116,19 @@ final class Supervisor {
             settings.segmentBytes(),
             settings.tailCacheBytes(),
             rng.next());
-    Wal wal = Wal.open(hardware.disk(), hasLog ? options.forExistingLog() : options);
+    Wal wal =
+        Wal.open(hardware.disk(), hasLog && !reliesOnPeers ? options.forExistingLog() : options);
     hasLog = true;
     return wal;
   }
 
   private void startOver(Wal wal) throws IOException {
-    world
-        .oracles()
-        .logs()
-        .restarted(node.id(), wal.hardState(), wal.base(), wal.entryIds(), wal.lostUpTo());
+    if (!reliesOnPeers) {
+      world
+          .oracles()
+          .logs()
+          .restarted(node.id(), wal.hardState(), wal.base(), wal.entryIds(), wal.lostUpTo());
+    }
     SimProcess started = new SimProcess(node, wal, rng.next());
     state = ProcessState.UP;
     process = started;
@@ -131,8 +155,16 @@ final class Supervisor {
     }
   }
 
-  /** Ends the process if its program is old; it restarts later with the newest one. */
+  /**
+   * Ends the process if its program is old; it restarts later with the newest one. Not while its
+   * log has never had an entry: the newest program could take the folder for a wiped one.
+   */
   boolean upgrade() {
+    EntryId last =
+        process == null ? world.oracles().logs().lastDurable(node.id()) : process.lastDurable();
+    if (hasLog && last.index() == 0) {
+      return false;
+    }
     boolean isOld = featureLevel < FeatureLevel.newest();
     featureLevel = FeatureLevel.newest();
     if (isOld) {
@@ -148,11 +180,33 @@ final class Supervisor {
     hardware.losePower();
   }
 
-  /** Replaces the disk by an empty one. */
+  /**
+   * Replaces the disk by an empty one. If all others know that this node has run, it mostly
+   * restarts with the default settings. Otherwise it could reach a majority that cannot know, so
+   * its settings expect a log.
+   */
   void wipe() {
     note("is wiped");
     end();
     hardware.wipe();
+    lastRoster = Roster.EMPTY;
+    hasLostItsLog = hasLog;
+    reliesOnPeers =
+        Rng.of(world.seed(), "default settings").chance(0.75)
+            && featureLevel > FeatureLevel.OLDEST
+            && !world.membership().isOnlyVoter(node.id())
+            && world.tried().stream().allMatch(other -> other == node || other.knows(node.id()));
+  }
+
+  /** A peer told the process that its id has run. */
+  private void refused(IdHasRunException e) {
+    if (!hasLostItsLog) {
+      throw new Violation(
+          Oracle.EMPTY_START, node.id() + " is refused on its only disk: " + e.getMessage());
+    }
+    note("is lost: its peers know that it has run");
+    end();
+    state = ProcessState.LOST;
   }
 
   /** Runs a turn of the process. An exception ends the process, or the run if it is a violation. */
@@ -169,6 +223,8 @@ final class Supervisor {
       world.restartLater(node);
     } catch (IOException e) {
       failed(of, e);
+    } catch (IdHasRunException e) {
+      refused(e);
     } catch (StateDamagedException e) {
       quarantine(e.getMessage());
     } catch (Violation e) {
@@ -225,6 +281,7 @@ final class Supervisor {
     if (ended != null) {
       EntryId last = ended.lastDurable();
       world.oracles().logs().stopped(node.id(), last);
+      lastRoster = ended.roster().roster();
       process = null;
       ended.edge().processEnded();
     }

@@ -272,7 +272,7 @@ public final class World {
     network.carryAside(from, to, () -> node(to).deliver(() -> arrival.accept(node(to))));
   }
 
-  void carry(NodeId from, NodeId to, Message message, EntryBatch entries) {
+  void carry(NodeId from, long folder, NodeId to, Message message, EntryBatch entries) {
     boolean isHeartbeat =
         message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply;
     if (!isHeartbeat && (node(from).stalls().isHollow() || node(to).stalls().isHollow())) {
@@ -295,6 +295,9 @@ public final class World {
             node(to)
                 .deliver(
                     () -> {
+                      if (!receiver.roster().admits(from, folder, message)) {
+                        return;
+                      }
                       receiver.replica().receive(from, message, entries);
                       receiver.received(from);
                       if (causality != null && stamp != null) {

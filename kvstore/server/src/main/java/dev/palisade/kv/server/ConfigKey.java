@@ -141,8 +141,8 @@ public enum ConfigKey {
   EXPECT_LOG(
       "expect-log",
       "false",
-      "set to true once this node has run: it then refuses to start if its log is missing, because"
-          + " it could vote twice; true or false"),
+      "true on a node that has run: it then refuses to start if its log is missing, also when no"
+          + " other node can tell it that it has run; true or false"),
   TLS(
       "tls",
       "",

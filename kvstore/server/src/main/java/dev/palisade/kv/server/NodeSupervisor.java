@@ -8,6 +8,7 @@ import dev.palisade.kv.state.StoreException;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.log.LoggedMembership;
 import dev.palisade.raft.replica.ForeignLogException;
+import dev.palisade.raft.replica.IdHasRunException;
 import dev.palisade.raft.replica.NewerFeatureLevelException;
 import dev.palisade.raft.runtime.Halt;
 import dev.palisade.raft.runtime.ReadOnlyDisk;
@@ -114,6 +115,8 @@ public final class NodeSupervisor {
         return;
       } catch (NewerFeatureLevelException | ForeignLogException e) {
         throw new NodeFailedException(String.valueOf(e.getMessage()), e);
+      } catch (IdHasRunException e) {
+        throw refusal(e);
       } catch (StoreException | IOException e) {
         Damage found = Damage.of(e);
         if (found == null || !found.isOfState()) {
@@ -202,9 +205,14 @@ public final class NodeSupervisor {
       }
     }
     server.removed().thenRun(() -> ended.complete(End.REMOVED));
+    server.refused().thenAccept(e -> ended.completeExceptionally(refusal(e)));
     server
         .damaged()
         .thenAccept(damage -> Thread.ofPlatform().name("repair").start(() -> repair(damage)));
+  }
+
+  private NodeFailedException refusal(IdHasRunException e) {
+    return new NodeFailedException("cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
   }
 
   /** Restarts the node; a failure ends it. */

@@ -14,6 +14,7 @@ import dev.palisade.kv.state.StoreException;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.replica.IdHasRunException;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.EventLoops;
 import dev.palisade.raft.runtime.Halt;
@@ -83,6 +84,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final EvictionHook evictions;
   private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
   private final CompletableFuture<Damage> damaged = new CompletableFuture<>();
+  private final CompletableFuture<IdHasRunException> refused = new CompletableFuture<>();
   private boolean closed;
 
   private PalisadeServer(
@@ -222,8 +224,20 @@ public final class PalisadeServer implements AutoCloseable {
     return damaged;
   }
 
-  /** Damage ends this node cleanly; every other failure ends the process. */
+  /**
+   * Completes when this node has learned that its id has run on another folder. It then takes no
+   * part in its cluster; close it.
+   */
+  public CompletableFuture<IdHasRunException> refused() {
+    return refused;
+  }
+
+  /** Damage and a used id end this node cleanly; every other failure ends the process. */
   private void halted(String actor, Throwable cause) {
+    if (cause instanceof IdHasRunException hasRun) {
+      refused.complete(hasRun);
+      return;
+    }
     Damage damage = Damage.of(cause);
     if (damage == null) {
       halt.halt(actor, cause);

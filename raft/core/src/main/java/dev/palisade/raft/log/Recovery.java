@@ -79,7 +79,8 @@ final class Recovery {
   private Recovered run() throws IOException {
     openSegments();
     if (segments.list().isEmpty()) {
-      if (options.whenEmpty() == WalOptions.WhenEmpty.REFUSE) {
+      boolean hasRun = RosterFile.read(disk).roster().has(options.identity().node());
+      if (hasRun || options.whenEmpty() == WalOptions.WhenEmpty.REFUSE) {
         throw new LogMissingException(
             "the log of "
                 + options.identity()

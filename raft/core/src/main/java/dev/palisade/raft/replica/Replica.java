@@ -45,6 +45,7 @@ public final class Replica<R> {
   private final Snapshotter snapshotter;
   private final CoreDriver<R> driver;
   private final NodeId self;
+  private final Transport transport;
 
   /**
    * Creates a replica from its log, its state machine and its snapshots.
@@ -54,6 +55,7 @@ public final class Replica<R> {
    */
   public Replica(ReplicaParts<R> parts) throws IOException {
     self = parts.config().self();
+    transport = parts.transport();
     Wal wal = parts.wal();
     StateMachine<R> stateMachine = parts.stateMachine();
     Signals signals = parts.signals();
@@ -183,12 +185,15 @@ public final class Replica<R> {
 
   /**
    * Runs the read on the state that this replica has applied, in any role. It refuses the read
-   * while it lacks data that it had before its disk was damaged. A read as of a timestamp waits
-   * until an entry with this or a later timestamp is applied here; nobody creates one for it.
+   * while it lacks data that it had before its disk was damaged, and while it may not take part. A
+   * read as of a timestamp waits until an entry with this or a later timestamp is applied here;
+   * nobody creates one for it.
    */
   public void readLocal(PendingRead read) {
     if (isRepairing()) {
       read.refused(Refusal.REPAIRING);
+    } else if (transport.isHeld()) {
+      read.refused(Refusal.REPAIRING); // Its empty state may stand in for a lost one.
     } else if (isWithinClockBound(read)) {
       applier.readLocal(read);
     }

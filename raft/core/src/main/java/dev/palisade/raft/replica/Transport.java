@@ -33,6 +33,11 @@ public interface Transport {
   /** Sends a part of a snapshot; dropped if the link cannot send it. */
   default void answer(NodeId to, SnapshotMessage.Answer answer) {}
 
+  /** Whether this node may not take part in its cluster, so that its messages are dropped. */
+  default boolean isHeld() {
+    return false;
+  }
+
   /** The connections to a peer that have failed since the start. */
   default LinkErrors errors(NodeId to) {
     return LinkErrors.NONE;

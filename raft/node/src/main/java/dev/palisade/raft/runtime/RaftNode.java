@@ -12,17 +12,22 @@ import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.LogIdentity;
+import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.replica.HealthMonitor;
+import dev.palisade.raft.replica.HeldTransport;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.ReplicaListener;
 import dev.palisade.raft.replica.ReplicaParts;
+import dev.palisade.raft.replica.RosterKeeper;
+import dev.palisade.raft.replica.RosterMessage;
 import dev.palisade.raft.replica.SnapshotMessage;
 import dev.palisade.raft.replica.SnapshotOptions;
 import dev.palisade.raft.replica.SnapshotStore;
 import dev.palisade.raft.replica.StateReport;
 import dev.palisade.raft.replica.TracedEntry;
+import dev.palisade.raft.replica.Transport;
 import dev.palisade.raft.transport.GrpcTransport;
 import dev.palisade.raft.transport.PeerFigures;
 import dev.palisade.raft.transport.PeerListener;
@@ -44,6 +49,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One node of a cluster: a replica with its log on disk, its links to the peers, and a thread for
@@ -52,6 +59,8 @@ import java.util.stream.Stream;
  * @param <R> the state machine's result
  */
 public final class RaftNode<R> implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+
   private static final int NETWORK_THREADS = 1;
 
   /** A peer has one stream on a connection, or a few requests about a snapshot. */
@@ -115,6 +124,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final ActorThread snapshotThread;
   private final ActorThread monitorThread;
   private final HealthMonitor monitor;
+  private final RosterKeeper roster;
   private final Server server;
 
   private boolean closed;
@@ -123,20 +133,8 @@ public final class RaftNode<R> implements AutoCloseable {
     this.config = config;
     disk = storage.disk();
     wal = storage.wal();
-    Map<NodeId, InetSocketAddress> peers = new TreeMap<>(config.peerAddresses());
-    peers.remove(config.self());
-    InetSocketAddress own = config.ownAddress();
-    transport =
-        new GrpcTransport(
-            new GrpcTransport.Addresses(
-                config.clusterId(),
-                config.self(),
-                FeatureLevel.newest(),
-                own.getHostString() + ":" + own.getPort(),
-                peers),
-            wal,
-            eventLoops,
-            config.security());
+    transport = new GrpcTransport(addressesOf(config), wal, eventLoops, config.security());
+    Transport held = new HeldTransport(transport, this::takesPart);
     wal.onDamage(damage -> parts.halt().halt("log", damage));
     addresses = new PeerAddresses(config.self(), config.peerAddresses());
     replicaThread = new ActorThread("replica", parts.halt());
@@ -159,7 +157,7 @@ public final class RaftNode<R> implements AutoCloseable {
                 parts.snapshotOptions(),
                 config.compareEveryNanos(),
                 FeatureLevel.newest(),
-                transport,
+                held,
                 new SystemTime(),
                 new Replica.Signals(
                     replicaThread::signal,
@@ -171,9 +169,36 @@ public final class RaftNode<R> implements AutoCloseable {
                 RANDOM.nextLong()));
     monitor =
         new HealthMonitor(
-            replica, transport, new SystemTime(), listener, config.detectors(), RANDOM.nextLong());
+            replica, held, new SystemTime(), listener, config.detectors(), RANDOM.nextLong());
+    roster = openRoster(listener);
+    transport.folder(roster.folder());
     reach(replica.membership());
     server = buildServer();
+  }
+
+  private static GrpcTransport.Addresses addressesOf(NodeConfig config) {
+    Map<NodeId, InetSocketAddress> peers = new TreeMap<>(config.peerAddresses());
+    peers.remove(config.self());
+    InetSocketAddress own = config.ownAddress();
+    return new GrpcTransport.Addresses(
+        config.clusterId(),
+        config.self(),
+        FeatureLevel.newest(),
+        own.getHostString() + ":" + own.getPort(),
+        peers);
+  }
+
+  private RosterKeeper openRoster(ReplicaListener listener) throws IOException {
+    RosterKeeper.Ports ports =
+        new RosterKeeper.Ports(
+            replica::membership, transport::send, new SystemTime(), logThread::signal, listener);
+    return new RosterKeeper(
+        config.self(), wal.hardState(), RosterFile.open(disk), RANDOM.nextLong(), ports);
+  }
+
+  /** Whether this node votes and acknowledges; one with an empty folder asks its peers first. */
+  public boolean takesPart() {
+    return roster.takesPart();
   }
 
   private void reach(Membership membership) {
@@ -185,6 +210,7 @@ public final class RaftNode<R> implements AutoCloseable {
    *
    * @throws dev.palisade.raft.log.CorruptLogException if the log is damaged
    * @throws dev.palisade.raft.log.LogIdentityException if the log belongs to another node
+   * @throws dev.palisade.raft.replica.IdHasRunException if the peers refused this folder before
    * @throws IOException if the disk or the port cannot be used
    */
   public static <R> RaftNode<R> start(NodeConfig config, Parts<R> parts) throws IOException {
@@ -293,14 +319,24 @@ public final class RaftNode<R> implements AutoCloseable {
   }
 
   private void run() throws IOException {
+    if (!takesPart()) {
+      LOG.info(
+          "the data folder is empty; asking the other nodes whether {} has run", config.self());
+    }
     server.start();
-    logThread.start(replica.logWriter()::runOnce, ActorThread.Deadline.NEVER);
+    logThread.start(this::writeToDisk, roster::nextDeadlineNanos);
     applyThread.start(replica.applier()::runOnce, replica.applier()::nextDeadlineNanos);
     snapshotThread.start(replica.snapshotter()::runOnce, replica.snapshotter()::nextDeadlineNanos);
     replica.start();
     transport.connect();
     replicaThread.start(replica::runOnce, replica::nextDeadlineNanos);
     monitorThread.start(monitor::runOnce, monitor::nextDeadlineNanos);
+  }
+
+  /** The roster is in the log's directory, and changes rarely: one thread writes both. */
+  private boolean writeToDisk() {
+    boolean wroteLog = replica.logWriter().runOnce();
+    return roster.runOnce() || wroteLog;
   }
 
   private Server buildServer() {
@@ -320,6 +356,16 @@ public final class RaftNode<R> implements AutoCloseable {
 
   /** Passes messages of peers to the replica and its snapshotter. */
   private final class Inbound implements PeerListener {
+    @Override
+    public boolean admits(NodeId from, long folder, Message message) {
+      return roster.admits(from, folder, message);
+    }
+
+    @Override
+    public void received(NodeId from, long folder, RosterMessage message) {
+      roster.received(from, folder, message);
+    }
+
     @Override
     public void received(NodeId from, Message message, EntryBatch entries) {
       replica.receive(from, message, entries);
@@ -345,6 +391,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     @Override
     public void received(NodeId from, Beat beat) {
+      roster.received(from, beat);
       monitor.received(from, beat);
     }
 

@@ -2,10 +2,12 @@ package dev.palisade.raft.transport;
 
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.replica.RosterMessage;
 import dev.palisade.raft.replica.SnapshotMessage;
 import dev.palisade.raft.replica.StateReport;
 import dev.palisade.raft.replica.TracedEntry;
@@ -69,6 +71,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   private final PeerChannels channels;
   private final LinkIdentity identity;
+  private volatile long folder = Roster.UNKNOWN_FOLDER;
   private final NonMemberAddresses strangers = new NonMemberAddresses();
   private final PeerLink.Shared shared;
   private final InboundStreams inbound = new InboundStreams(this::isWanted);
@@ -102,10 +105,19 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     channels = new PeerChannels(security, eventLoops);
     identity =
         new LinkIdentity(
-            addresses.clusterId(), addresses.self(), addresses.own(), addresses.featureLevel());
+            addresses.clusterId(),
+            addresses.self(),
+            addresses.own(),
+            addresses.featureLevel(),
+            () -> folder);
     shared = new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect);
     wanted = new TreeSet<>(addresses.peers().keySet());
     addresses.peers().forEach(this::open);
+  }
+
+  /** Sets the id of this node's data folder; call it before the first connection. */
+  public void folder(long id) {
+    folder = id;
   }
 
   /**
@@ -302,6 +314,14 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     PeerLinks peer = peers.get(to);
     if (peer != null) {
       peer.heartbeat().send(BeatCodec.encode(beat));
+    }
+  }
+
+  /** Sends a message about rosters; dropped if the link cannot send it, or the peer keeps none. */
+  public void send(NodeId to, RosterMessage message) {
+    PeerLinks peer = linked(to);
+    if (peer != null) {
+      peer.heartbeat().send(message);
     }
   }
 

@@ -3,6 +3,8 @@ package dev.palisade.raft.transport;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address where this node listens for its peers, host:port
  * @param featureLevel the highest level that this program supports
+ * @param folder the id of this node's data folder
  */
-record LinkIdentity(long clusterId, NodeId self, String address, int featureLevel) {
+record LinkIdentity(
+    long clusterId, NodeId self, String address, int featureLevel, LongSupplier folder) {
   /** Version of the peer protocol; it rises with each incompatible change. */
   private static final int PROTOCOL = 1;
+
+  /** For a node that keeps no roster. */
+  LinkIdentity(long clusterId, NodeId self, String address, int featureLevel) {
+    this(clusterId, self, address, featureLevel, () -> Roster.UNKNOWN_FOLDER);
+  }
 
   PeerFrame helloTo(int peer) {
     return PeerFrame.newBuilder().setHello(greeting(peer)).build();
@@ -27,6 +36,7 @@ record LinkIdentity(long clusterId, NodeId self, String address, int featureLeve
         .setTo(peer)
         .setAddress(address)
         .setFeatureLevel(featureLevel)
+        .setFolder(folder.getAsLong())
         .build();
   }
 

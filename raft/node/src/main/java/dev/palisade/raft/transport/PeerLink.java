@@ -4,11 +4,13 @@ import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.LinkErrors.Cause;
 import dev.palisade.raft.log.EntryBatch;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.replica.RosterMessage;
 import dev.palisade.raft.replica.TracedEntry;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -78,6 +80,9 @@ final class PeerLink {
 
   /** The latest stream, with or without a greeting; events of older ones are ignored. */
   private @Nullable Stream current;
+
+  /** Whether the peer on the open stream knows the frames about rosters. */
+  private boolean keepsRoster;
 
   private boolean readingDisk;
   private boolean closed;
@@ -173,6 +178,13 @@ final class PeerLink {
   synchronized void trace(TracedEntry entry) {
     if (open != null) {
       notes.add(entry);
+    }
+  }
+
+  /** A peer that keeps no roster would close the stream at this frame, so it gets none. */
+  synchronized void send(RosterMessage message) {
+    if (keepsRoster) {
+      send(RosterCodec.encode(message));
     }
   }
 
@@ -296,6 +308,7 @@ final class PeerLink {
       return;
     }
     open = stream.requests;
+    keepsRoster = first.getHello().getFolder() != Roster.UNKNOWN_FOLDER;
     changedNanos = System.nanoTime();
     attempts.succeeded();
     if (kind == Kind.REPLICATE) {

@@ -4,12 +4,21 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.log.EntryBatch;
+import dev.palisade.raft.replica.RosterMessage;
 import dev.palisade.raft.replica.SnapshotMessage;
 import dev.palisade.raft.replica.StateReport;
 import dev.palisade.raft.replica.TracedEntry;
 
 /** Receives the messages of peers. Called on network threads; must not block. */
 public interface PeerListener {
+  /** Whether to pass on this message of a peer that runs on this folder. */
+  default boolean admits(NodeId from, long folder, Message message) {
+    return true;
+  }
+
+  /** A message about rosters arrived from a peer that runs on this folder. */
+  default void received(NodeId from, long folder, RosterMessage message) {}
+
   /**
    * A message arrived.
    *

@@ -124,6 +124,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
   private final class Incoming implements StreamObserver<PeerFrame> {
     private final StreamObserver<PeerFrame> answers;
     private @Nullable NodeId from;
+    private long folder;
     private volatile boolean closed;
 
     /** Ends the stream from another thread, to make room. */
@@ -155,6 +156,10 @@ final class PeerService extends PeerGrpc.PeerImplBase {
           listener.received(peer, BeatCodec.decode(frame.getBeat()));
           return;
         }
+        if (RosterCodec.isIn(frame)) {
+          listener.received(peer, folder, RosterCodec.decode(frame));
+          return;
+        }
         if (frame.hasStateReport()) {
           listener.received(peer, MessageCodec.report(frame));
           return;
@@ -170,7 +175,9 @@ final class PeerService extends PeerGrpc.PeerImplBase {
         return;
       }
       door.heard().accept(peer, inbound.message());
-      listener.received(peer, inbound.message(), inbound.entries());
+      if (listener.admits(peer, folder, inbound.message())) {
+        listener.received(peer, inbound.message(), inbound.entries());
+      }
     }
 
     @Override
@@ -199,6 +206,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       }
       NodeId peer = new NodeId(first.getHello().getFrom());
       from = peer;
+      folder = first.getHello().getFolder();
       // The other node may know a membership change that this one does not know yet, or the other
       // way round.
       door.newcomers().greeted(peer, first.getHello().getAddress());

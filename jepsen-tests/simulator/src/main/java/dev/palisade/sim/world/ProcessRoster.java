@@ -1,0 +1,127 @@
+package dev.palisade.sim.world;
+
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
+import dev.palisade.raft.core.Message;
+import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.log.RosterFile;
+import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.replica.RosterKeeper;
+import dev.palisade.raft.replica.RosterMessage;
+import dev.palisade.sim.oracle.Oracle;
+import dev.palisade.sim.oracle.Violation;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the production roster keeper of a process. An old program has none. Its draws are separate
+ * from all others. Not thread-safe.
+ */
+final class ProcessRoster {
+  private static final long TURN_NANOS = 100_000;
+
+  private final SimNode node;
+  private final SimProcess process;
+  private final World world;
+  private final Rng rng;
+  private final Alarm alarm;
+  private final @Nullable RosterKeeper keeper;
+  private boolean isDue;
+
+  ProcessRoster(SimNode node, SimProcess process, Wal wal, long seed) throws IOException {
+    this.node = node;
+    this.process = process;
+    world = node.world();
+    rng = Rng.of(seed, "roster");
+    alarm = new Alarm(node, process, this::wake);
+    RosterKeeper.Ports ports =
+        new RosterKeeper.Ports(
+            process.replica()::membership,
+            this::send,
+            node.hardware().clock(),
+            this::wake,
+            process);
+    keeper =
+        node.featureLevel() == FeatureLevel.OLDEST
+            ? null
+            : new RosterKeeper(
+                node.id(),
+                wal.hardState(),
+                RosterFile.open(node.hardware().disk()),
+                rng.next(),
+                ports);
+  }
+
+  long folder() {
+    return keeper == null ? Roster.UNKNOWN_FOLDER : keeper.folder();
+  }
+
+  /** The durable records. */
+  Roster roster() {
+    return keeper == null ? Roster.EMPTY : keeper.roster();
+  }
+
+  boolean takesPart() {
+    return keeper == null || keeper.takesPart();
+  }
+
+  /** Whether the replica may take this message. */
+  boolean admits(NodeId from, long folder, Message message) {
+    if (keeper == null) {
+      return true;
+    }
+    boolean isAdmitted = keeper.admits(from, folder, message);
+    if (isAdmitted && !roster().has(from) && process.replica().membership().isMember(from)) {
+      throw new Violation(
+          Oracle.EMPTY_START,
+          "%s takes %s of %s, but has no durable record that it has run"
+              .formatted(node.id(), message, from));
+    }
+    return isAdmitted;
+  }
+
+  void received(NodeId from, Beat beat) {
+    if (keeper != null) {
+      keeper.received(from, beat);
+    }
+  }
+
+  /** Gives the keeper a turn soon. */
+  void wake() {
+    if (keeper != null && !isDue) {
+      isDue = true;
+      node.run(process, TURN_NANOS + node.hardware().slowDiskNanos(), () -> turn(keeper));
+    }
+  }
+
+  private void turn(RosterKeeper running) {
+    long stalledNanos = node.hardware().stalledNanos();
+    if (stalledNanos > 0) {
+      node.run(process, Math.min(stalledNanos, Stalls.LOOK_AGAIN_NANOS), () -> turn(running));
+      return;
+    }
+    isDue = false;
+    running.runOnce();
+    alarm.ringAt(running.nextDeadlineNanos());
+  }
+
+  private void send(NodeId to, RosterMessage message) {
+    SimNode receiver = world.node(to);
+    long folder = folder();
+    world
+        .network()
+        .carryAside(
+            node.id(),
+            to,
+            rng,
+            () -> receiver.deliver(() -> arrive(receiver.process(), folder, message)));
+  }
+
+  private void arrive(@Nullable SimProcess receiver, long folder, RosterMessage message) {
+    RosterKeeper other = receiver == null ? null : receiver.roster().keeper;
+    if (other != null) {
+      other.received(node.id(), folder, message);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.palisade.raft.transport;
+
+import dev.palisade.proto.raft.KnownNodes;
+import dev.palisade.proto.raft.PeerFrame;
+import dev.palisade.proto.raft.RosterQuestion;
+import dev.palisade.proto.raft.RosterRecord;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
+import dev.palisade.raft.replica.RosterMessage;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Converts the messages about rosters to frames and back. */
+final class RosterCodec {
+  private RosterCodec() {}
+
+  /** Whether the frame has such a message. */
+  static boolean isIn(PeerFrame frame) {
+    return frame.hasRosterQuestion() || frame.hasKnownNodes();
+  }
+
+  static PeerFrame encode(RosterMessage message) {
+    PeerFrame.Builder frame = PeerFrame.newBuilder();
+    switch (message) {
+      case RosterMessage.Question() -> frame.setRosterQuestion(RosterQuestion.getDefaultInstance());
+      case RosterMessage.Known(var askedBy, var voters, var roster) -> {
+        KnownNodes.Builder known = frame.getKnownNodesBuilder().setAskedBy(askedBy);
+        voters.forEach(voter -> known.addVoters(voter.value()));
+        roster
+            .folders()
+            .forEach(
+                (node, folder) ->
+                    known.addRecordsBuilder().setNode(node.value()).setFolder(folder));
+      }
+    }
+    return frame.build();
+  }
+
+  /**
+   * The message of a frame that has one.
+   *
+   * @throws IllegalArgumentException if the frame is invalid
+   */
+  static RosterMessage decode(PeerFrame frame) {
+    if (frame.hasRosterQuestion()) {
+      return new RosterMessage.Question();
+    }
+    KnownNodes known = frame.getKnownNodes();
+    if (known.getVotersCount() > Membership.MOST_MEMBERS) {
+      throw new IllegalArgumentException(
+          "%d voters exceed %d".formatted(known.getVotersCount(), Membership.MOST_MEMBERS));
+    }
+    List<NodeId> voters = known.getVotersList().stream().distinct().map(NodeId::new).toList();
+    TreeMap<NodeId, Long> folders = new TreeMap<>();
+    for (RosterRecord each : known.getRecordsList()) {
+      folders.put(new NodeId(each.getNode()), each.getFolder());
+    }
+    return new RosterMessage.Known(known.getAskedBy(), voters, new Roster(folders));
+  }
+}
