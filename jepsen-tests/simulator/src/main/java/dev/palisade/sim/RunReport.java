@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseNanos how long all leases of clients have lived, in total
  * @param zombies holders of locks that wrote after their lease had expired, and were refused
  * @param faults by kind, in the order of their declaration
+ * @param limitsReached how often each limit was reached; only for ordinary life
  */
 public record RunReport(
     long seed,
@@ -45,7 +46,8 @@ public record RunReport(
     long applied,
     long leaseNanos,
     long zombies,
-    Map<Fault.Kind, Integer> faults) {
+    Map<Fault.Kind, Integer> faults,
+    Map<String, Long> limitsReached) {
   /**
    * What an oracle found.
    *

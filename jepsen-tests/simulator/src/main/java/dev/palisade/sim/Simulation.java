@@ -25,6 +25,7 @@ import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -132,6 +133,9 @@ public final class Simulation {
     if (profile == Profile.STORM) {
       return StormReport.of(seed, listener);
     }
+    if (profile == Profile.ORDINARY_LIFE) {
+      return new LifeRun(seed, plan, listener).run();
+    }
     return new Simulation(seed, profile, plan, listener).run();
   }
 
@@ -166,7 +170,8 @@ public final class Simulation {
         world.oracles().applied().lastIndex(),
         world.oracles().holders().leaseNanos(),
         world.oracles().holders().zombies(),
-        chaos.injected());
+        chaos.injected(),
+        Map.of());
   }
 
   private void live() {

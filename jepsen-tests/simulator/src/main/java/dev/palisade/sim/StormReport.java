@@ -47,6 +47,7 @@ final class StormReport {
         world.oracles().applied().lastIndex(),
         0,
         0,
+        Map.of(),
         Map.of());
   }
 }

@@ -15,6 +15,7 @@ public final class Totals {
   private long leaders;
   private long operations;
   private final TreeMap<String, Long> operationKinds = new TreeMap<>();
+  private final TreeMap<String, Long> limitsReached = new TreeMap<>();
   private long unknown;
   private long snapshotsTaken;
   private long snapshotsInstalled;
@@ -35,6 +36,7 @@ public final class Totals {
     leaders += run.leaders();
     operations += run.operations();
     run.operationKinds().forEach((kind, count) -> operationKinds.merge(kind, count, Long::sum));
+    run.limitsReached().forEach((limit, count) -> limitsReached.merge(limit, count, Long::sum));
     unknown += run.unknown();
     snapshotsTaken += run.snapshotsTaken();
     snapshotsInstalled += run.snapshotsInstalled();
@@ -78,6 +80,11 @@ public final class Totals {
   /** Client operations by kind. */
   public synchronized SortedMap<String, Long> operationKinds() {
     return new TreeMap<>(operationKinds);
+  }
+
+  /** How often each limit was reached; only for ordinary life. */
+  public synchronized SortedMap<String, Long> limitsReached() {
+    return new TreeMap<>(limitsReached);
   }
 
   /** Client operations that ended with an unknown outcome. */

@@ -12,6 +12,7 @@ import dev.palisade.sim.oracle.Oracle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The results of a campaign, as text and as JSON. */
@@ -56,7 +57,10 @@ final class CampaignPrinter {
         totals.simulatedSeconds() / seconds / jobs);
     line(text, "events", "%,d", totals.events());
     line(text, "operations", "%,d, of these %,d unknown", totals.operations(), totals.unknown());
-    line(text, "  of these", "%s", kinds(totals));
+    line(text, "  of these", "%s", counts(totals.operationKinds()));
+    if (!totals.limitsReached().isEmpty()) {
+      line(text, "limits reached", "%s", counts(totals.limitsReached()));
+    }
     line(text, "entries", "%,d applied", totals.applied());
     line(text, "leaders", "%,d", totals.leaders());
     line(
@@ -88,8 +92,8 @@ final class CampaignPrinter {
     return text.toString();
   }
 
-  private static String kinds(Totals totals) {
-    return totals.operationKinds().entrySet().stream()
+  private static String counts(Map<String, Long> byName) {
+    return byName.entrySet().stream()
         .map(each -> String.format(Locale.ROOT, "%s %,d", each.getKey(), each.getValue()))
         .collect(Collectors.joining(", "));
   }
@@ -138,7 +142,7 @@ final class CampaignPrinter {
         failure.atNanos() / 1e9,
         failure.message(),
         Oracle.valueOf(failure.oracle()).sentence(),
-        profile.name().toLowerCase(Locale.ROOT),
+        profile,
         run.seed());
   }
 
@@ -152,6 +156,10 @@ final class CampaignPrinter {
     totals
         .operationKinds()
         .forEach((kind, count) -> operationKinds.put(kind.replace(' ', '_'), count));
+    Json limitsReached = Json.object();
+    totals
+        .limitsReached()
+        .forEach((limit, count) -> limitsReached.put(limit.replace(' ', '_'), count));
     List<Object> failures = new ArrayList<>();
     campaign.failures().forEach(failed -> failures.add(json(failed)));
     return Json.object()
@@ -166,6 +174,7 @@ final class CampaignPrinter {
         .put("events", totals.events())
         .put("operations", totals.operations())
         .put("operationKinds", operationKinds)
+        .put("limitsReached", limitsReached)
         .put("unknown", totals.unknown())
         .put("entries", totals.applied())
         .put("leaders", totals.leaders())

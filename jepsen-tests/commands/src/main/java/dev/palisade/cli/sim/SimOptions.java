@@ -2,7 +2,6 @@ package dev.palisade.cli.sim;
 
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.mutant.Mutant;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
@@ -21,7 +20,8 @@ final class SimOptions {
               + " partially), storm (more load than the cluster can handle) or everything. Or what"
               + " clients do during the faults: watches (they watch changes), leases (they take"
               + " leases and locks), holders (they keep leases on machines that pause and sleep),"
-              + " applications (they use the Java client's locks and elections on such machines) or"
+              + " applications (they use the Java client's locks and elections on such machines),"
+              + " ordinary-life (they come, idle and vanish, and pass small limits many times) or"
               + " endurance (they keep thousands of leases for about an hour) (default:"
               + " ${DEFAULT-VALUE}).")
   private Profile profile = Profile.EVERYTHING;
@@ -75,7 +75,7 @@ final class SimOptions {
     @Override
     public Profile convert(String name) {
       try {
-        return Profile.valueOf(name.toUpperCase(Locale.ROOT));
+        return Profile.named(name);
       } catch (IllegalArgumentException _) {
         throw new TypeConversionException(
             "invalid profile '"

@@ -1,5 +1,6 @@
 package dev.palisade.sim.client;
 
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ClientStream;
 import dev.palisade.kv.edge.ResultStream;
 import dev.palisade.proto.kv.OperationBatch;
@@ -24,6 +25,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   private final World world;
   private final SimNode node;
   private final SimStream client;
+  private final Proof proof;
   private final ArrayDeque<OperationBatch> inbox = new ArrayDeque<>();
   private @Nullable ProcessEdge edge;
   private @Nullable ClientStream server;
@@ -33,10 +35,11 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   private boolean waitsForRoom;
   private boolean over;
 
-  NodeEnd(World world, SimNode node, SimStream client) {
+  NodeEnd(World world, SimNode node, SimStream client, Proof proof) {
     this.world = world;
     this.node = node;
     this.client = client;
+    this.proof = proof;
   }
 
   SimNode node() {
@@ -59,7 +62,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
     ProcessEdge reached = node.edge();
     if (reached != null && !over) {
       edge = reached;
-      server = reached.open(this, this);
+      server = reached.open(this, proof, this);
       client.nodeTakesMore();
       take();
     }

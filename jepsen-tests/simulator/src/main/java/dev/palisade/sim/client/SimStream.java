@@ -41,14 +41,14 @@ final class SimStream implements OperationStream {
   private boolean waitsForRoom;
   private boolean isNodeGone;
 
-  SimStream(World world, Rng rng, SimNode node, OutcomeCounts counts, Set<SimStream> open) {
+  SimStream(World world, Rng rng, SimNode node, SimStreams client) {
     this.world = world;
     this.rng = rng;
-    this.counts = counts;
-    this.open = open;
+    this.counts = client.counts();
+    this.open = client.open();
     toNode = new OrderedChannel(world, this::breakOff);
     toClient = new OrderedChannel(world, this::breakOff);
-    nodeEnd = new NodeEnd(world, node, this);
+    nodeEnd = new NodeEnd(world, node, this, client.proof());
   }
 
   SimNode node() {

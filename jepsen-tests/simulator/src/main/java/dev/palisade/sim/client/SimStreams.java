@@ -2,6 +2,7 @@ package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.OperationStream;
 import dev.palisade.client.engine.Streams;
+import dev.palisade.kv.access.Proof;
 import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.sim.world.ProcessEdge;
 import dev.palisade.sim.world.Rng;
@@ -16,18 +17,38 @@ public final class SimStreams implements Streams {
   private final World world;
   private final Rng rng;
   private final OutcomeCounts counts;
+  private final Proof proof;
   private final Set<SimStream> open = new LinkedHashSet<>();
   private boolean closed;
 
   public SimStreams(World world, Rng rng, OutcomeCounts counts) {
+    this(world, rng, counts, Proof.NOTHING);
+  }
+
+  /** The connections of a client that shows who it is. */
+  public SimStreams(World world, Rng rng, OutcomeCounts counts, Proof proof) {
+    this.proof = proof;
     this.world = world;
     this.rng = rng;
     this.counts = counts;
   }
 
+  OutcomeCounts counts() {
+    return counts;
+  }
+
+  Proof proof() {
+    return proof;
+  }
+
+  /** The streams that have started and not ended. */
+  Set<SimStream> open() {
+    return open;
+  }
+
   @Override
   public OperationStream create(String endpoint) {
-    return new SimStream(world, rng, nodeAt(endpoint), counts, open);
+    return new SimStream(world, rng, nodeAt(endpoint), this);
   }
 
   @Override
@@ -71,7 +92,7 @@ public final class SimStreams implements Streams {
   }
 
   /** The client was closed. */
-  void closeAll() {
+  public void closeAll() {
     closed = true;
     List.copyOf(open).forEach(stream -> stream.cancel("the client was closed"));
   }

@@ -35,6 +35,9 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
   /** The plan of a seed. */
   public static Plan of(long seed, Profile profile) {
     Rng rng = Rng.of(seed, "plan " + profile);
+    if (profile == Profile.ORDINARY_LIFE) {
+      return ordinary(rng);
+    }
     List<Kind> kinds = kinds(rng, profile.families());
     long factor = profile == Profile.ENDURANCE ? ENDURANCE_FACTOR : 1;
     // A new leader does not hand over for a minute.
@@ -78,6 +81,30 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
       drill = Drill.SUSPENDED_LESSOR;
     }
     return new Plan(faults, stormy ? storm(rng) : Weather.CALM, chaos, drill);
+  }
+
+  /** Few faults, of the kinds that every cluster meets; each begins at its time and soon ends. */
+  private static Plan ordinary(Rng rng) {
+    List<Kind> kinds =
+        List.of(
+            Kind.KILL,
+            Kind.KILL_LEADER,
+            Kind.PAUSE_LEADER,
+            Kind.ISOLATE,
+            Kind.ISOLATE_LEADER,
+            Kind.LOSE_POWER,
+            Kind.LOSE_POWER_ALL,
+            Kind.TRANSFER,
+            Kind.TAKE_SNAPSHOT);
+    long life = rng.between(25 * SECOND, 40 * SECOND);
+    long meanGap = rng.pick(List.of(8 * SECOND, 20 * SECOND, 60 * SECOND));
+    List<Fault> faults = new ArrayList<>();
+    for (long at = rng.around(meanGap); at < life; at += rng.around(meanGap)) {
+      long duration = rng.between(SECOND / 10, 2 * SECOND);
+      faults.add(
+          new Fault(faults.size() + 1, at, rng.pick(kinds), duration, rng.below(1 << 20), 0));
+    }
+    return new Plan(faults, Weather.CALM, life, Drill.NONE);
   }
 
   /** The last two drills are chosen separately: only some worlds have hints. */

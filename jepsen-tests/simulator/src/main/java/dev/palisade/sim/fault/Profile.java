@@ -35,6 +35,8 @@ public enum Profile {
   SPARES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** More load than a cluster can handle, and other triggers of an overload. */
   STORM(EnumSet.noneOf(Family.class)),
+  /** Restarts and short outages, while clients come and go, and pass small limits many times. */
+  ORDINARY_LIFE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** All faults, in a mix that differs from seed to seed. */
   EVERYTHING(EnumSet.allOf(Family.class));
 
@@ -49,8 +51,17 @@ public enum Profile {
     return EnumSet.copyOf(families);
   }
 
+  /**
+   * The profile with this name, in any case.
+   *
+   * @throws IllegalArgumentException if there is none
+   */
+  public static Profile named(String name) {
+    return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

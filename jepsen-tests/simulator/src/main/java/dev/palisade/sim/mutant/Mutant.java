@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeMap;
 
 /**
@@ -107,7 +106,7 @@ public record Mutant(String name, String mechanism, long seed, Profile profile, 
       } else if (part == null && line.startsWith("seed ")) {
         seed = Long.parseLong(line.substring(5));
       } else if (part == null && line.startsWith("profile ")) {
-        profile = Profile.valueOf(line.substring(8).toUpperCase(Locale.ROOT));
+        profile = Profile.named(line.substring(8));
       } else if (part == null && line.startsWith("in ")) {
         file = line.substring(3);
       } else if (line.equals("<<<<")) {

@@ -4,7 +4,6 @@ import dev.palisade.sim.RunReport;
 import dev.palisade.sim.Shrinker;
 import dev.palisade.sim.Simulation;
 import dev.palisade.sim.fault.Profile;
-import java.util.Locale;
 import java.util.function.Function;
 
 /**
@@ -31,7 +30,7 @@ public final class Probe implements Function<String, String> {
   public String apply(String question) {
     String[] words = question.split(" ");
     long seed = Long.parseLong(words[1]);
-    Profile profile = Profile.valueOf(words[2].toUpperCase(Locale.ROOT));
+    Profile profile = Profile.named(words[2]);
     if (question.startsWith(ORACLE)) {
       RunReport.Failure failure = Simulation.run(seed, profile, null).violation();
       return failure == null ? "" : failure.oracle();

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,10 +54,25 @@ public final class AppliedLog {
   private final Claims claims = new Claims(outcomes::tokens);
   private final LoggedEvictions evictions = new LoggedEvictions();
   private @Nullable Membership membership;
+  private @Nullable BiConsumer<Entry, Outcome> judge;
 
   AppliedLog(Elections elections, LeaseOracle holders) {
     this.elections = elections;
     this.holders = holders;
+  }
+
+  /**
+   * Replaces the naive model, which knows neither roles nor restores: this judge gets each entry
+   * when the first replica applies it. Replicas are still compared with each other.
+   */
+  public void judgeBy(BiConsumer<Entry, Outcome> other) {
+    judge = other;
+  }
+
+  /** Makes this empty log that of a cluster that was restored from a backup of the old one. */
+  public void continueFrom(AppliedLog old, long backupIndex) {
+    entries.addAll(old.entries.subList(0, (int) backupIndex));
+    judge = old.judge;
   }
 
   /** The last configuration that was applied; null if none was. */
@@ -185,6 +201,11 @@ public final class AppliedLog {
       throw new Violation(
           Oracle.FEATURE_LEVEL,
           "%s applies a %s, which a member's program may not know".formatted(node, entry.kind()));
+    }
+    if (judge != null) {
+      judge.accept(entry, outcome);
+      entries.add(applied);
+      return;
     }
     if (entry.kind() != EntryKind.COMMAND) {
       outcomes.pass(entry);

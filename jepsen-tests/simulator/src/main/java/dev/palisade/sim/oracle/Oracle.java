@@ -44,6 +44,9 @@ public enum Oracle {
   EVICTION(
       "a spare replaces only a voter that was silent for long enough, and one at a time; only a committed eviction stops a node"),
   ACCUSATION("a node does not accuse others of what its own pause caused"),
+  ROOM_FOR_ALL("a well-behaved client is never refused for what others left behind"),
+  DRAINING("when the clients have gone, every count returns to where it began"),
+  CLEAN_REFUSAL("a refused call has changed nothing"),
   INVARIANTS("the replica's own invariants, of its state and of each step, hold"),
   PROGRESS("without faults, or with one that a majority survives, requests complete in time"),
   GOODPUT("during an overload and soon after it, the cluster answers most of what it can in time"),

@@ -1,5 +1,6 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.kv.state.Bounds;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -86,9 +87,9 @@ public final class Hardware {
   }
 
   /** A snapshot has replaced the state. */
-  KvStateMachine restoreState(Snapshot snapshot) throws IOException {
+  KvStateMachine restoreState(Snapshot snapshot, Bounds bounds) throws IOException {
     store.replace(snapshots.restored(snapshot));
-    return new KvStateMachine(store);
+    return new KvStateMachine(store, bounds);
   }
 
   /** The process ended, so the store loses everything that was not flushed. */

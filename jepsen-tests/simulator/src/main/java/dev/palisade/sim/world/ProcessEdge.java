@@ -12,6 +12,7 @@ import dev.palisade.kv.edge.Leadership;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.RangeReader;
 import dev.palisade.kv.edge.ResultStream;
+import dev.palisade.kv.edge.Space;
 import dev.palisade.kv.edge.WatchSink;
 import dev.palisade.kv.edge.WatchStream;
 import dev.palisade.kv.state.Outcome;
@@ -118,8 +119,8 @@ public final class ProcessEdge {
   }
 
   /** A client connects and opens a stream. Called in a turn of the process. */
-  public ClientStream open(Client client, ResultStream results) {
-    return edge().open(connect(client), Proof.NOTHING, results);
+  public ClientStream open(Client client, Proof proof, ResultStream results) {
+    return edge().open(connect(client), proof, results);
   }
 
   /** A client connects, and opens a stream of watches at once; in a turn of the process. */
@@ -152,6 +153,11 @@ public final class ProcessEdge {
     List<Client> open = List.copyOf(clients.keySet());
     clients.clear();
     open.forEach(Client::processEnded);
+  }
+
+  /** Whether there is room for more data; there is until somebody measures it. */
+  public Space space() {
+    return edge().space();
   }
 
   /** What the edge holds now. */

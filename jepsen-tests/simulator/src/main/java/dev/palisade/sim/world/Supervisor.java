@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * without it, or never runs again. Not thread-safe.
  */
 final class Supervisor {
-  private static final long CLUSTER = 7;
-
   private final SimNode node;
   private final World world;
   private final Hardware hardware;
@@ -112,7 +110,7 @@ final class Supervisor {
     Settings settings = world.settings();
     WalOptions options =
         new WalOptions(
-            new LogIdentity(CLUSTER, node.id()),
+            new LogIdentity(world.clusterId(), node.id()),
             settings.segmentBytes(),
             settings.tailCacheBytes(),
             rng.next());

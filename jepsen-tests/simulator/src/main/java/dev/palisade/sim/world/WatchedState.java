@@ -48,7 +48,7 @@ final class WatchedState implements StateMachine<Outcome> {
   @Override
   public void restore(Snapshot snapshot) throws IOException {
     EntryId before = machine.applied();
-    machine = node.hardware().restoreState(snapshot);
+    machine = node.hardware().restoreState(snapshot, node.world().bounds());
     verdicts.forget();
     oracles.applied().restored(node.id(), before, snapshot, machine.stateHash());
     node.world().trace().note(node.id() + " restores a snapshot of " + snapshot.lastIncluded());

@@ -1,6 +1,7 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.checker.causal.Stamp;
+import dev.palisade.kv.state.Bounds;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -23,9 +24,7 @@ public final class World {
   private final Settings settings;
   private final Scheduler scheduler = new Scheduler();
   private final Trace trace;
-  private final Oracles oracles =
-      new Oracles(
-          2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
+  private Oracles oracles = newOracles();
   private final Network network;
   private final Membership membership;
   private final Configurations configurations;
@@ -37,6 +36,8 @@ public final class World {
   private final @Nullable CausalClocks causality;
   private CostModel costs = CostModel.NONE;
   private Reactions reactions = Reactions.NONE;
+  private Bounds bounds = Bounds.STANDARD;
+  private long clusterId = 7;
 
   /**
    * @param listener gets the trace as text; null for none
@@ -59,6 +60,37 @@ public final class World {
     }
     causality = listener == null ? null : new CausalClocks(ids.size());
     ids.forEach(id -> nodes.add(new SimNode(this, id)));
+  }
+
+  private Oracles newOracles() {
+    return new Oracles(
+        2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
+  }
+
+  /** The id of the cluster that runs on the machines now. */
+  public long clusterId() {
+    return clusterId;
+  }
+
+  /**
+   * Another cluster takes over the machines. It shares the log up to this entry with the old one,
+   * has oracles of its own, and gets none of the old one's messages.
+   */
+  void replaceCluster(EntryId shared) {
+    Oracles old = oracles;
+    oracles = newOracles();
+    oracles.applied().continueFrom(old.applied(), shared.index());
+    clusterId++;
+  }
+
+  /** The limits of the state machines. */
+  public Bounds bounds() {
+    return bounds;
+  }
+
+  /** Sets the limits of the state machines; call it before the nodes start. */
+  public void bounds(Bounds now) {
+    bounds = now;
   }
 
   public long seed() {
@@ -226,13 +258,14 @@ public final class World {
 
   void carry(NodeId from, NodeId to, SnapshotMessage message) {
     trace.note(5, message.reference().hashCode(), () -> from + " → " + to + " " + show(message));
+    long sentIn = clusterId;
     network.carry(
         from,
         to,
         () -> {
           SimNode receiver = node(to);
           Replica<?> replica = receiver.replica();
-          if (replica != null) {
+          if (replica != null && sentIn == clusterId) {
             receiver.deliver(
                 () -> {
                   switch (message) {
@@ -255,13 +288,14 @@ public final class World {
 
   void carry(NodeId from, NodeId to, StateReport report) {
     trace.note(6, report.at().index(), () -> from + " → " + to + " " + report);
+    long sentIn = clusterId;
     network.carry(
         from,
         to,
         () -> {
           SimNode receiver = node(to);
           Replica<?> replica = receiver.replica();
-          if (replica != null) {
+          if (replica != null && sentIn == clusterId) {
             receiver.deliver(() -> replica.receive(from, report));
           }
         });
@@ -279,6 +313,7 @@ public final class World {
       return;
     }
     int level = node(from).featureLevel();
+    long sentIn = clusterId;
     Stamp stamp = causality == null ? null : causality.sent(from);
     trace.note(
         1,
@@ -290,7 +325,7 @@ public final class World {
         message instanceof Message.Append ? node(to).stalls().entriesDelayNanos() : 0,
         () -> {
           SimProcess receiver = node(to).process();
-          if (receiver != null) {
+          if (receiver != null && sentIn == clusterId) {
             receiver.hears(from, level);
             node(to)
                 .deliver(
