@@ -63,6 +63,20 @@ class LeaseTimingTest {
   }
 
   @Test
+  void aLateRoundNamesItsLeasesInTheOrderOfTheirIds() {
+    for (long ttlMillis : new long[] {9_000, 8_000, 900, 800}) {
+      grant(ttlMillis);
+    }
+    nowMillis = 4_999;
+
+    passTo(5_000);
+
+    assertThat(written)
+        .containsExactly(
+            "5000: 3 ends", "5000: 4 ends", "5000: 1 has 4001 left", "5000: 2 has 3001 left");
+  }
+
+  @Test
   void aRenewalGivesALeaseItsFullTimeFromThatMoment() {
     long lease = grant(9_000);
     passTo(3_000);

@@ -23,6 +23,8 @@ import dev.palisade.proto.kv.ReleaseRequest;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.RevokeLeaseRequest;
+import dev.palisade.raft.core.Effect;
+import dev.palisade.raft.core.Effect.RoleName;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -196,6 +198,36 @@ class LeasesAndLocksTest {
     AwaitResponse granted = client.results.getLast().getAwait();
     assertThat(granted.getToken()).isGreaterThan(first.getToken());
     assertThat(granted.getState().getHolder()).isEqualTo("B");
+  }
+
+  @Test
+  void aNodeThatStepsDownSendsItsWaitersAway() throws Exception {
+    long lease = grant(60_000);
+    acquire("job", lease, "A");
+    long ticket = acquire("job", lease, "B").getTicket();
+    client.results.clear();
+    client.send(await("job", ticket, 50_000));
+    node.pass(100);
+
+    node.roleChanged(new Effect.RoleChanged(RoleName.FOLLOWER, 9, null));
+    node.pass(20);
+
+    assertThat(client.results)
+        .extracting(result -> result.getError().getCode())
+        .containsExactly(ErrorCode.NOT_LEADER);
+  }
+
+  @Test
+  void aRenewalNamesAsManyLeasesAsAClientSendsAndNoMore() throws Exception {
+    RenewLeasesRequest.Builder leases = RenewLeasesRequest.newBuilder();
+    for (long id = 1; id <= 1_024; id++) {
+      leases.addLeases(id);
+    }
+
+    assertThat(ask(operation().setRenewLeases(leases)).getRenewLeases().getEndedCount())
+        .isEqualTo(1_024);
+    assertThat(ask(operation().setRenewLeases(leases.addLeases(1_025))).getError().getCode())
+        .isEqualTo(ErrorCode.INVALID);
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.ListAccessRequest;
+import dev.palisade.proto.kv.ObserveRequest;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PrincipalCredential;
@@ -28,6 +29,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the leader does for a caller before the log decides whether the caller may do it. */
 class RolesAtTheEdgeTest {
@@ -118,6 +121,42 @@ class RolesAtTheEdgeTest {
     assertThat(eve.of(1)).noneMatch(each -> each.contains("a=2")).anyMatch(e -> e.contains("a=1"));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void aWatchThatCatchesUpFromMemoryOrTheStoreShowsNothingAfterTheLossOfItsRight(int bytes)
+      throws IOException {
+    TestWatcher eve = new TestWatcher(node, new Proof.Certificate("eve"));
+    eve.start(TestWatcher.key(1, "a", 0));
+    node.settle();
+    eve.takes = false;
+    run(root, TestClient.put(0, "a", "1".repeat(bytes)));
+
+    root.send(change(ChangeAccessRequest.newBuilder().setDropRole("watcher")).setId(++lastId));
+    root.send(TestClient.put(++lastId, "a", "2"));
+    node.replicaTurn();
+    node.finishWrites(); // The watches have not heard of it yet.
+    eve.takes = true;
+    eve.stream.ready();
+    node.settle();
+
+    assertThat(eve.of(1)).endsWith("ended NOT_ALLOWED").noneMatch(each -> each.contains("a=2"));
+  }
+
+  @Test
+  void aWatchEndsWithItsRightAlsoWhenNothingChangesAndDoesNotStartAgain() throws IOException {
+    TestWatcher eve = new TestWatcher(node, new Proof.Certificate("eve"));
+    eve.start(TestWatcher.key(1, "a", 0));
+    node.settle();
+
+    run(root, change(ChangeAccessRequest.newBuilder().setDropRole("watcher")));
+    node.pass(20);
+    eve.start(TestWatcher.key(2, "a", 0));
+    node.settle();
+
+    assertThat(eve.of(1)).endsWith("ended NOT_ALLOWED");
+    assertThat(eve.of(2)).containsExactly("ended NOT_ALLOWED");
+  }
+
   @Test
   void aRenewalThatTheLogDeniesIsNotAnsweredAsASuccess() throws IOException {
     add("bob", "root");
@@ -159,6 +198,39 @@ class RolesAtTheEdgeTest {
     assertThat(root.results.getLast().getListAccess().getPrincipalsList())
         .extracting(AccessPrincipal::getName)
         .containsExactly("eve", "root");
+  }
+
+  @Test
+  void aCallThatWaitsEndsWhenItsPrincipalLosesTheRightToIt() throws IOException {
+    add("bob", "root");
+    TestClient bob = new TestClient(node, new Proof.Certificate("bob"));
+    ObserveRequest.Builder observe =
+        ObserveRequest.newBuilder().setLock("chief").setAtMostMillis(50_000);
+    bob.send(Operation.newBuilder().setId(1).setTimeoutMillis(60_000).setObserve(observe));
+    node.pass(100);
+    assertThat(bob.results).isEmpty();
+
+    run(root, change(ChangeAccessRequest.newBuilder().setDropPrincipal("bob")));
+    node.pass(20);
+
+    assertThat(bob.results)
+        .extracting(result -> result.getError().getCode())
+        .containsExactly(ErrorCode.UNKNOWN_CALLER);
+  }
+
+  @Test
+  void nobodyKeepsALeaseAliveWithoutTheRightToIt() throws IOException {
+    GrantLeaseRequest.Builder grant = GrantLeaseRequest.newBuilder().setTtlMillis(1_000);
+    long lease = run(root, Operation.newBuilder().setGrantLease(grant)).getGrantLease().getLease();
+    node.pass(900);
+
+    RenewLeasesRequest.Builder renewal = RenewLeasesRequest.newBuilder().addLeases(lease);
+    TestClient eve = new TestClient(node, new Proof.Certificate("eve"));
+    Result denied = run(eve, Operation.newBuilder().setRenewLeases(renewal));
+
+    assertThat(denied.getError().getCode()).isEqualTo(ErrorCode.NOT_ALLOWED);
+    node.pass(200);
+    assertThat(node.ownership().lease(lease)).isNull();
   }
 
   @Test

@@ -195,6 +195,39 @@ class WatchCatchUpTest {
   }
 
   @Test
+  void aWatchThatKeepsUpGetsPreviousVersionsWhichOnlyTheStoreHas() throws IOException {
+    write(0, 1);
+    node.settle();
+    TestWatcher watcher = new TestWatcher(node);
+    watcher.start(TestWatcher.key(1, "k0", 0).setPrevious(true));
+    node.settle();
+    write(1, 1);
+    node.settle();
+    compact(3);
+    node.settle();
+
+    write(0, 1);
+    node.settle();
+
+    assertThat(watcher.of(1)).containsExactly("started 3", "4: k0=x was x");
+  }
+
+  @Test
+  void aBlockedWatchContinuesEvenIfItsTransportNeverSaysThatItIsReady() throws IOException {
+    TestWatcher watcher = new TestWatcher(node);
+    watcher.takes = false;
+    watcher.start(all(1, 2));
+    node.settle();
+    write(0, 1);
+    node.settle();
+
+    watcher.takes = true;
+    node.pass(10);
+
+    assertThat(watcher.of(1)).containsExactly("started 2", "2: k0=x");
+  }
+
+  @Test
   void aWatchGetsWhatWasWrittenWhileNobodyWatched() throws IOException {
     TestWatcher first = new TestWatcher(node);
     first.start(all(1, 0));
