@@ -769,6 +769,54 @@
         <lint.warnings>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</lint.warnings>
       </properties>
     </profile>
+    <!-- PIT changes the classes that keep the promises, one operator or call at a time, and lists
+         the changes that the fast tests of the module do not notice; see CONTRIBUTING.md. -->
+    <profile>
+      <id>pit</id>
+      <properties>
+        <pit.storage>*.rocks.Memtable*,*.rocks.TableFiles*,*.rocks.RocksStore*</pit.storage>
+        <pit.leases>*.edge.LeaseClock*,*.edge.Renewal,*.edge.OwnershipRounds,*.state.Leases,*.state.LeaseCommands,*.engine.LeaseKeeper*,*.engine.LeaseWindow</pit.leases>
+        <pit.watches>*.edge.Watch*,*.edge.LaggingWatches*,*.state.RecentRevisions,*.state.ChangeReader,*.engine.Watch*</pit.watches>
+        <pit.sessions>*.state.Session*,*.edge.SessionExpiry,*.engine.SessionKeeper*,*.engine.AckWindow</pit.sessions>
+        <pit.roles>*.state.Authorizer*,*.state.Needs,*.access.Policy,*.access.Rights,*.access.Interval*</pit.roles>
+        <pit.classes>${pit.storage},${pit.leases},${pit.watches},${pit.sessions},${pit.roles}</pit.classes>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <!-- Despite its name, it also runs JUnit 6. -->
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <targetClasses>${pit.classes}</targetClasses>
+              <targetTests>dev.palisade.kv.*Test,dev.palisade.client.engine.*Test,dev.palisade.client.SessionsTest</targetTests>
+              <!-- Each surviving mutant costs the time of all tests that reach it. -->
+              <excludedTestClasses>*DamageTest,*FlipTest,*Backup*Test,*CostTest,*_jmhTest,*.recovery.*,*.ModelOverRocksTest,*.HandoversTest</excludedTestClasses>
+              <argLine>${jvm.flags} ${jvm.flags.tests} -Xmx1g -Dstate.runs=10 -Djunit.jupiter.execution.parallel.enabled=false</argLine>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <outputFormats>HTML,XML</outputFormats>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What Maven Central requires of a release; scripts/release uses it. -->
     <profile>
       <id>release</id>
