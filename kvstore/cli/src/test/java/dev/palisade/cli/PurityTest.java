@@ -38,6 +38,7 @@ class PurityTest {
   private static final String[] SIMULATED = {
     "dev.palisade.sim.client",
     "dev.palisade.sim.fault",
+    "dev.palisade.sim.life",
     "dev.palisade.sim.oracle",
     "dev.palisade.sim.world"
   };

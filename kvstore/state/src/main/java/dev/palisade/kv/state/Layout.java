@@ -43,6 +43,9 @@ final class Layout {
   /** Exists after a restore until the first entry is applied. */
   static final byte[] RESTORED_KEY = {META, 4};
 
+  /** The feature level of a restored state, until its new cluster has reached that level. */
+  static final byte[] INHERITED_LEVEL_KEY = {META, 5};
+
   /** The identity of the cluster before its first restore; see {@link Lineage}. */
   static final byte[] CLUSTER_KEY = {META, 2};
 

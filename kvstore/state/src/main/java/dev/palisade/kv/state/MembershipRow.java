@@ -10,11 +10,19 @@ final class MembershipRow {
   private byte @Nullable [] payload;
   private volatile int featureLevel = FeatureLevel.OLDEST;
 
+  /** The level that the state had in the cluster that it was restored from; 0 for none. */
+  private int inheritedLevel;
+
   MembershipRow(StateHash hash) {
     this.hash = hash;
   }
 
   void load(Store store) {
+    byte[] inherited = store.get(Layout.INHERITED_LEVEL_KEY);
+    if (inherited != null) {
+      RowDamage.requireLength("the inherited feature level", inherited, 1);
+      inheritedLevel = inherited[0];
+    }
     set(store.get(Layout.MEMBERSHIP_KEY));
   }
 
@@ -39,10 +47,22 @@ final class MembershipRow {
     to.duplicate().get(bytes);
     hash.add(Layout.META, Layout.MEMBERSHIP_KEY, bytes);
     batch.put(Layout.MEMBERSHIP_KEY, bytes);
+    if (inheritedLevel > 0 && FeatureLevel.ofMembership(bytes) >= inheritedLevel) {
+      inheritedLevel = 0;
+      batch.delete(Layout.INHERITED_LEVEL_KEY);
+    }
     set(bytes);
   }
 
+  /**
+   * The new cluster begins at the oldest level. A state that drains keeps its rules meanwhile: it
+   * may be full of free fences, which the older rules never forget.
+   */
   void forget(Batch batch) {
+    if (drains()) {
+      inheritedLevel = featureLevel;
+      batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {(byte) inheritedLevel});
+    }
     unhash();
     batch.delete(Layout.MEMBERSHIP_KEY);
     set(null);
@@ -50,7 +70,8 @@ final class MembershipRow {
 
   private void set(byte @Nullable [] bytes) {
     payload = bytes;
-    featureLevel = bytes == null ? FeatureLevel.OLDEST : FeatureLevel.ofMembership(bytes);
+    int own = bytes == null ? FeatureLevel.OLDEST : FeatureLevel.ofMembership(bytes);
+    featureLevel = Math.max(own, inheritedLevel);
   }
 
   private void unhash() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.Outcome.Fenced;
+import dev.palisade.raft.FeatureLevel;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -122,6 +123,19 @@ class FenceRoomTest {
 
     assertThat(older.run(new Command.Grant("b", "", false)))
         .isEqualTo(new Outcome.Invalid("limit of 1 fences reached; reuse an existing fence"));
+  }
+
+  @Test
+  void aRestoredStateForgetsFencesBeforeItsNewClusterHasRaisedTheLevel() {
+    List.of("a", "b", "c", "d").forEach(this::used);
+    store.machine.forgetMembership();
+    store.reopen();
+    long index = store.machine.appliedIndex() + 1;
+    store.machine.apply(List.of(TestMachine.membership(index, 0, FeatureLevel.OLDEST)));
+
+    assertThat(store.run(new Command.Grant("e", "", false))).isInstanceOf(Outcome.Granted.class);
+    store.draining();
+    assertThat(store.store.get(Layout.INHERITED_LEVEL_KEY)).isNull();
   }
 
   /** What a machine remembers of its last search must not change what it forgets. */
