@@ -219,6 +219,65 @@ final class LeaseKeeperTest {
   }
 
   @Test
+  void aShortLeaseIsRenewedAndLostInTimeBesideAnOlderLongOne() {
+    grant(1, 600_000);
+    Holder brief = grant(2, 300);
+    time.passMillis(10_000);
+    assertThat(sent).hasSize(1);
+    assertThat(brief.heard).containsExactly("NOT_RENEWED at 297");
+  }
+
+  @Test
+  void aNewLeaseDoesNotHideASleepFromTheOlderOnes() {
+    Holder older = grant(1, 10_000);
+    time.passMillis(4_500);
+    sleptMillis = 800;
+    grant(2, 600_000);
+    time.passMillis(10_000);
+    assertThat(older.heard).containsExactly("NOT_RENEWED at 9100");
+  }
+
+  @Test
+  void aShortSleepBringsTheRenewalForwardByItsLength() {
+    grant(1, TTL);
+    time.passMillis(500);
+    sleptMillis = 800;
+    time.passMillis(1_699);
+    assertThat(sent).isEmpty();
+    time.passMillis(1);
+    assertThat(sent).hasSize(1);
+  }
+
+  @Test
+  void aRenewalOfAShortLeaseThatTimedOutIsSentAgainAfterATwentiethOfItsTime() {
+    grant(1, 300);
+    time.passMillis(100);
+    last().timedOut("no answer", null);
+    time.passMillis(14);
+    assertThat(sent).hasSize(1);
+    time.passMillis(1);
+    assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void aSharedRenewalIsTriedUntilTheLastOfItsLeasesEnds() {
+    grant(1, TTL);
+    time.passMillis(200);
+    long latestEnd = time.nanoTime() + 8_910 * MILLIS;
+    grant(2, TTL);
+    time.passMillis(2_800);
+    assertThat(last().deadlineNanos()).isEqualTo(latestEnd);
+  }
+
+  @Test
+  void aClientThatClosesDuringARenewalTellsTheHolder() {
+    Holder holder = grant(1, TTL);
+    time.passMillis(3_000);
+    last().closed();
+    assertThat(holder.heard).containsExactly("CLIENT_CLOSED at 3000");
+  }
+
+  @Test
   void aLeaseThatWasGivenBackIsNeitherRenewedNorLost() {
     Holder holder = new Holder();
     LeaseKeeper.Kept kept = keeper.keep(1, 0, new LeaseWindow(now(), TTL * MILLIS), holder);

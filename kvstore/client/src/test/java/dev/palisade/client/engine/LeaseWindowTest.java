@@ -32,6 +32,7 @@ final class LeaseWindowTest {
     "10000,  5000,  5500,  4400, ",
     "10000,  9450,  9950,     0, NOT_RENEWED",
     "  100,    10,   510,     0, NOT_RENEWED",
+    "10000,  1000,  2001,  7899, ",
     // It slept for longer, or somebody set its clock.
     "10000,   500,  1501,     0, CLOCK_JUMPED",
     "10000,   500, 90000,     0, CLOCK_JUMPED",
