@@ -218,6 +218,7 @@ abstract class InFlight {
       audited.ended(result, reply, parts);
     }
     tellObservers(result);
+    VisibleResult.restrict(result, parts.policy(), reply.proof());
     reply.add(result.setId(id).setCluster(parts.lineage().identity()).build());
   }
 

@@ -1,9 +1,11 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Caller;
+import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.state.Authorizer;
 import dev.palisade.kv.state.Command.Guard;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.Needs;
 import dev.palisade.kv.state.Outcome.Denied;
 import dev.palisade.proto.kv.CarriedToken;
@@ -95,6 +97,23 @@ final class Watch {
             policy.callerOf(stream.proof()),
             Needs.ofWatch(interest.range(), interest.wantsPrevious(), untilFenced));
     return denied == null ? null : WireErrors.of(denied);
+  }
+
+  /** Why its client, which may have it, may not start so far in the past; null if it may. */
+  @Nullable Error denialOfStart(KvStateMachine machine) {
+    if (next == 0) {
+      return null;
+    }
+    Caller caller = machine.policy().callerOf(stream.proof());
+    Interval keys = new Interval(interest.range().from(), interest.range().toExclusive());
+    long first = machine.firstWatchedRevision(caller, keys);
+    return next >= first
+        ? null
+        : WireErrors.of(
+            new Denied(
+                Denied.Reason.NOT_ALLOWED,
+                "principal '%s' may watch these keys from revision %d on, not from %d; earlier changes need the verb read"
+                    .formatted(caller.owner(), first, next)));
   }
 
   /** The revision without the tokens of fences that its client may not see. */

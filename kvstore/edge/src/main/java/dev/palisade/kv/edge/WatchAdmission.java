@@ -56,6 +56,7 @@ final class WatchAdmission {
     }
     for (Watch watch : starting) {
       Error denial = watch.denialOf(machine.policy());
+      denial = denial != null ? denial : watch.denialOfStart(machine);
       if (denial != null) {
         refuse(watch, denial);
         continue;

@@ -129,7 +129,7 @@ final class Watches {
 
   void end(Watch watch, Error why) {
     if (!watch.hasEnded()) {
-      watch.sendEnd(why);
+      watch.sendEnd(VisibleResult.of(why, parts.policy(), watch.stream().proof()));
       remove(watch);
     }
   }

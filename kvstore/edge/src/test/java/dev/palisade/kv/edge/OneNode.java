@@ -127,6 +127,15 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
     return node;
   }
 
+  /** A node that leads, and has raised the feature level to the newest. */
+  static OneNode atTheNewestLevel() throws IOException {
+    OneNode node = new OneNode(SETTINGS, FeatureLevel.newest());
+    for (int i = 0; i < 100 && node.state.machine().featureLevel() < FeatureLevel.newest(); i++) {
+      node.pass(100);
+    }
+    return node;
+  }
+
   /** Time passes, and every part runs a turn every 10 ms. */
   void pass(long millis) throws IOException {
     for (long passed = 0; passed < millis; passed += 10) {

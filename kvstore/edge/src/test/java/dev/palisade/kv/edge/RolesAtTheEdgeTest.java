@@ -14,17 +14,21 @@ import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.FenceHistoryRequest;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.ListAccessRequest;
+import dev.palisade.proto.kv.ListPlacesRequest;
 import dev.palisade.proto.kv.ObserveRequest;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PrincipalCredential;
+import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.SetQuotaRequest;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +44,11 @@ class RolesAtTheEdgeTest {
 
   @BeforeEach
   void enforceRoles() throws IOException {
-    node = OneNode.leading();
+    enforceRolesOn(OneNode.leading());
+  }
+
+  private void enforceRolesOn(OneNode leader) throws IOException {
+    node = leader;
     root = new TestClient(node, new Proof.Certificate("root"));
     add("root", "root");
     run(root, change(ChangeAccessRequest.newBuilder().setEnforce(true)));
@@ -270,6 +278,90 @@ class RolesAtTheEdgeTest {
   private static Operation.Builder putOnce(long session, long sequence) {
     return TestClient.put(0, "a", "1")
         .setOnce(Once.newBuilder().setSession(session).setSequence(sequence));
+  }
+
+  @Test
+  void aWatchWithoutReadContinuesButDoesNotReachBehindItsRight() throws IOException {
+    enforceRolesOn(OneNode.atTheNewestLevel());
+    long before = run(root, TestClient.put(0, "a", "1")).getPut().getRevision();
+    add("bob", "watcher");
+    run(root, TestClient.put(0, "a", "2"));
+    TestWatcher bob = new TestWatcher(node, new Proof.Certificate("bob"));
+
+    bob.start(TestWatcher.key(1, "a", before), TestWatcher.key(2, "a", before + 1));
+    node.pass(100);
+
+    assertThat(bob.of(1)).containsExactly("ended NOT_ALLOWED");
+    assertThat(bob.of(2)).anyMatch(each -> each.contains("a=2"));
+  }
+
+  @Test
+  void noAnswerNamesAParentThatItsCallerMayNotSee() throws IOException {
+    TestClient bob = ownerOfJobs();
+    GrantRequest.Builder grant = GrantRequest.newBuilder().setFence("payroll");
+    long parent = run(root, Operation.newBuilder().setGrant(grant)).getGrant().getToken();
+    Guard ofParent = Guard.newBuilder().setFence("payroll").setToken(parent).build();
+    grant.setFence("jobs").setParent(ofParent);
+    long child = run(root, Operation.newBuilder().setGrant(grant)).getGrant().getToken();
+    run(root, Operation.newBuilder().setGrant(GrantRequest.newBuilder().setFence("payroll")));
+    Guard ofChild = Guard.newBuilder().setFence("jobs").setToken(child).build();
+    Operation.Builder put = TestClient.put(0, "jobs", "1");
+    put.getPutBuilder().addGuards(ofChild);
+    List<Operation.Builder> operations =
+        List.of(
+            put,
+            Operation.newBuilder().setListPlaces(ListPlacesRequest.newBuilder().setLock("jobs")),
+            Operation.newBuilder()
+                .setFenceHistory(FenceHistoryRequest.newBuilder().setFence("jobs")));
+    TestWatcher watcher = new TestWatcher(node, new Proof.Certificate("bob"));
+
+    for (Operation.Builder operation : operations) {
+      assertThat(run(root, operation)).asString().contains("payroll");
+      assertThat(run(bob, operation)).asString().contains("jobs").doesNotContain("payroll");
+    }
+    watcher.start(TestWatcher.key(1, "jobs", 0).addUntilFenced(ofChild));
+    Result replaced =
+        run(bob, Operation.newBuilder().setGrant(GrantRequest.newBuilder().setFence("jobs")));
+
+    assertThat(watcher.of(1)).containsExactly("ended FENCED");
+    assertThat(watcher.items.toString()).doesNotContain("payroll");
+    assertThat(replaced.getGrant().getPrevious().getCurrentToken()).isEqualTo(child);
+    assertThat(replaced).asString().doesNotContain("payroll");
+  }
+
+  @Test
+  void aRefusalNamesNoForeignFenceAndNoUsageOfOthers() throws IOException {
+    TestClient bob = ownerOfJobs();
+    run(root, TestClient.put(0, "payroll", "1"));
+    run(root, Operation.newBuilder().setSetQuota(SetQuotaRequest.newBuilder().setLimitBytes(9)));
+    assertThat(run(root, TestClient.put(0, "jobs", "1")).getError().getOverQuota().getUsedBytes())
+        .isPositive();
+    Error overQuota = run(bob, TestClient.put(0, "jobs", "1")).getError();
+    run(root, Operation.newBuilder().setGrant(GrantRequest.newBuilder().setFence("payroll")));
+    ProtectRequest.Builder protect =
+        ProtectRequest.newBuilder().setPrefix(copyFromUtf8("jobs")).setFence("payroll");
+    run(root, Operation.newBuilder().setProtect(protect));
+    Error unguarded = run(bob, TestClient.put(0, "jobs", "1")).getError();
+
+    assertThat(overQuota.getCode()).isEqualTo(ErrorCode.OVER_QUOTA);
+    assertThat(overQuota).asString().doesNotContain("used", "limit_bytes");
+    assertThat(unguarded.getCode()).isEqualTo(ErrorCode.UNGUARDED);
+    assertThat(unguarded).asString().doesNotContain("payroll");
+  }
+
+  /** Bob, who may use the keys and the fences that begin with "jobs". */
+  private TestClient ownerOfJobs() throws IOException {
+    AccessRange jobs =
+        AccessRange.newBuilder().setFrom(copyFromUtf8("jobs")).setTo(copyFromUtf8("jobt")).build();
+    AccessRule.Builder rule =
+        AccessRule.newBuilder()
+            .addAllVerbs(List.of("write", "watch", "fence.grant"))
+            .setKeys(jobs)
+            .setFences(jobs);
+    AccessRole.Builder role = AccessRole.newBuilder().setName("jobs").addRules(rule);
+    run(root, change(ChangeAccessRequest.newBuilder().setPutRole(role)));
+    add("bob", "jobs");
+    return new TestClient(node, new Proof.Certificate("bob"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.palisade.kv.access;
 
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,11 @@ public record Interval(byte[] from, byte @Nullable [] toExclusive) {
   /** Whether nothing lies within it. */
   public boolean isEmpty() {
     return toExclusive != null && Arrays.compareUnsigned(from, toExclusive) >= 0;
+  }
+
+  /** Whether these intervals together contain all of it. */
+  public boolean isCoveredBy(List<Interval> intervals) {
+    return Intervals.cover(intervals, this);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +35,24 @@ final class Access {
   private static final byte[] ENFORCED = {1};
 
   private final StateHash hash;
+  private final BooleanSupplier drains;
+  private final LongSupplier revision;
+  private final WatchRights watchRights;
 
   /** Of all roles and principals, as {@link AccessLimits#costOf} counts them. */
   private long bytes;
 
   private volatile Policy policy = Policy.OPEN;
 
-  Access(StateHash hash) {
+  /**
+   * @param drains whether the cluster has {@link dev.palisade.raft.FeatureLevel#DRAINING}
+   * @param revision the newest one
+   */
+  Access(StateHash hash, BooleanSupplier drains, LongSupplier revision) {
     this.hash = hash;
+    this.drains = drains;
+    this.revision = revision;
+    watchRights = new WatchRights(hash);
   }
 
   /** Reads all of them from the store. */
@@ -49,7 +62,9 @@ final class Access {
     try (Store.Cursor cursor =
         store.scan(from, Layout.endOf(Layout.ACCESS), Store.Direction.ASCENDING)) {
       for (; cursor.valid(); cursor.next()) {
-        read(cursor.key(), cursor.value(), all);
+        if (!watchRights.load(cursor.key(), cursor.value())) {
+          read(cursor.key(), cursor.value(), all);
+        }
       }
     }
     bytes = growthBy(all);
@@ -81,6 +96,11 @@ final class Access {
         new Usage.Used(Usage.Limit.ROLES, policy.roles().size() - 1L, AccessLimits.ROLES),
         new Usage.Used(Usage.Limit.PRINCIPALS, policy.principals().size(), AccessLimits.PRINCIPALS),
         new Usage.Used(Usage.Limit.ROLE_BYTES, bytes, AccessLimits.BYTES));
+  }
+
+  /** The first revision at which a caller that may watch these keys may start. */
+  long firstWatchedRevision(Caller caller, Interval keys) {
+    return watchRights.firstRevision(policy, caller, keys);
   }
 
   /** As of the last command. Any thread. */
@@ -118,6 +138,10 @@ final class Access {
               + "' first");
     }
     store(change, batch);
+    if (drains.getAsBoolean() || watchRights.isInUse()) {
+      var names = new WatchRights.Names(change.roles.keySet(), change.principals.keySet());
+      watchRights.changed(policy, next, names, revision.getAsLong() + 1, batch);
+    }
     bytes += growth;
     policy = next;
     return new Outcome.AccessChanged(id);

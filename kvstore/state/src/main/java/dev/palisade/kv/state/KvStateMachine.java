@@ -1,6 +1,7 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.kv.access.Caller;
+import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -81,8 +82,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     history = new RevisionHistory(store, position, epochs);
     fences = new Fences(store, hash, bounds.fences());
     protections = new Protections(hash, bounds);
-    access = new Access(hash);
     membership = new MembershipRow(hash);
+    access = new Access(hash, membership::drains, () -> position.revision);
     ownership = new Ownership(store, hash, bounds, fences, membership::drains);
     sessions = new Sessions(hash, bounds, membership::drains);
     CommandExecutor.Guarding guarding = new CommandExecutor.Guarding(fences, protections, access);
@@ -239,6 +240,14 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** The roles and principals after the last command. Any thread. */
   public Policy policy() {
     return access.policy();
+  }
+
+  /**
+   * The first revision at which a caller that may watch these keys may start: without the right to
+   * read them, the one since which it has had the right to watch. Called by the applying thread.
+   */
+  public long firstWatchedRevision(Caller caller, Interval keys) {
+    return access.firstWatchedRevision(caller, keys);
   }
 
   /** Why the caller may not do this, or null. Called by the applying thread, between batches. */
