@@ -64,12 +64,14 @@ public final class Failures {
               ExitCode.FENCED,
               "refused: key '"
                   + unguarded.key()
-                  + "' is protected by fence '"
-                  + unguarded.fence()
-                  + "' (prefix '"
+                  + "' is protected by "
+                  + (unguarded.fence().isEmpty()
+                      ? "a fence that you may not see"
+                      : "fence '" + unguarded.fence() + "'")
+                  + " (prefix '"
                   + unguarded.prefix()
                   + "'), but the write carries no token of that fence; add --fence "
-                  + unguarded.fence()
+                  + (unguarded.fence().isEmpty() ? "NAME" : unguarded.fence())
                   + ":TOKEN",
               Optional.of(
                   Json.object()
