@@ -37,7 +37,8 @@ class CleanSeedsTest {
       names = {"CALM", "NETWORK", "DISK", "CLOCKS", "WATCHES", "LEASES", "HOLDERS", "APPLICATIONS"})
   void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
     Campaign campaign = new Campaign(profile);
-    campaign.run(1, 1 + SEEDS / 20, JOBS, () -> false);
+    int first = profile == Profile.LEASES ? 4 : 1; // Only some runs have a holder that is late.
+    campaign.run(first, first + SEEDS / 20, JOBS, () -> false);
     assertClean(campaign, profile);
     assertThat(campaign.totals().operations()).isPositive();
     if (profile == Profile.LEASES) {

@@ -119,6 +119,7 @@ class ArchitectureTest {
               DescribedPredicate.not(resideInAPackage("dev.palisade.."))
                   .or(resideInAPackage(MODEL))
                   .or(named(RAFT + ".EntryId"))
+                  .or(named(ACCESS + ".Caller")) // A part of every request.
                   .or(
                       DescribedPredicate.describe(
                           "commands, outcomes and limits", ArchitectureTest::isVocabularyOfState)));

@@ -35,7 +35,7 @@ class DocsTest {
   /** A row of a table of options. */
   private static final Pattern OPTION = Pattern.compile("^\\| `-");
 
-  private static final Pattern NAMED_OPTION = Pattern.compile("`(--?[a-z]+)");
+  private static final Pattern NAMED_OPTION = Pattern.compile("`(--?[a-z][a-z-]*)");
 
   @Test
   void theReadmeNamesTheTwoCommandsToBeginWith() throws IOException {

@@ -32,6 +32,7 @@ class TidyTest {
           "ConsumerRecord",
           "DynamicPropertyRegistry",
           "DynamicPropertySource",
+          "OnDelete",
           "ExecutorService",
           "IllegalStateException",
           "LockRegistry",

@@ -79,7 +79,7 @@ final class ServerFigures {
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.EVERY_MILLIS),
                 () ->
                     limits =
-                        LimitUse.all(state.machine().usage(), node.replica().membership(), now),
+                        LimitUses.all(state.machine().usage(), node.replica().membership(), now),
                 () -> {}));
   }
 
