@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Short runs of {@code palisade chaos} as a user starts them: verified, and nothing left. */
 @Timeout(240)
+@Tag("slow")
 class ChaosIT {
   private static final String WORKLOADS = "fenced-register,bank";
   private static final int FEWEST_PAUSES = 10;
@@ -83,7 +84,6 @@ class ChaosIT {
 
   /** A busy machine may do too few operations in this time: then runs again, for longer. */
   @Test
-  @Tag("slow")
   void holdersThatArePausedBeyondTheirGrantAreRefusedWhenTheyComeBack() throws Exception {
     int paused = 0;
     int written = 0;
@@ -106,7 +106,6 @@ class ChaosIT {
   /** While it starts, and amid faults. */
   @ParameterizedTest
   @CsvSource({"TERM,starting", "INT,disturbed"})
-  @Tag("slow")
   void interruptedItWritesWhatIsKnownAndLeavesNothing(String signal, String moment)
       throws Exception {
     assumeFalse(
@@ -129,7 +128,6 @@ class ChaosIT {
 
   /** A slow machine may not fill the disks in this time: then runs again, for longer. */
   @Test
-  @Tag("slow")
   @Timeout(900)
   void disksThatPutsHaveFilledLoseNothingAndTakePutsAgain() throws Exception {
     assumeTrue(SmallDisks.unavailableReason().isEmpty(), "small disks need root and mkfs.ext4");

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Tag("slow")
 class ClusterLifecycleIT {
   @TempDir private Path folder = Path.of("");
 
@@ -70,7 +71,6 @@ class ClusterLifecycleIT {
   }
 
   @Test
-  @Tag("slow")
   void aNodeWhoseDataWasDeletedDoesNotComeBackUnderItsNumber() throws Exception {
     assertThat(palisade("cluster", "up", "--nodes", "3").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(palisade("cluster", "kill", "2").exitCode()).isEqualTo(ExitCode.OK);

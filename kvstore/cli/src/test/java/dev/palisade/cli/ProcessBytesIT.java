@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ProcessBytesIT {
   private static final Set<PosixFilePermission> OWNER =
       PosixFilePermissions.fromString("rwx------");
@@ -98,7 +99,6 @@ class ProcessBytesIT {
   }
 
   @Test
-  @Tag("slow")
   void namesOfFilesNeedNoUtf8LocaleEither() throws Exception {
     assertThat(shell("printf x > dé; $P put file --file dé && $P get file").out()).endsWith("x");
   }
@@ -122,7 +122,6 @@ class ProcessBytesIT {
   }
 
   @Test
-  @Tag("slow")
   void whatIsStoredIsForItsOwnerAloneWhateverTheUmask() throws Exception {
     assertThat(shell("umask 0; $P put p v && $P snapshot now && $P snapshot save b").exitCode())
         .isZero();
