@@ -1,5 +1,6 @@
 package dev.palisade.sim.life;
 
+import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -93,6 +94,12 @@ final class Job {
           }
         },
         Requests.LEASE_MILLIS * Life.MILLI / 4);
+  }
+
+  /** The answer to a call shows that the job has lost what it held; that needs an excuse too. */
+  void lost(Operation request, String what) {
+    Error error = Error.newBuilder().setCode(ErrorCode.LEASE_ENDED).setMessage(what).build();
+    failed(new Ending(request, Ending.Kind.REFUSED, Result.newBuilder().setError(error).build()));
   }
 
   /** Continues after a pause. */

@@ -1,5 +1,6 @@
 package dev.palisade.sim.life;
 
+import dev.palisade.proto.kv.AwaitResponse;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.Operation;
@@ -112,9 +113,17 @@ final class Work {
       return;
     }
     String lock = token.getFence();
+    Operation request = Requests.await(lock, ticket);
     job.call(
-        Requests.await(lock, ticket),
-        news -> await(job, Requests.token(lock, news.getAwait().getToken()), ticket, then));
+        request,
+        news -> {
+          AwaitResponse place = news.getAwait();
+          if (place.getToken() == 0 && place.getPosition() == 0) {
+            job.lost(request, "its place in the queue has ended");
+          } else {
+            await(job, Requests.token(lock, place.getToken()), ticket, then);
+          }
+        });
   }
 
   /** Ends the lease, and sometimes releases the lock first. */
