@@ -46,6 +46,7 @@ final class Watch {
   private final boolean isLimited;
   private long windowBytes;
   private Place place = Place.STARTING;
+  private String owner = "";
 
   /** Everything before this revision was sent, or is not asked for; 0 before the start. */
   private long next;
@@ -62,6 +63,16 @@ final class Watch {
     this.next = start.getFromRevision();
     this.windowBytes = start.getWindowBytes();
     this.isLimited = windowBytes > 0;
+  }
+
+  /** The principal in whose share it counts; empty for a caller that is none. */
+  String owner() {
+    return owner;
+  }
+
+  /** Call it before the watch is counted. */
+  void takeOwnerFrom(Policy policy) {
+    owner = policy.callerOf(stream.proof()).owner();
   }
 
   long id() {

@@ -1,12 +1,13 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.state.Shares;
 import dev.palisade.proto.kv.Error;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the watches of a stream, of a connection and of the node, and the size of the keys that
- * they name. Not thread-safe.
+ * Limits the watches of a stream, of a connection, of a principal and of the node, and the size of
+ * the keys that they name. Not thread-safe.
  */
 final class WatchLimits {
   static final int MOST_OF_STREAM = 2_500;
@@ -17,30 +18,37 @@ final class WatchLimits {
   private static final long MOST_KEY_BYTES = 1 << 20;
 
   private final LinkedHashMap<Connection, Integer> ofConnection = new LinkedHashMap<>();
-  private int ofNode;
+  private final Shares watches = new Shares(MOST_OF_NODE);
+  private final Shares keyBytes = new Shares(MOST_KEY_BYTES);
   private long started;
-  private long keyBytes;
 
   /** Counts a watch; returns why it is refused, or null. */
   @Nullable Error add(Watch watch) {
+    String owner = watch.owner();
     int here = ofConnection.getOrDefault(watch.stream().connection(), 0);
     String full = null;
     if (watch.stream().open().size() >= MOST_OF_STREAM) {
       full = "this stream has %,d watches, which is the limit".formatted(MOST_OF_STREAM);
     } else if (here >= MOST_OF_CONNECTION) {
       full = "this connection has %,d watches, which is the limit".formatted(here);
-    } else if (ofNode >= MOST_OF_NODE) {
-      full = "this node has %,d watches, which is the limit".formatted(ofNode);
-    } else if (keyBytes + watch.interest().bytes() > MOST_KEY_BYTES) {
-      full = "the watches of this node name %,d bytes of keys, near the limit".formatted(keyBytes);
+    } else if (watches.total() >= MOST_OF_NODE) {
+      full = "this node has %,d watches, which is the limit".formatted(watches.total());
+    } else if (keyBytes.total() + watch.interest().bytes() > MOST_KEY_BYTES) {
+      full =
+          "the watches of this node name %,d bytes of keys, near the limit"
+              .formatted(keyBytes.total());
+    } else if (watches.isUsedUpBy(owner) || keyBytes.isUsedUpBy(owner)) {
+      full =
+          "principal '%s' has its share of this node's watches, %,d with %,d bytes of keys"
+              .formatted(owner, watches.of(owner), keyBytes.of(owner));
     }
     if (full != null) {
       return WireErrors.overloaded(full + "; end some, or use another node");
     }
     ofConnection.put(watch.stream().connection(), here + 1);
-    ofNode++;
+    watches.add(owner, 1);
     started++;
-    keyBytes += watch.interest().bytes();
+    keyBytes.add(owner, watch.interest().bytes());
     return null;
   }
 
@@ -51,14 +59,14 @@ final class WatchLimits {
 
   /** The size of the keys that all watches name. */
   EdgeFigures.Share keyBytes() {
-    return new EdgeFigures.Share(keyBytes, MOST_KEY_BYTES);
+    return new EdgeFigures.Share(keyBytes.total(), MOST_KEY_BYTES);
   }
 
   /** The watch has ended. */
   void remove(Watch watch) {
     ofConnection.computeIfPresent(
         watch.stream().connection(), (_, count) -> count == 1 ? null : count - 1);
-    ofNode--;
-    keyBytes -= watch.interest().bytes();
+    watches.add(watch.owner(), -1);
+    keyBytes.add(watch.owner(), -watch.interest().bytes());
   }
 }

@@ -105,6 +105,7 @@ final class Watches {
 
   /** Starts a watch soon; returns why it cannot start, or null. */
   @Nullable Error start(Watch watch) {
+    watch.takeOwnerFrom(parts.policy());
     Error refusal = stopping ? WireErrors.stopping() : limits.add(watch);
     if (refusal == null) {
       watch.stream().open().put(watch.id(), watch);

@@ -29,6 +29,7 @@ import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.SetQuotaRequest;
+import dev.palisade.proto.kv.WatchItem;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +88,38 @@ class RolesAtTheEdgeTest {
     node.settle();
     node.settle();
     return client.results.getLast();
+  }
+
+  /** Starts watches of keys of this length on a new connection; returns the refusals. */
+  private List<String> watch(String principal, int count, int keyBytes) throws IOException {
+    TestWatcher watcher = new TestWatcher(node, new Proof.Certificate(principal));
+    for (int id = 1; id <= count; id++) {
+      watcher.start(TestWatcher.key(id, "k".repeat(keyBytes), 0));
+    }
+    node.settle();
+    return watcher.items.stream()
+        .filter(WatchItem::hasEnded)
+        .map(item -> item.getEnded().getMessage())
+        .toList();
+  }
+
+  @Test
+  void aPrincipalLeavesAFifthOfTheWatchesToOthers() throws IOException {
+    for (int connection = 0; connection < 4; connection++) {
+      assertThat(watch("eve", 2_000, 1)).isEmpty();
+    }
+
+    assertThat(watch("eve", 1, 1)).singleElement().asString().contains("'eve' has its share");
+    assertThat(watch("root", 1_000, 1)).isEmpty();
+  }
+
+  @Test
+  void aPrincipalLeavesRoomForTheKeysThatOthersWatch() throws IOException {
+    assertThat(watch("eve", 1_100, 1_000))
+        .isNotEmpty()
+        .allMatch(why -> why.contains("'eve' has its share"));
+
+    assertThat(watch("root", 50, 1_000)).isEmpty();
   }
 
   /** With a session, the log decides: it may have the answer to an earlier attempt. */

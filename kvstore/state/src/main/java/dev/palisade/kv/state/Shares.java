@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * How much of one limit each principal uses. Callers that are no principal count under the empty
  * name. Not thread-safe.
  */
-final class Shares {
+public final class Shares {
   /** So one principal gets four fifths of a limit, and the next one four fifths of the rest. */
   private static final int TIMES_WHAT_IS_FREE = 4;
 
@@ -16,27 +16,27 @@ final class Shares {
   private final TreeMap<String, Long> byOwner = new TreeMap<>();
   private long total;
 
-  Shares(long limit) {
+  public Shares(long limit) {
     this.limit = limit;
   }
 
   /** Counts an amount for its owner; a negative one gives it back. */
-  void add(String owner, long amount) {
+  public void add(String owner, long amount) {
     if (amount != 0) {
       total += amount;
       byOwner.merge(owner, amount, (had, more) -> had + more == 0 ? null : had + more);
     }
   }
 
-  long limit() {
+  public long limit() {
     return limit;
   }
 
-  long total() {
+  public long total() {
     return total;
   }
 
-  long of(String owner) {
+  public long of(String owner) {
     return byOwner.getOrDefault(owner, 0L);
   }
 
@@ -46,7 +46,7 @@ final class Shares {
   }
 
   /** Whether a principal must leave the rest to others. Strangers cannot be told apart. */
-  boolean isUsedUpBy(String owner) {
+  public boolean isUsedUpBy(String owner) {
     return !owner.isEmpty() && of(owner) > 0 && of(owner) >= TIMES_WHAT_IS_FREE * (limit - total);
   }
 
