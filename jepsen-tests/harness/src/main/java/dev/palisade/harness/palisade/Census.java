@@ -50,7 +50,7 @@ final class Census {
     return true;
   }
 
-  /** The counts and the heap in bytes, by node. Without {@code jcmd} there is no heap. */
+  /** Returns the counts of each node, and its heap in bytes if {@code jcmd} is installed. */
   Map<String, Map<String, Long>> take() throws IOException, InterruptedException {
     Map<String, Map<String, Long>> nodes = new TreeMap<>();
     for (int node : cluster.nodes()) {

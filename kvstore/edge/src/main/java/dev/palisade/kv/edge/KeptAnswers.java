@@ -73,7 +73,10 @@ final class KeptAnswers {
     return ended.isEmpty() ? null : new Command.EndIdleSessions(ended, unusedSinceIndex);
   }
 
-  /** Moves sessions to {@code ended} until the rest takes no more than its part of a limit. */
+  /**
+   * Adds the largest sessions to {@code ended}, until the others use at most a quarter of the
+   * limit.
+   */
   private static void takeLargest(
       List<SessionView> idle, ToLongFunction<SessionView> size, long limit, List<Long> ended) {
     // Of equally large ones, the least recently used is the last.

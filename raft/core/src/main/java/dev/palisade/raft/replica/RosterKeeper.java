@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>K1: a node neither sends nor takes a message of the algorithm before its own record is
  *       durable; {@link FirstStart} decides when it may write it. It sends no beat either.
- *   <li>K2: a node takes a member's messages only when its record of that member is durable. So
- *       whoever has counted a vote or an acknowledgement knows that its sender has run.
+ *   <li>K2: a node takes a member's messages only when its record of that member is durable. So a
+ *       node that has counted a vote or an acknowledgement knows that its sender has run.
  *   <li>K3: a node takes no message from another folder than the one on record.
  *   <li>K4: a folder that was refused stays refused.
  * </ul>

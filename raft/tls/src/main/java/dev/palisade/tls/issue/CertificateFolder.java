@@ -203,7 +203,7 @@ public final class CertificateFolder {
     try {
       Files.deleteIfExists(revoked);
     } catch (DirectoryNotEmptyException othersFiles) {
-      // They stay; without a certificate the folder is no holder.
+      // Other files stay. A folder without a certificate does not count as a holder.
     }
     return holders();
   }
