@@ -185,7 +185,8 @@ public final class ClientEngine {
       endWith(call, result.getError(), false); // Waiting calls have a limit of their own.
       return;
     }
-    backpressure.answered(link, isOverload);
+    // Sending fewer calls frees no disk, and would hold back those that do.
+    backpressure.answered(link, isOverload && !result.getError().getOverloaded().getDiskFull());
     if (!result.hasError()) {
       confirm(link, call);
       sessions.onAnswered(call, result);

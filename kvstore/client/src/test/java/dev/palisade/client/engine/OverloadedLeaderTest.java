@@ -26,6 +26,8 @@ class OverloadedLeaderTest {
           streams);
 
   private final List<RecordingCall> calls = new ArrayList<>();
+  private final OverloadedDetail.Builder refusal =
+      OverloadedDetail.newBuilder().setRetryAfterMillis(20);
   private int answered;
 
   private void putMany(int count) {
@@ -50,10 +52,7 @@ class OverloadedLeaderTest {
         leader.answer(
             all.get(i),
             Result.newBuilder()
-                .setError(
-                    Error.newBuilder()
-                        .setCode(ErrorCode.OVERLOADED)
-                        .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(20))));
+                .setError(Error.newBuilder().setCode(ErrorCode.OVERLOADED).setOverloaded(refusal)));
       }
     }
     return all.size() - from;
@@ -122,6 +121,22 @@ class OverloadedLeaderTest {
     time.passMillis(11_000);
     before = calls.size();
     putMany(100);
+    assertThat(calls.subList(before, calls.size())).allMatch(call -> call.end.isEmpty());
+  }
+
+  @Test
+  void refusalsForAFullDiskHoldBackNoOtherCall() {
+    putMany(1);
+    answerAll(1);
+    refusal.setDiskFull(true);
+    for (int i = 0; i < 10; i++) {
+      putMany(300);
+      answerAll(Integer.MAX_VALUE);
+      time.passMillis(100);
+    }
+    int before = calls.size();
+    putMany(100);
+
     assertThat(calls.subList(before, calls.size())).allMatch(call -> call.end.isEmpty());
   }
 

@@ -170,14 +170,14 @@ public final class Space {
   }
 
   private static Error noRoom(Usage scarcest) {
-    return WireErrors.overloaded(
+    return WireErrors.diskFull(
         "this node has no room for new data: %s; delete keys and compact, or give it more room"
             .formatted(describe(scarcest)),
         RETRY_MILLIS);
   }
 
   private static Error tooLittleRoom(Usage scarcest, long bytes) {
-    return WireErrors.overloaded(
+    return WireErrors.diskFull(
         ("this node has no room for new data of %,d bytes: %s, without the latest puts; delete keys"
                 + " and compact, or give it more room")
             .formatted(bytes, describe(scarcest)),

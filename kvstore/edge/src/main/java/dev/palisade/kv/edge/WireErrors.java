@@ -130,6 +130,13 @@ public final class WireErrors {
         .build();
   }
 
+  /** Refused until there is more space on the disk. */
+  static Error diskFull(String what, long retryMillis) {
+    Error.Builder error = overloaded(what, retryMillis).toBuilder();
+    error.getOverloadedBuilder().setDiskFull(true);
+    return error.build();
+  }
+
   private static Error noRoom(String what) {
     Error.Builder error = overloaded(what, NO_ROOM_MILLIS).toBuilder();
     error.getOverloadedBuilder().setFinal(true);
@@ -203,7 +210,7 @@ public final class WireErrors {
   static Error repairing() {
     return refused(
             ErrorCode.NODE_FAILED,
-            "this node is recovering data that its disk lost; use another node")
+            "this node may lack data: its disk lost some, or its folder is new; use another node")
         .build();
   }
 

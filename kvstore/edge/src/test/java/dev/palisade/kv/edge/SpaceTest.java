@@ -105,6 +105,7 @@ class SpaceTest {
 
     assertThat(client.results).filteredOn(Result::hasPut).hasSize(9);
     assertThat(client.results.getLast().getError().getMessage()).contains("no room for new data");
+    assertThat(client.results.getLast().getError().getOverloaded().getDiskFull()).isTrue();
   }
 
   @Test
