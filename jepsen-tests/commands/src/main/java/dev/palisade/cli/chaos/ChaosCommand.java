@@ -25,6 +25,7 @@ import dev.palisade.harness.run.ChaosOptions;
 import dev.palisade.harness.run.ChaosRun;
 import dev.palisade.harness.run.RunDirectory;
 import dev.palisade.harness.run.RunFile;
+import dev.palisade.harness.workload.OrdinaryLifeWorkload;
 import dev.palisade.harness.workload.Workload;
 import dev.palisade.harness.workload.Workloads;
 import java.io.IOException;
@@ -107,7 +108,7 @@ public final class ChaosCommand implements Runnable {
     List<Workload> workloads = flags.workloads();
     ChaosOptions chosen = flags.options(options, budget());
     ResultsPrinter text;
-    try (ChaosRun run = ChaosRun.prepare(target(flags.system()), workloads, chosen)) {
+    try (ChaosRun run = ChaosRun.prepare(target(flags.system(), workloads), workloads, chosen)) {
       JsonFields results;
       if (flags.json() || options.wantsJson()) {
         results = run.run();
@@ -124,14 +125,19 @@ public final class ChaosCommand implements Runnable {
     return text.exitCode();
   }
 
-  private static Target target(ChaosFlags.System system) throws IOException {
+  private static Target target(ChaosFlags.System system, List<Workload> workloads)
+      throws IOException {
     return switch (system) {
       case etcd -> new EtcdTarget();
       case palisade -> {
         List<String> server = new ArrayList<>(ServerProgram.command());
         server.add("--until-stdin-closes");
         long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        yield new PalisadeTarget(new PalisadeSystem(server, clusterId, Map.of()));
+        Map<String, String> settings =
+            workloads.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)
+                ? Map.of("max-state-bytes", Long.toString(OrdinaryLifeWorkload.STATE_BYTES))
+                : Map.of();
+        yield new PalisadeTarget(new PalisadeSystem(server, clusterId, settings));
       }
     };
   }

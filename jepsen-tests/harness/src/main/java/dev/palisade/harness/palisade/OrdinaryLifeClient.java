@@ -65,6 +65,10 @@ final class OrdinaryLifeClient implements Client {
             case "idle" -> idle(number);
             case "visit" -> visit(number);
             case "census" -> new Census(cluster, client).take();
+            case "roles" -> new Chores(cluster, population).changeRoles();
+            case "fill" -> new Chores(cluster, population).fillAndEmpty();
+            case "restore" ->
+                new Chores(cluster, population).restore((PalisadeSystem) cluster.system());
             case "leave" -> leave();
             default -> throw new IllegalArgumentException("unknown operation " + operation.f());
           });

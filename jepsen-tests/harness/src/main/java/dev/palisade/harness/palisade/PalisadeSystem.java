@@ -10,6 +10,7 @@ import dev.palisade.harness.cluster.NodePlan;
 import dev.palisade.harness.cluster.NodeView;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.hostile.PalisadeAttacks;
+import dev.palisade.harness.net.Commands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(900);
 
   private final List<String> server;
-  private final long clusterId;
+  private volatile long clusterId;
   private final Map<String, String> settings;
   private final UnaryOperator<PalisadeClientBuilder> observing;
   private @Nullable PalisadeClient observer;
@@ -85,6 +87,36 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
     }
     settings.forEach((name, value) -> line.add("--" + name + "=" + value));
     return line;
+  }
+
+  /** Saves a backup of the running cluster. */
+  void save(List<NodePlan> all, Path backup) {
+    String endpoints =
+        all.stream().map(node -> node.client().toString()).collect(Collectors.joining(","));
+    snapshot("save", backup.toString(), "--endpoints=" + endpoints, "--timeout=60s");
+  }
+
+  /** Replaces the data of all nodes, which are stopped, by a backup. The cluster gets a new id. */
+  void restore(List<NodePlan> all, Path backup) {
+    clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    for (NodePlan node : all) {
+      membership().orElseThrow().wipe(node);
+      snapshot(
+          "restore",
+          backup.toString(),
+          "--data=" + data(node),
+          "--node-id=" + node.member(),
+          "--cluster-id=" + clusterId,
+          "--members=" + members(all));
+    }
+  }
+
+  /** Runs {@code palisade snapshot} with the program of the servers. */
+  private void snapshot(String... arguments) {
+    List<String> line = new ArrayList<>(server.subList(0, server.lastIndexOf("server")));
+    line.add("snapshot");
+    line.addAll(List.of(arguments));
+    Commands.run(line, "");
   }
 
   /**

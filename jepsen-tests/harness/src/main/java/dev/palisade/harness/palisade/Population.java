@@ -2,6 +2,7 @@ package dev.palisade.harness.palisade;
 
 import dev.palisade.client.Acknowledgement;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.harness.client.Client;
 import dev.palisade.harness.client.ClientFactory;
 import dev.palisade.harness.cluster.Cluster;
@@ -32,14 +33,14 @@ final class Population implements ClientFactory {
     return RecordingClient.of(told -> new OrdinaryLifeClient(cluster, this, told));
   }
 
-  /** A client with default settings, apart from the time of its session. */
+  /** Default settings, apart from the time of a session. */
+  PalisadeClientBuilder builder() {
+    return PalisadeClient.builder().endpoints(endpoints).sessionTtl(SESSION_TTL);
+  }
+
+  /** A client that stays until it is closed here, or all leave. */
   PalisadeClient newClient(Consumer<Acknowledgement> told) {
-    PalisadeClient client =
-        PalisadeClient.builder()
-            .endpoints(endpoints)
-            .sessionTtl(SESSION_TTL)
-            .onAcknowledgement(told)
-            .build();
+    PalisadeClient client = builder().onAcknowledgement(told).build();
     open.add(client);
     return client;
   }

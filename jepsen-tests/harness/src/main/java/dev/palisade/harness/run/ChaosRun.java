@@ -47,6 +47,10 @@ import org.jspecify.annotations.Nullable;
 public final class ChaosRun implements AutoCloseable {
   private static final Duration START = Duration.ofSeconds(90);
   private static final Duration SETTLE = Duration.ofSeconds(60);
+
+  /** For the last operations of a workload that runs alone. */
+  private static final Duration OWN_END = Duration.ofMinutes(10);
+
   private static final Duration BUDGET_WHEN_INTERRUPTED = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 100;
   private static final long GIVE_UP_SECONDS = 120;
@@ -268,7 +272,7 @@ public final class ChaosRun implements AutoCloseable {
       // Clients keep working until everything is healed, so that operations follow each healing.
       AtomicBoolean healed = new AtomicBoolean();
       Thread.ofVirtual().name("await-healing").start(() -> awaitHealing(doing, healed));
-      boolean isTimed = assignment.workloads().stream().noneMatch(Workload::runsAlone);
+      boolean isTimed = isTimed();
       working.run(
           load, () -> interrupted || (isTimed && System.nanoTime() - end >= 0 && healed.get()));
       phase = "healing";
@@ -276,6 +280,10 @@ public final class ChaosRun implements AutoCloseable {
         doing.awaitEnd();
       }
     }
+  }
+
+  private boolean isTimed() {
+    return assignment.workloads().stream().noneMatch(Workload::runsAlone);
   }
 
   private void readAgain(Cluster cluster, Interpreter working) throws InterruptedException {
@@ -289,7 +297,7 @@ public final class ChaosRun implements AutoCloseable {
       cluster.revive();
     }
     phase = "reading";
-    long patience = System.nanoTime() + SETTLE.toNanos();
+    long patience = System.nanoTime() + (isTimed() ? SETTLE : OWN_END).toNanos();
     readAgain =
         working.run(assignment.last(), () -> interrupted || System.nanoTime() - patience >= 0);
   }

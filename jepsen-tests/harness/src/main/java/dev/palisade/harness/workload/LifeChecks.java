@@ -19,6 +19,7 @@ final class LifeChecks {
   private static final String COUNTS = "ordinary life: every count returns";
   private static final String HEAP = "ordinary life: the heap stays flat";
   private static final String UNCHANGED = "ordinary life: a refused call changes nothing";
+  private static final String CHORES = "ordinary life: the operator's chores work";
 
   private static final long MIB = 1 << 20;
 
@@ -64,14 +65,16 @@ final class LifeChecks {
       return verified(SERVED, summary + excuse, figures);
     }
     Call first = wrong.getFirst();
-    Object why =
-        first.completedAt() == Call.NEVER
-            ? "it never ended"
-            : history.op(first.completedAt()).extra().get("error");
     return violation(
         SERVED,
-        "%s, first %s %s: %s".formatted(summary, first.f(), first.argument(), why),
+        "%s, first %s %s: %s".formatted(summary, first.f(), first.argument(), errorOf(first)),
         figures);
+  }
+
+  private String errorOf(Call call) {
+    return call.completedAt() == Call.NEVER
+        ? "it never ended"
+        : String.valueOf(history.op(call.completedAt()).extra().get("error"));
   }
 
   CheckResult countsReturn() {
@@ -161,6 +164,24 @@ final class LifeChecks {
             "%,d of %,d rounds changed something, first %s"
                 .formatted(wrong.size(), mistakes.size(), wrong.getFirst().result()),
             figures);
+  }
+
+  /** They run after the faults, so none has an excuse. */
+  CheckResult choresWork() {
+    List<Call> chores =
+        calls.stream().filter(call -> OrdinaryLifeWorkload.CHORES.contains(call.f())).toList();
+    Map<String, Object> figures = Map.of("chores", (long) chores.size());
+    for (Call chore : chores) {
+      if (chore.outcome() != Outcome.OK) {
+        return violation(CHORES, chore.f() + ": " + errorOf(chore), figures);
+      }
+      if (!List.of().equals(chore.result())) {
+        return violation(CHORES, chore.f() + ": " + chore.result(), figures);
+      }
+    }
+    return chores.size() < OrdinaryLifeWorkload.CHORES.size()
+        ? CheckResult.nothingToJudge(CHORES, "the run ended before them", figures)
+        : verified(CHORES, "a change of roles, a full store and a restore", figures);
   }
 
   private long namesBefore(int position) {

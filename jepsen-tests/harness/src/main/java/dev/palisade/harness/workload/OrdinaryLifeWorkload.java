@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * Clients lock names that never repeat. Then short-lived clients come and go beside idle ones, and
- * in the end all leave.
+ * in the end all leave. After the faults, an operator does three chores.
  *
  * <ul>
  *   <li>{@code lock [first, count]} takes and releases these locks
@@ -23,6 +23,8 @@ import java.util.Set;
  *   <li>{@code idle n} opens a client that makes a burst of puts and stays
  *   <li>{@code visit n} opens a client that works a little, and closes or vanishes
  *   <li>{@code census} returns the counts and the heap of each node
+ *   <li>{@code roles} takes the rights of a lock's holder, {@code fill} fills the store and empties
+ *       it, and {@code restore} restores the cluster; each returns what went wrong
  *   <li>{@code leave} closes all clients, waits until the counts are back, and takes a census
  * </ul>
  *
@@ -39,6 +41,12 @@ public record OrdinaryLifeWorkload(int names, int visitors, int idlers) implemen
 
   /** The counts of a census that must return to where they began. */
   public static final List<String> COUNTS = List.of("sessions", "leases", "locks", "waiters");
+
+  /** The setting {@code max-state-bytes} of its nodes. */
+  public static final long STATE_BYTES = 256L << 20;
+
+  /** The chores of the operator. */
+  static final List<String> CHORES = List.of("roles", "fill", "restore");
 
   /** A node accepts 1,000 connections. */
   private static final int MOST_IDLERS = 800;
@@ -112,7 +120,13 @@ public record OrdinaryLifeWorkload(int names, int visitors, int idlers) implemen
 
   @Override
   public Generator last(List<Object> keys) {
-    return Generators.eachUntilOk(List.of(new Operation("leave", null, null)));
+    // The restore comes last: it starts new processes, whose heaps say nothing.
+    Generator leave = Generators.eachUntilOk(List.of(new Operation("leave", null, null)));
+    return Generators.phases(List.of(once("roles"), once("fill"), leave, once("restore")));
+  }
+
+  private static Generator once(String chore) {
+    return Generators.list(List.of(new Operation(chore, null, null)));
   }
 
   @Override
@@ -131,6 +145,7 @@ public record OrdinaryLifeWorkload(int names, int visitors, int idlers) implemen
         faults.isEmpty() ? checks.nobodyFails() : checks.nobodyIsRefused(),
         checks.countsReturn(),
         checks.heapIsFlat(),
-        checks.refusalsChangeNothing());
+        checks.refusalsChangeNothing(),
+        checks.choresWork());
   }
 }

@@ -30,8 +30,14 @@ class OrdinaryLifeWorkloadTest {
       {"process":0,"type":"ok","f":"census","value":{"n1":{"fences":60,"heap":90000000}}}
       {"process":0,"type":"invoke","f":"visit","value":7}
       {"process":0,"type":"ok","f":"visit","value":7}
+      {"process":0,"type":"invoke","f":"roles","value":null}
+      {"process":0,"type":"ok","f":"roles","value":[]}
+      {"process":0,"type":"invoke","f":"fill","value":null}
+      {"process":0,"type":"ok","f":"fill","value":[]}
       {"process":0,"type":"invoke","f":"leave","value":null}
       {"process":0,"type":"ok","f":"leave","value":{"n1":{"leases":0,"heap":95000000}}}
+      {"process":0,"type":"invoke","f":"restore","value":null}
+      {"process":0,"type":"ok","f":"restore","value":[]}
       """;
   private static final String VISITED = "\"ok\",\"f\":\"visit\",\"value\":7";
 
@@ -39,7 +45,7 @@ class OrdinaryLifeWorkloadTest {
 
   @Test
   void aRunInWhichNothingStaysIsVerified() throws IOException {
-    assertThat(outcomes(RIGHT)).containsExactly(VERIFIED, VERIFIED, VERIFIED, VERIFIED);
+    assertThat(outcomes(RIGHT)).containsExactly(VERIFIED, VERIFIED, VERIFIED, VERIFIED, VERIFIED);
   }
 
   @Test
@@ -59,21 +65,34 @@ class OrdinaryLifeWorkloadTest {
   @Test
   void aLeaseThatOutlastsTheClientsIsAViolation() throws IOException {
     assertThat(outcomes(RIGHT.replace("\"leases\":0", "\"leases\":1")))
-        .containsExactly(VERIFIED, VIOLATION, VERIFIED, VERIFIED);
+        .containsExactly(VERIFIED, VIOLATION, VERIFIED, VERIFIED, VERIFIED);
   }
 
   @Test
   void theHeapMayGrowOnlyUntilFencesAreForgotten() throws IOException {
     String grown = RIGHT.replace("95000000", "195000000");
-    assertThat(outcomes(grown)).containsExactly(VERIFIED, VERIFIED, VIOLATION, VERIFIED);
+    assertThat(outcomes(grown)).containsExactly(VERIFIED, VERIFIED, VIOLATION, VERIFIED, VERIFIED);
     assertThat(outcomes(grown.replace("\"fences\":60", "\"fences\":100")))
-        .containsExactly(VERIFIED, VERIFIED, NOTHING_TO_JUDGE, VERIFIED);
+        .containsExactly(VERIFIED, VERIFIED, NOTHING_TO_JUDGE, VERIFIED, VERIFIED);
   }
 
   @Test
   void aKeyThatARefusedCallWroteIsAViolation() throws IOException {
-    assertThat(outcomes(RIGHT.replace("[]", "[\"key a\"]")))
-        .containsExactly(VERIFIED, VERIFIED, VERIFIED, VIOLATION);
+    assertThat(outcomes(RIGHT.replaceFirst("\\[]", "[\"key a\"]")))
+        .containsExactly(VERIFIED, VERIFIED, VERIFIED, VIOLATION, VERIFIED);
+  }
+
+  @Test
+  void aChoreMustSucceedAndFindNothingWrong() throws IOException {
+    String filled = "\"ok\",\"f\":\"fill\",\"value\":[]";
+    String found = filled.replace("[]", "[\"stayed full\"]");
+    String failed = "\"fail\",\"f\":\"fill\",\"error\":\"why\",\"value\":null";
+
+    for (String end : List.of(found, failed)) {
+      CheckResult chores = judge(RIGHT.replace(filled, end)).getLast();
+      assertThat(chores.outcome()).isEqualTo(VIOLATION);
+      assertThat(chores.summary()).isIn("fill: [stayed full]", "fill: why");
+    }
   }
 
   @Test
