@@ -779,6 +779,8 @@
         <pit.watches>*.edge.Watch*,*.edge.LaggingWatches*,*.state.RecentRevisions,*.state.ChangeReader,*.engine.Watch*</pit.watches>
         <pit.sessions>*.state.Session*,*.edge.SessionExpiry,*.engine.SessionKeeper*,*.engine.AckWindow</pit.sessions>
         <pit.roles>*.state.Authorizer*,*.state.Needs,*.access.Policy,*.access.Rights,*.access.Interval*</pit.roles>
+        <!-- A module names its own tests: those of others need another working directory. -->
+        <pit.tests>none</pit.tests>
         <pit.classes>${pit.storage},${pit.leases},${pit.watches},${pit.sessions},${pit.roles}</pit.classes>
       </properties>
       <build>
@@ -797,7 +799,7 @@
             </dependencies>
             <configuration>
               <targetClasses>${pit.classes}</targetClasses>
-              <targetTests>dev.palisade.kv.*Test,dev.palisade.client.engine.*Test,dev.palisade.client.SessionsTest</targetTests>
+              <targetTests>${pit.tests}</targetTests>
               <!-- Each surviving mutant costs the time of all tests that reach it. -->
               <excludedTestClasses>*DamageTest,*FlipTest,*Backup*Test,*CostTest,*_jmhTest,*.recovery.*,*.ModelOverRocksTest,*.HandoversTest</excludedTestClasses>
               <argLine>${jvm.flags} ${jvm.flags.tests} -Xmx1g -Dstate.runs=10 -Djunit.jupiter.execution.parallel.enabled=false</argLine>

@@ -12,6 +12,7 @@
   <artifactId>palisade-kvstore-edge</artifactId>
   <name>Palisade: server's edge</name>
   <properties>
+    <pit.tests>dev.palisade.kv.edge.*Test</pit.tests>
     <module.internal>true</module.internal>
   </properties>
   <dependencies>

@@ -12,6 +12,7 @@
   <artifactId>palisade-kvstore-rocks</artifactId>
   <name>Palisade: the state in RocksDB</name>
   <properties>
+    <pit.tests>dev.palisade.kv.rocks.*Test</pit.tests>
     <module.internal>true</module.internal>
   </properties>
   <dependencies>

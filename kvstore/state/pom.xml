@@ -12,6 +12,7 @@
   <artifactId>palisade-kvstore-state</artifactId>
   <name>Palisade: key-value state machine</name>
   <properties>
+    <pit.tests>dev.palisade.kv.*Test</pit.tests>
     <module.internal>true</module.internal>
   </properties>
   <dependencies>
