@@ -71,4 +71,9 @@ public record Roster(SortedMap<NodeId, Long> folders) {
     next.put(node, folder);
     return new Roster(next);
   }
+
+  /** Whether this node has run, but has never named its folder, as an older program does not. */
+  public boolean lacksFolderOf(NodeId node) {
+    return has(node) && folders.getOrDefault(node, UNKNOWN_FOLDER) == UNKNOWN_FOLDER;
+  }
 }

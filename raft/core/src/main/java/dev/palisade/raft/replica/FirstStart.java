@@ -65,9 +65,17 @@ final class FirstStart {
    * it knows shows in its heartbeats and beats during the wait.
    */
   void heardWithoutRoster(NodeId peer) {
+    knownWithoutRoster(peer, ownVoters);
+  }
+
+  /**
+   * An answer names such a peer among these voters. It counts too: it cannot answer, and as a
+   * follower it sends this node nothing.
+   */
+  void knownWithoutRoster(NodeId peer, List<NodeId> voters) {
     expect(peer);
     if (!votersOf.containsKey(peer)) {
-      count(peer, ownVoters);
+      count(peer, voters);
     }
   }
 

@@ -270,6 +270,9 @@ public final class RosterKeeper {
     }
     if (asking != null && known.askedBy() == folder) {
       asking.answered(from, known.voters());
+      known.voters().stream()
+          .filter(known.roster()::lacksFolderOf)
+          .forEach(voter -> asking.knownWithoutRoster(voter, known.voters()));
     } else if (asking != null) {
       asking.expect(from);
     }

@@ -266,6 +266,18 @@ class RosterKeeperTest {
   }
 
   @Test
+  void aNewNodeJoinsThoughOnlyTheLeaderKeepsARoster() throws IOException {
+    nodes.startWithLog(1, USED_LOG);
+    nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE);
+    nodes.keeper(1).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
+    nodes.startWithSettings(4, ofVoters(1, 2, 3));
+    nodes.runMillis(1_900);
+    assertThat(nodes.takingPart()).containsExactly(1);
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).containsExactly(1, 4);
+  }
+
+  @Test
   void aNewNodeFoundsAClusterWithAPeerWithoutARoster() throws IOException {
     nodes.start(2);
     nodes.keeper(2).admits(ONE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
