@@ -119,6 +119,7 @@ final class Follower implements Role {
     heardNanos = state.nowNanos();
     deadlineNanos = state.drawElectionDeadlineNanos();
     isLeaderGone = false;
+    state.blocksCandidate(false);
     return switch (message) {
       case Message.Append append -> {
         announced(append.commitIndex());

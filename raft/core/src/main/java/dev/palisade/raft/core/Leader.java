@@ -270,9 +270,13 @@ final class Leader implements Role {
 
   /**
    * A leader that is no longer a voter transfers leadership and becomes a follower (Ongaro 2014,
-   * §4.2.2).
+   * §4.2.2). One that was elected as a learner first commits an entry, so that the voters drop the
+   * configuration that blocked them.
    */
   private Role unlessRemoved() {
+    if (state.commitIndex() < firstIndexOfTerm) {
+      return this;
+    }
     if (!state.isMembershipCommitted() || state.membership().isVoter(state.self())) {
       return this;
     }

@@ -36,6 +36,8 @@ final class ReplicaState {
   /** Index of the committed configuration that removed this replica; 0 if none did. */
   private long removedAt;
 
+  private boolean blocksCandidate;
+
   /** The last entry that was lost to damage; null if nothing is missing. */
   private @Nullable EntryId lostUpTo;
 
@@ -119,8 +121,8 @@ final class ReplicaState {
   /**
    * Whether this replica may lead. It may as a voter. It may also if a configuration that is not
    * known to be committed removed its vote, since the others may be unable to commit that
-   * configuration without it (Ongaro 2014, §4.2.2). It may never lead while its log lacks entries
-   * that others may rely on.
+   * configuration without it (Ongaro 2014, §4.2.2). A learner may if it {@link #blocksCandidate}.
+   * No replica may lead while its log lacks entries that others may rely on.
    */
   boolean mayCampaign() {
     return !isRemoved()
@@ -128,7 +130,22 @@ final class ReplicaState {
         && !snapshots.isInstalling()
         && lostUpTo == null
         && claimed() == null
-        && configurations.isVoterSince(commitIndex, self());
+        && (configurations.isVoterSince(commitIndex, self()) || isBlockingLearner());
+  }
+
+  /**
+   * Notes whether this replica has refused a candidate for its log since it last heard a leader. If
+   * it is a learner, the candidate has a promotion that was never committed, and may be unable to
+   * win without this vote, while its own log keeps the other voters from winning. So the learner
+   * must lead for a moment. That is safe: it needs a majority of its voters, like any candidate.
+   */
+  void blocksCandidate(boolean blocks) {
+    blocksCandidate = blocks;
+  }
+
+  /** A configuration at index 0 comes from the settings, and may be wrong. */
+  private boolean isBlockingLearner() {
+    return blocksCandidate && configurations.latestIndex() > 0 && membership().isMember(self());
   }
 
   LogIndex log() {

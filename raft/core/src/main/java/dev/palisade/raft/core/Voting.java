@@ -36,6 +36,9 @@ final class Voting {
         !hearsLeader
             && request.term() > state.term()
             && request.lastEntry().isAtLeastAsUpToDateAs(state.lastForVotes());
+    if (!hearsLeader && !request.lastEntry().isAtLeastAsUpToDateAs(state.log().last())) {
+      state.blocksCandidate(true);
+    }
     long term = granted ? request.term() : state.term();
     state.send(candidate, new Message.PreVoteReply(term, granted));
   }
