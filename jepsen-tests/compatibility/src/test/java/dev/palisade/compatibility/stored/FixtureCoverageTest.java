@@ -18,11 +18,17 @@ class FixtureCoverageTest {
    * Outcome 16, a compacted revision, answers only reads: no entry has it. The leader refuses an
    * unknown caller (reason 0) before it writes an entry, unless the credential is revoked just
    * between the two, which the recorder cannot arrange; the generated log "callers" has such
-   * entries.
+   * entries. Command 62, the end of idle sessions, and outcome 63, lack of room, need a limit that
+   * is reached, which would make the fixtures large; the generated logs have both.
    */
-  private static final Set<String> NOT_IN_A_REAL_RUN = Set.of("outcome 16", "denied for reason 0");
+  private static final Set<String> NOT_IN_A_REAL_RUN =
+      Set.of("outcome 16", "denied for reason 0", "command 62", "outcome 63");
 
-  /** Rows that the code has in no list. Meta row 2 is reserved; no release writes it. */
+  /** Further rows of the releases that have feature level 3, and with it command 60. */
+  private static final List<String> ROWS_OF_LEVEL_3 =
+      List.of("meta row 2", "row of access of kind 3", "row of access of kind 4");
+
+  /** Rows that the code has in no list. */
   private static final List<String> OTHER_ROWS =
       List.of(
           "meta row 0",
@@ -51,6 +57,9 @@ class FixtureCoverageTest {
 
     Set<String> expected = new TreeSet<>(newest.read(Fixture.KINDS));
     expected.addAll(OTHER_ROWS);
+    if (expected.contains("command 60")) {
+      expected.addAll(ROWS_OF_LEVEL_3);
+    }
     expected.removeAll(NOT_IN_A_REAL_RUN);
     assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
   }
@@ -74,7 +83,7 @@ class FixtureCoverageTest {
     assertThat(found)
         .containsAll(
             newest.read(Fixture.KINDS).stream()
-                .filter(kind -> kind.startsWith("command"))
+                .filter(kind -> kind.startsWith("command") && !NOT_IN_A_REAL_RUN.contains(kind))
                 .toList());
   }
 
