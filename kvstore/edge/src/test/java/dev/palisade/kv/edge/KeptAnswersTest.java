@@ -75,6 +75,42 @@ class KeptAnswersTest {
   }
 
   @Test
+  void aFewLargeAnswersEndAnIdleSessionToo() throws IOException {
+    OneNode node = OneNode.leadingAt(FeatureLevel.DRAINING);
+    long oldest = keepLargeAnswers(node);
+    long second = keepLargeAnswers(node);
+    node.pass(3_000);
+    assertThat(node.sessions()).as("below a quarter of 64 MiB").hasSize(2);
+
+    long third = keepLargeAnswers(node);
+    node.pass(3_000);
+
+    assertThat(node.sessions())
+        .extracting(SessionView::id)
+        .containsExactly(second, third)
+        .doesNotContain(oldest);
+  }
+
+  /** Opens a session that keeps six answers of 1 MB. */
+  private static long keepLargeAnswers(OneNode node) throws IOException {
+    long session = burst(node, 0);
+    TestClient client = new TestClient(node);
+    String value = "v".repeat(1_000_000);
+    client.send(put(100, "large", value));
+    node.settle();
+    for (int sequence = 1; sequence <= 6; sequence++) {
+      Operation.Builder replacing = put(sequence, "large", value);
+      replacing.getPutBuilder().setReturnPrevious(true);
+      replacing.setOnce(Once.newBuilder().setSession(session).setSequence(sequence));
+      TestClient fresh = new TestClient(node);
+      fresh.send(replacing);
+      node.pass(10);
+      assertThat(fresh.results).singleElement().matches(result -> result.hasPut());
+    }
+    return session;
+  }
+
+  @Test
   void belowTheLevelThatDrainsNoNewCommandReachesTheLog() throws IOException {
     OneNode node = OneNode.leadingAt(FeatureLevel.STATE_COMPARISON);
     long session = burst(node, 4_000);
