@@ -103,6 +103,18 @@ class FixtureCoverageTest {
   }
 
   @Test
+  void theGeneratedLogsHaveTheKindsThatNeedAFullLimitIfTheReleaseHasThem() throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    List<String> kinds = newest.read(Fixture.KINDS);
+
+    // Version 1, the flag of the leader's own commands, command 62.
+    assertThat(newest.read(Fixture.LIMITS).stream().anyMatch(line -> line.contains(": 1 8 62 ")))
+        .isEqualTo(kinds.contains("command 62"));
+    assertThat(newest.read(Fixture.LIMITS_RESULTS).stream().anyMatch(line -> line.contains("63=")))
+        .isEqualTo(kinds.contains("outcome 63"));
+  }
+
+  @Test
   void todaysCodeKnowsEveryKindOfEveryRelease() throws IOException {
     for (Fixture release : Fixture.all()) {
       assertThat(Internals.kinds()).containsAll(release.read(Fixture.KINDS));
