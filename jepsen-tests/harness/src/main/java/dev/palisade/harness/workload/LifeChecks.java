@@ -73,7 +73,7 @@ final class LifeChecks {
 
   private String errorOf(Call call) {
     return call.completedAt() == Call.NEVER
-        ? "it never ended"
+        ? "its outcome is unknown; see history.jsonl"
         : String.valueOf(history.op(call.completedAt()).extra().get("error"));
   }
 
