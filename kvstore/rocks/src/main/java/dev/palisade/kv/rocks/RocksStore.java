@@ -253,7 +253,7 @@ public final class RocksStore implements Store {
         figure("is-write-stopped") > 0);
   }
 
-  private long figure(String name) {
+  long figure(String name) {
     try {
       return db.getLongProperty("rocksdb." + name);
     } catch (RocksDBException failure) {

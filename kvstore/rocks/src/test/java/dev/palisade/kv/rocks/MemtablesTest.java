@@ -282,6 +282,37 @@ class MemtablesTest {
   }
 
   @Test
+  void aKeyIsNotMistakenForAnotherWithTheSameHash() {
+    Memtable table = new Memtable(SMALL);
+    table.add(numbered(0));
+    int hash = Memtable.hashOf(bytes("a"));
+
+    assertThat(table.find(bytes("a"), hash, table.end())).isNotEqualTo(Memtable.NONE);
+    assertThat(table.find(bytes("other"), hash, table.end())).isEqualTo(Memtable.NONE);
+  }
+
+  @Test
+  void aSnapshotWhoseCursorMovesIsNotGivenUp() {
+    try (RocksStore store = new RocksStore(directory, SMALL)) {
+      Batch rows = new Batch();
+      IntStream.range(100, 1_000).forEach(i -> rows.put(bytes("k" + i), bytes("v")));
+      store.write(rows);
+      try (Store snapshot = store.snapshot();
+          Store.Cursor cursor = snapshot.scan(bytes("k"), bytes("l"), Direction.ASCENDING)) {
+        for (long bytes = 0; bytes <= Memtables.MOST_IDLE_BYTES; bytes += 4 << 20) {
+          Batch batch = new Batch();
+          batch.put(bytes("a"), new byte[4 << 20]);
+          store.write(batch);
+          store.flush();
+          assertThat(cursor.valid()).isTrue();
+          cursor.next();
+        }
+        assertThat(text(snapshot.get(bytes("k999")))).isEqualTo("v");
+      }
+    }
+  }
+
+  @Test
   void keysOfOneHashCodeSpreadOverTheIndex() {
     long hashes =
         IntStream.range(1_024, 2_048)

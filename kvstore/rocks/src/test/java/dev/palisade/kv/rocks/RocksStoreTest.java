@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.Batch;
 import dev.palisade.kv.state.MemoryStore;
+import dev.palisade.kv.state.StateDamagedException;
 import dev.palisade.kv.state.Store;
 import dev.palisade.kv.state.Store.Direction;
 import dev.palisade.kv.state.StoreException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +116,30 @@ class RocksStoreTest {
         .isInstanceOf(StoreException.class)
         .hasMessageContaining(directory.toString());
     first.close();
+  }
+
+  @Test
+  void aFolderInThePlaceOfAFileIsDamage() throws IOException {
+    new RocksStore(directory).close();
+    Files.delete(directory.resolve("CURRENT"));
+    Files.createDirectory(directory.resolve("CURRENT"));
+
+    assertThatThrownBy(() -> new RocksStore(directory))
+        .isInstanceOf(StateDamagedException.class)
+        .hasMessageContaining("CURRENT is a folder");
+  }
+
+  @Test
+  void aClosedSnapshotKeepsNoOldRowsInTheFiles() {
+    try (RocksStore store = new RocksStore(directory)) {
+      store.write(batch("a"));
+      Store snapshot = store.snapshot();
+      assertThat(store.figure("num-snapshots")).isOne();
+
+      snapshot.close();
+
+      assertThat(store.figure("num-snapshots")).isZero();
+    }
   }
 
   private static byte[] bytes(String text) {
