@@ -102,6 +102,7 @@ final class DrillRun {
         suspend(leader, lessee::renew);
       }
       case PAUSED_OBSERVER -> pauseObserver(follower);
+      case DAMAGED_LEADER -> damageLeader(leader, follower);
       case FALSE_HINTS -> {
         for (int round = 0; round < HINT_ROUNDS; round++) {
           world.hints().give(others.get(round % others.size()), leader.id());
@@ -112,6 +113,14 @@ final class DrillRun {
         }
       }
     }
+  }
+
+  private void damageLeader(SimNode leader, SimNode follower) {
+    follower.kill();
+    requireWrites("a follower is dead");
+    leader.rotUnnoticed();
+    follower.start();
+    world.scheduler().runUntil(world.scheduler().nowNanos() + TAKE_OVER_NANOS);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.Plan;
+import dev.palisade.sim.life.IdleAnswers;
 import dev.palisade.sim.life.Leftovers;
 import dev.palisade.sim.life.Life;
 import dev.palisade.sim.life.Operator;
@@ -92,6 +93,7 @@ final class LifeRun {
     faults.end();
     life.end();
     await("users and the operator end their work", () -> users.areIdle() && operator.isIdle());
+    await(Oracle.ROOM_FOR_ALL, () -> IdleAnswers.describe(life));
     users.leave();
     operator.cleanUp();
     await("the operator deletes all keys", operator::isIdle);

@@ -67,6 +67,8 @@ class MutantsTest {
         assertThat(original(seed, mutant.profile()).isClean())
             .as("the original with seed %d", seed)
             .isTrue();
+        System.out.printf(
+            "mutant %s is detected by %s with seed %d%n", mutant.name(), oracle, seed);
         return;
       }
     }

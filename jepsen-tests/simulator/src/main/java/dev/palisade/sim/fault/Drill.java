@@ -34,5 +34,10 @@ public enum Drill {
    */
   SUSPENDED_LESSOR,
   /** A follower is paused. When it continues, its detectors must not accuse the others. */
-  PAUSED_OBSERVER
+  PAUSED_OBSERVER,
+  /**
+   * A bit of the leader's log flips while a follower is down. If the leader finds that when it
+   * serves the follower, it must stop and repair itself.
+   */
+  DAMAGED_LEADER
 }

@@ -28,6 +28,7 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
   private static final double HINTS_CHANCE = 0.2;
   private static final double SUSPENSION_CHANCE = 0.05;
   private static final double LESSOR_CHANCE = 0.25;
+  private static final double DAMAGE_CHANCE = 0.3;
 
   /** Long runs have as many faults as short ones. */
   private static final long ENDURANCE_FACTOR = 200;
@@ -51,6 +52,10 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
       long meanDuration = rng.pick(List.of(SECOND / 5, SECOND, 3 * SECOND));
       if (growsFromOne(seed, profile)) {
         grow(faults, Rng.of(seed, "growth"));
+        if (profile.families().contains(Family.DISK) && seed % 2 == 0) {
+          // The founder may lose the entries that say that it is no longer alone.
+          faults.add(new Fault(faults.size() + 1, 3 * SECOND, Kind.ROT, SECOND, 0, 0));
+        }
       }
       if (profile == Profile.SPARES) {
         faults.add(new Fault(1, SECOND, Kind.ADD_LEARNER, SECOND, 0, 0));
@@ -79,6 +84,9 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     boolean isOfLeases = profile == Profile.LEASES;
     if (isOfLeases && Rng.of(seed, "drill of a lessor").chance(LESSOR_CHANCE)) {
       drill = Drill.SUSPENDED_LESSOR;
+    }
+    if (profile == Profile.DISK && Rng.of(seed, "drill of damage").chance(DAMAGE_CHANCE)) {
+      drill = Drill.DAMAGED_LEADER;
     }
     return new Plan(faults, stormy ? storm(rng) : Weather.CALM, chaos, drill);
   }
