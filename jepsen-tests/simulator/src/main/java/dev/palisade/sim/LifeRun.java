@@ -93,6 +93,7 @@ final class LifeRun {
     faults.end();
     life.end();
     await("users and the operator end their work", () -> users.areIdle() && operator.isIdle());
+    operator.stopHog(); // It may still retry a call, and would not be idle.
     await(Oracle.ROOM_FOR_ALL, () -> IdleAnswers.describe(life));
     users.leave();
     operator.cleanUp();

@@ -63,6 +63,14 @@ public final class Operator {
     life.sometime(MEAN_PAUSE_NANOS, this::chore);
   }
 
+  /** Kills the programs of the hog. What they hold stays. */
+  public void stopHog() {
+    if (hog != null) {
+      hog.vanish();
+      hog = null;
+    }
+  }
+
   /** Drops the hog, waits until all leases must have run out, deletes all keys, and compacts. */
   public void cleanUp() {
     isBusy = true;
@@ -113,10 +121,7 @@ public final class Operator {
 
   /** Stops its programs first: unless roles are enforced, they could go on as strangers. */
   private void dropHog(Runnable then) {
-    if (hog != null) {
-      hog.vanish();
-      hog = null;
-    }
+    stopHog();
     life.after(RETRY_NANOS, () -> insist(() -> removal(Hog.PRINCIPAL), then));
   }
 
