@@ -77,36 +77,23 @@ public final class FencedLock implements Lock {
       return;
     }
     turn.acquireUninterruptibly();
-    CompletableFuture<LockHandle> pending = start(timed);
-    boolean interrupted = false;
     try {
-      while (true) {
-        try {
-          own(pending.get());
-          return;
-        } catch (InterruptedException interrupt) {
-          interrupted = true;
-        }
-      }
+      takeUninterruptibly(timed);
     } catch (ExecutionException failure) {
       throw failed(failure);
-    } finally {
-      leaveUnlessHeld(pending);
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
+    requireNotInterrupted();
     if (!takeAgain()) {
       turn.acquire();
       take(options);
     }
   }
 
-  /** Takes the lock if it is free now. */
+  /** Takes the lock if it is free now, also if this thread is interrupted. */
   @Override
   public boolean tryLock() {
     if (takeAgain()) {
@@ -116,10 +103,13 @@ public final class FencedLock implements Lock {
       return false;
     }
     try {
-      return take(options.wait(Duration.ZERO));
-    } catch (InterruptedException interrupt) {
-      Thread.currentThread().interrupt();
-      return false;
+      takeUninterruptibly(options.wait(Duration.ZERO));
+      return true;
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof FencedException) {
+        return false;
+      }
+      throw failed(failure);
     }
   }
 
@@ -136,6 +126,7 @@ public final class FencedLock implements Lock {
    */
   public boolean tryLock(Duration wait, Duration ttl) throws InterruptedException {
     AcquireOptions timed = options.withTtl(ttl);
+    requireNotInterrupted();
     if (takeAgain()) {
       return true;
     }
@@ -256,6 +247,33 @@ public final class FencedLock implements Lock {
       throw failed(failure);
     } finally {
       leaveUnlessHeld(pending);
+    }
+  }
+
+  /** As {@link #take}, but an interrupt only stays set. */
+  private void takeUninterruptibly(AcquireOptions options) throws ExecutionException {
+    CompletableFuture<LockHandle> pending = start(options);
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          own(pending.get());
+          return;
+        } catch (InterruptedException interrupt) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      leaveUnlessHeld(pending);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void requireNotInterrupted() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException("interrupted before asking for lock '" + name + "'");
     }
   }
 

@@ -3,6 +3,7 @@ package dev.palisade.client;
 import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.ObserveResponse;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,17 @@ final class Observation implements Flow.Subscription {
   private final Flow.Subscriber<? super Optional<Leader>> subscriber;
 
   private long wanted;
-  private boolean asking;
+
+  /** Set at first, so that nothing is asked before {@code onSubscribe} has returned. */
+  private boolean asking = true;
+
   private boolean ended;
+
+  /** While the subscriber is being called, no other thread may call it. */
+  private boolean signalling = true;
+
+  /** The failure that the subscriber gets after that call. */
+  private @Nullable Throwable untold;
 
   /** Null before the first answer. */
   private @Nullable ObserveResponse seen;
@@ -38,11 +48,15 @@ final class Observation implements Flow.Subscription {
     this.calls = calls;
     this.platform = platform;
     this.election = election;
-    this.subscriber = subscriber;
+    this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
   }
 
   void begin() {
     subscriber.onSubscribe(this);
+    signalled();
+    if (wantsMore()) {
+      ask();
+    }
   }
 
   @Override
@@ -112,11 +126,24 @@ final class Observation implements Flow.Subscription {
         return;
       }
       wanted--;
+      signalling = true;
     }
     try {
       subscriber.onNext(leader);
     } catch (RuntimeException thrown) {
       end(thrown); // As a watch does: a subscriber that throws gets nothing more.
+    }
+    signalled();
+  }
+
+  private void signalled() {
+    Throwable failure;
+    synchronized (this) {
+      signalling = false;
+      failure = untold;
+    }
+    if (failure != null) {
+      tellEnd(failure);
     }
   }
 
@@ -131,7 +158,15 @@ final class Observation implements Flow.Subscription {
         return;
       }
       ended = true;
+      if (signalling) {
+        untold = failure;
+        return;
+      }
     }
+    tellEnd(failure);
+  }
+
+  private void tellEnd(Throwable failure) {
     if (failure instanceof ClientClosedException) {
       subscriber.onComplete();
     } else {

@@ -1,6 +1,7 @@
 package dev.palisade.client;
 
 import dev.palisade.client.transport.WatchDispatcher;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class Watch implements Flow.Publisher<Changes> {
    */
   @Override
   public void subscribe(Flow.Subscriber<? super Changes> subscriber) {
+    Objects.requireNonNull(subscriber, "subscriber");
     Executor executor = callbacks == null ? Runnable::run : new SerialExecutor(callbacks);
     WatchSubscription subscription =
         new WatchSubscription(dispatcher, range, options, subscriber, executor, origins);

@@ -32,6 +32,9 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
   /** Set by any thread: the subscriber gets nothing more, not even what waits in the executor. */
   private final AtomicBoolean isSilent = new AtomicBoolean();
 
+  /** Until then, {@code onSubscribe} may still run on another thread. */
+  private boolean isBegun;
+
   private long demand;
   private boolean delivering;
   private boolean over;
@@ -57,11 +60,14 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
     boolean begun =
         dispatcher.run(
             engine -> {
+              isBegun = true;
+              deliver();
               if (!over) {
                 engine.start(this);
               }
             });
     if (!begun) {
+      isBegun = true;
       closed();
     }
   }
@@ -147,7 +153,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
 
   /** Delivers what was requested; a subscriber may request more in the meantime. */
   private void deliver() {
-    if (delivering) {
+    if (delivering || !isBegun) {
       return;
     }
     delivering = true;

@@ -370,6 +370,34 @@ final class LocksTest {
   }
 
   @Test
+  void anInterruptedHolderCannotLockInterruptiblyAgain() {
+    FencedLock lock = client.locks().get("job", BRIEF);
+    lock.lock();
+
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS))
+        .isInstanceOf(InterruptedException.class);
+
+    assertThat(Thread.interrupted()).isFalse();
+    assertThat(lock.getHoldCount()).isOne();
+    lock.unlock();
+  }
+
+  @Test
+  void anInterruptedThreadGetsAFreeLockByTryingAndStaysInterrupted() {
+    FencedLock lock = client.locks().get("job", BRIEF);
+
+    Thread.currentThread().interrupt();
+    boolean isTaken = lock.tryLock();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(isTaken).isTrue();
+    lock.unlock();
+  }
+
+  @Test
   void anInterruptedLockLeavesNothingBehindAndStaysUsable() throws Exception {
     LockHandle holder = client.locks().acquire("job", BRIEF);
     FencedLock lock = client.locks().get("job", BRIEF);
