@@ -12,7 +12,7 @@ import dev.palisade.raft.core.Effect.RoleName;
 final class EtcdMetrics {
   private EtcdMetrics() {}
 
-  static void add(NodeReadings node, StateReadings state, Exposition into) {
+  static void add(NodeReadings node, Exposition into) {
     server(node, into);
     peers(node, into);
     into.histogram(
@@ -31,6 +31,9 @@ final class EtcdMetrics {
         "etcd_network_client_grpc_sent_bytes_total",
         "Bytes sent to clients.",
         node.traffic().sentBytes());
+  }
+
+  static void addSize(StateReadings state, Exposition into) {
     RocksFigures rocks = state.rocks();
     if (rocks != null) {
       size(rocks, state.disk(), into);

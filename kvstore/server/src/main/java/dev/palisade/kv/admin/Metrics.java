@@ -13,10 +13,13 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metrics of this process in a registry of Micrometer. The JVM's are Micrometer's own. Those of
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class Metrics implements AutoCloseable {
   /** What a scrape gets. */
   public record Page(String contentType, byte[] content) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.admin");
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -76,29 +81,45 @@ public final class Metrics implements AutoCloseable {
 
   private MetricSnapshots collect() {
     Exposition into = new Exposition();
-    ProcessMetrics.add(into);
+    attempt(() -> ProcessMetrics.add(into));
     ObservedNode now = node.get();
     if (now != null) {
-      NodeReadings readings = now.readings();
-      StateReadings state = now.state();
-      ReplicaMetrics.add(readings, into);
-      DetectorMetrics.add(readings, into);
-      clients.add(readings, into);
-      StateMetrics.add(readings, state, into);
-      EtcdMetrics.add(readings, state, into);
-      ofPort.get().forEach(queue -> add(queue, into));
-      now.queues().forEach(queue -> add(queue, into));
-      HeadroomMetrics.add(now.headroom(), into);
-      now.certificateExpiresAt()
-          .ifPresent(
-              end ->
-                  into.gauge(
-                      "palisade_certificate_expiry_timestamp_seconds",
-                      "When this node's certificate expires, in seconds since 1970. Absent without"
-                          + " TLS.",
-                      end.getEpochSecond()));
+      attempt(() -> addReadings(now, into));
+      attempt(() -> ofPort.get().forEach(queue -> add(queue, into)));
+      attempt(() -> now.queues().forEach(queue -> add(queue, into)));
+      attempt(() -> HeadroomMetrics.add(now.headroom(), into));
+      attempt(() -> now.certificateExpiresAt().ifPresent(end -> addExpiry(end, into)));
     }
     return into.families();
+  }
+
+  private void addReadings(ObservedNode now, Exposition into) {
+    NodeReadings readings = now.readings();
+    attempt(() -> ReplicaMetrics.add(readings, into));
+    attempt(() -> DetectorMetrics.add(readings, into));
+    attempt(() -> clients.add(readings, into));
+    attempt(() -> EtcdMetrics.add(readings, into));
+    StateReadings state = now.state();
+    attempt(() -> StateMetrics.add(readings, state, into));
+    attempt(() -> EtcdMetrics.addSize(state, into));
+  }
+
+  /** A group of figures that fails must not cost the others. */
+  private static void attempt(Runnable group) {
+    try {
+      group.run();
+    } catch (RuntimeException failure) {
+      LOG.atWarn()
+          .setCause(failure)
+          .log("cannot answer a request of the admin port: {}", "some metrics fail: " + failure);
+    }
+  }
+
+  private static void addExpiry(Instant end, Exposition into) {
+    into.gauge(
+        "palisade_certificate_expiry_timestamp_seconds",
+        "When this node's certificate expires, in seconds since 1970. Absent without TLS.",
+        end.getEpochSecond());
   }
 
   private static void add(QueueUse queue, Exposition into) {

@@ -7,10 +7,7 @@ import dev.palisade.kv.admin.ObservedNode;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.raft.QueueUse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.io.File;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,12 +47,8 @@ record ServedNode(PalisadeServer server, RocksState rocks, ServerConfig config)
   }
 
   private StateReadings.Disk disk() {
-    try {
-      FileStore files = Files.getFileStore(config.data());
-      return new StateReadings.Disk(
-          files.getTotalSpace(), files.getUsableSpace(), config.maxStateBytes());
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot measure the disk of " + config.data(), e);
-    }
+    File data = config.data().toFile();
+    return new StateReadings.Disk(
+        data.getTotalSpace(), data.getUsableSpace(), config.maxStateBytes());
   }
 }

@@ -11,9 +11,7 @@ import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.io.File;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -128,14 +126,14 @@ final class SpaceWatch {
   }
 
   private Usage disk() {
-    try {
-      FileStore files = Files.getFileStore(config.data());
-      long all = files.getTotalSpace();
-      return new Usage("disk", all - files.getUsableSpace(), all);
-    } catch (IOException e) {
-      LOG.warn("cannot measure the disk of {}: {}", config.data(), e.toString());
+    // Not a FileStore: that needs the table of mounts, which a sandbox may hide.
+    File data = config.data().toFile();
+    long all = data.getTotalSpace();
+    if (all == 0) {
+      LOG.warn("cannot measure the disk of {}: {}", data, "the system reports no size");
       return new Usage("disk", 0, 0); // The log will find out whether the disk works.
     }
+    return new Usage("disk", all - data.getUsableSpace(), all);
   }
 
   private Usage state() {

@@ -41,6 +41,15 @@ class MetricsTest {
   }
 
   @Test
+  void aFigureThatFailsDoesNotCostTheOthers() throws IOException {
+    node.failState();
+
+    assertThat(text())
+        .doesNotContain("palisade_disk_free_bytes")
+        .contains("\netcd_server_has_leader 1.0\n", "\npalisade_queue_length{", "\njvm_threads");
+  }
+
+  @Test
   void metricsHaveTheTypesAndLabelsThatDashboardsForEtcdRead() throws IOException {
     String text = text();
     assertThat(text)

@@ -36,6 +36,8 @@ public final class SampleNode implements ObservedNode {
 
   private final DurationCounts times = new DurationCounts();
 
+  private boolean isStateFailing;
+
   public SampleNode() {
     times.record(3_000_000);
   }
@@ -127,8 +129,16 @@ public final class SampleNode implements ObservedNode {
     return Optional.of(Instant.parse("2030-01-01T00:00:00Z"));
   }
 
+  /** From now on, the figures of its state cannot be read. */
+  void failState() {
+    isStateFailing = true;
+  }
+
   @Override
   public StateReadings state() {
+    if (isStateFailing) {
+      throw new IllegalStateException("the state cannot be measured");
+    }
     return new StateReadings(
         new StateReadings.Counts(800_000, 700_000, 5, 6, 4, 2, 1),
         new RocksFigures(1 << 30, 1 << 29, 1 << 20, 1 << 21, 0, 1, false),
