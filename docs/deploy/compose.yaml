@@ -7,7 +7,10 @@
 #
 # Then 'docker compose up', and from this machine:
 #
-#   palisade put greeting hello --endpoints localhost:7012 --tls .palisade/certs/client-me
+#   palisade put greeting hello --tls .palisade/certs/client-me \
+#     --endpoints localhost:7012,localhost:7022,localhost:7032
+#
+# List all three: a follower names the leader by an address that only the containers can resolve.
 name: palisade
 
 x-node: &node

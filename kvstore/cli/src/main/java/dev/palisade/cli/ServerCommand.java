@@ -92,6 +92,7 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    NameCache.keepBriefly();
     options.namedTls().ifPresent(folder -> flags.put(ConfigKey.TLS.key(), folder));
     Optional<Path> settings = Optional.ofNullable(file).map(options.environment()::path);
     ServerConfig config = ServerConfig.load(flags, options.environment().variables(), settings);
