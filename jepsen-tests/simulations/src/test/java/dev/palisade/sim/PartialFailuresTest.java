@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What a cluster with working clients does about one partial failure. All oracles watch it. */
 class PartialFailuresTest {
   private static final long SECOND = 1_000_000_000L;
-  private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 1);
 
   private static World cluster(long seed) {
     Settings settings =

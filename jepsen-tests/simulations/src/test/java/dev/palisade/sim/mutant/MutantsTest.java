@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -87,6 +88,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedThatShowsAMutantShrinksToAFewFaults() {
     Mutant mutant =
         Mutant.all().stream()

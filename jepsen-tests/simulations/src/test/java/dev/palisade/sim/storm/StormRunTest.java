@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.sim.world.CostModel;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One storm in the ordinary build; {@code palisade sim storm} runs all of them. */
@@ -18,6 +19,7 @@ class StormRunTest {
 
   /** With 128 operations at a time, a round trip of 240 ms would allow only 533 a second. */
   @Test
+  @Tag("slow")
   void distantFollowersDoNotLimitWhatTheLeaderAdmits() {
     StormRun storm = new StormRun(1, Trigger.NODE, ClientKind.OURS, 5, null);
     World world = storm.world();
