@@ -56,8 +56,8 @@ public final class KafkaExample {
       // The first one continues, and does not know that it lost the lock.
       write(producer, first.token(), LATE);
       second.close();
+      read(client, args[1]);
     }
-    read(args[1]);
   }
 
   /** Announces the token in every partition, once for each new lock. */
@@ -75,7 +75,7 @@ public final class KafkaExample {
   }
 
   /** Kafka takes every record, so the consumer decides. */
-  private static void read(String broker) {
+  private static void read(PalisadeClient client, String broker) {
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers", broker,
@@ -85,6 +85,8 @@ public final class KafkaExample {
     try (KafkaConsumer<String, String> consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       FencedPartitions fenced = new FencedPartitions("kafka-report", consumer);
+      fenced.afterDeletionContinueWith(
+          () -> client.fences().state("kafka-report").state().orElseThrow().currentToken());
       consumer.subscribe(List.of(TOPIC), fenced);
       boolean isAtEnd = false;
       while (!isAtEnd) {

@@ -50,6 +50,11 @@ final class KafkaBroker implements AutoCloseable {
             Map.entry("log.dirs", folder.toString()),
             Map.entry("offsets.topic.replication.factor", "1"),
             Map.entry("offsets.topic.num.partitions", "1"),
+            Map.entry("transaction.state.log.replication.factor", "1"),
+            Map.entry("transaction.state.log.min.isr", "1"),
+            Map.entry("transaction.state.log.num.partitions", "1"),
+            Map.entry("log.cleaner.backoff.ms", "200"),
+            Map.entry("log.cleaner.dedupe.buffer.size", "8388608"),
             Map.entry("group.initial.rebalance.delay.ms", "0"));
     server = new KafkaRaftServer(new KafkaConfig(settings), Time.SYSTEM);
     server.startup();

@@ -4,10 +4,12 @@ import dev.palisade.client.FenceToken;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -43,16 +45,35 @@ public final class FencedRecords {
    * Sends a record without key and value to each partition of a topic. From then on consumers skip
    * all records of earlier holders, also in partitions to which the new holder writes nothing yet.
    * Wait for the futures before you write.
+   *
+   * <p>On a compacted topic they fail with an {@link InvalidRecordException}: such a topic cannot
+   * be fenced, because a stale record replaces the valid one with the same key.
    */
   public static <K, V> List<Future<RecordMetadata>> takeOver(
       Producer<K, V> producer, String topic, FenceToken token) {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     for (PartitionInfo partition : producer.partitionsFor(topic)) {
-      sent.add(
+      CompletableFuture<RecordMetadata> announced = new CompletableFuture<>();
+      var unused =
           producer.send(
-              with(token, new ProducerRecord<>(topic, partition.partition(), null, null))));
+              with(token, new ProducerRecord<>(topic, partition.partition(), null, null)),
+              (metadata, failure) -> {
+                if (failure == null) {
+                  announced.complete(metadata);
+                } else {
+                  announced.completeExceptionally(explained(topic, failure));
+                }
+              });
+      sent.add(announced);
     }
     return sent;
+  }
+
+  private static Exception explained(String topic, Exception failure) {
+    boolean isCompacted =
+        failure instanceof InvalidRecordException
+            && String.valueOf(failure.getMessage()).contains("Compacted topic");
+    return isCompacted ? new InvalidRecordException(Compaction.refusal(topic), failure) : failure;
   }
 
   /** The token of this fence in these headers; 0 if there is none. */
