@@ -255,6 +255,23 @@
         <artifactId>postgresql</artifactId>
         <version>42.7.14</version>
       </dependency>
+      <!-- The two drivers that the guard for SQL is tested with on MariaDB. -->
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>3.5.3</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>8.4.0</version>
+      </dependency>
+      <!-- Signs the requests of the guard for objects in its test against an S3 server. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>http-auth-aws</artifactId>
+        <version>2.31.78</version>
+      </dependency>
       <!-- What the guard for topics and the adapters for locks adapt to. -->
       <dependency>
         <groupId>org.apache.kafka</groupId>
