@@ -2,12 +2,8 @@ package dev.palisade.guards.jdbc;
 
 import dev.palisade.client.FenceToken;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
-import java.sql.Savepoint;
-import java.sql.Statement;
+import java.util.List;
 
 /**
  * Keeps a holder that lost its lock from writing to an SQL database.
@@ -36,7 +32,7 @@ public final class JdbcGuard {
   /** The table that {@link #JdbcGuard()} uses. */
   public static final String TABLE = "palisade_fence";
 
-  private static final String SERIALIZATION_FAILURE = "40001";
+  static final String SERIALIZATION_FAILURE = "40001";
 
   private final String table;
 
@@ -60,14 +56,16 @@ public final class JdbcGuard {
 
   /**
    * Creates the table unless it exists. Needs a database user with that right; call it once, at
-   * setup.
+   * setup. The new table compares names exactly, whatever the database's default is. An existing
+   * table stays as it is.
+   *
+   * @throws IllegalStateException if the table's storage engine has no transactions
    */
   public void createTable(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(
-          "CREATE TABLE IF NOT EXISTS "
-              + table
-              + " (fence VARCHAR(256) PRIMARY KEY, token BIGINT NOT NULL)");
+    Dialect dialect = Dialect.of(connection);
+    dialect.createTable(connection, table);
+    if (dialect == Dialect.MYSQL) {
+      MySqlMarks.requireTransactions(connection, table);
     }
   }
 
@@ -79,6 +77,7 @@ public final class JdbcGuard {
    * @throws StaleTokenException if a higher token has written; roll back and stop
    * @throws SQLException with SQLSTATE 40001 if the database cannot tell, because another
    *     transaction of this fence was committed after this one began; roll back and repeat
+   * @throws IllegalStateException if the table's storage engine has no transactions
    */
   public void check(Connection connection, FenceToken token) throws SQLException {
     if (connection.getAutoCommit()) {
@@ -86,75 +85,46 @@ public final class JdbcGuard {
           "the connection commits each statement by itself, so the check would not cover your"
               + " writes; call setAutoCommit(false) first");
     }
-    if (raise(connection, token)) {
-      return;
+    Mark mark =
+        Dialect.of(connection) == Dialect.MYSQL
+            ? MySqlMarks.raise(connection, table, token)
+            : StandardMarks.raise(connection, table, token);
+    if (mark.token() > token.token()) {
+      throw new StaleTokenException(token, mark.token(), sharedRowNote(connection, token, mark));
     }
-    insert(connection, token);
-    // Another transaction may have inserted the row first, with a lower token or a higher one.
-    if (raise(connection, token)) {
-      return;
-    }
-    long highest = highestToken(connection, token.fence());
-    if (highest == 0) {
-      // The row exists, but it is newer than the snapshot that this transaction reads.
-      throw new SQLTransactionRollbackException(
-          "cannot check token "
-              + token.token()
-              + " of fence '"
-              + token.fence()
-              + "': another transaction stored the first token of this fence at the same time;"
-              + " roll back and repeat the transaction",
-          SERIALIZATION_FAILURE);
-    }
-    throw new StaleTokenException(token, highest);
   }
 
   /** The highest token that has written; 0 if none has. */
   public long highestToken(Connection connection, String fence) throws SQLException {
-    try (PreparedStatement select =
-        connection.prepareStatement("SELECT token FROM " + table + " WHERE fence = ?")) {
-      select.setString(1, fence);
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? rows.getLong(1) : 0;
+    return Mark.read(connection, table, fence).map(Mark::token).orElse(0L);
+  }
+
+  /**
+   * In a table that does not compare names exactly, the mark may be another fence's. It counts all
+   * the same, since nothing tells who raised it, but the refusal says so. Empty for other tables.
+   */
+  private String sharedRowNote(Connection connection, FenceToken token, Mark mark)
+      throws SQLException {
+    String fence = token.fence();
+    for (String name : List.of(fence, inOtherCase(fence), fence + " ")) {
+      if (!name.equals(mark.fence())
+          && Mark.read(connection, table, name).map(Mark::fence).orElse("").equals(mark.fence())) {
+        return ("; the collation of table %s does not tell '%s' from '%s', so this token may be"
+                + " another fence's; if you use such names, give the column 'fence' a binary"
+                + " collation and each name its own row")
+            .formatted(table, name, mark.fence());
       }
     }
+    return "";
   }
 
-  /** Locks the row and raises it; returns whether it exists and was not higher. */
-  private boolean raise(Connection connection, FenceToken token) throws SQLException {
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "UPDATE " + table + " SET token = ? WHERE fence = ? AND token <= ?")) {
-      update.setLong(1, token.token());
-      update.setString(2, token.fence());
-      update.setLong(3, token.token());
-      return update.executeUpdate() == 1;
+  /** Changes only ASCII letters: the table's character set may lack the other case of the rest. */
+  private static String inOtherCase(String name) {
+    StringBuilder other = new StringBuilder();
+    for (int i = 0; i < name.length(); i++) {
+      char each = name.charAt(i);
+      other.append(each < 0x80 && Character.isLetter(each) ? (char) (each ^ 0x20) : each);
     }
-  }
-
-  /** Inserts the row unless it exists; a savepoint, since a failure may end a transaction. */
-  private void insert(Connection connection, FenceToken token) throws SQLException {
-    if (highestToken(connection, token.fence()) != 0) {
-      return;
-    }
-    Savepoint before = connection.setSavepoint();
-    try (PreparedStatement insert =
-        connection.prepareStatement("INSERT INTO " + table + " (fence, token) VALUES (?, ?)")) {
-      insert.setString(1, token.fence());
-      insert.setLong(2, token.token());
-      insert.executeUpdate();
-      connection.releaseSavepoint(before);
-    } catch (SQLException failure) {
-      connection.rollback(before);
-      if (!isDuplicate(failure)) {
-        throw failure;
-      }
-    }
-  }
-
-  /** SQLSTATE class 23, a violated constraint: here it can only be the primary key. */
-  private static boolean isDuplicate(SQLException failure) {
-    String state = failure.getSQLState();
-    return state != null && state.startsWith("23");
+    return other.toString();
   }
 }

@@ -16,14 +16,15 @@ public final class StaleTokenException extends SQLException {
   private final transient FenceToken presented;
   private final long highestToken;
 
-  StaleTokenException(FenceToken presented, long highestToken) {
+  StaleTokenException(FenceToken presented, long highestToken, String note) {
     super(
         "token "
             + presented.token()
             + " of fence '"
             + presented.fence()
             + "' is stale: the database has seen token "
-            + highestToken,
+            + highestToken
+            + note,
         SQL_STATE);
     this.presented = presented;
     this.highestToken = highestToken;

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -24,7 +25,7 @@ abstract class JdbcGuardTest {
   private static final FenceToken OLD = new FenceToken("report", 7);
   private static final FenceToken NEW = new FenceToken("report", 9);
 
-  private final JdbcGuard guard = new JdbcGuard();
+  final JdbcGuard guard = new JdbcGuard();
   private final ExecutorService other = Executors.newSingleThreadExecutor();
 
   abstract Connection connect() throws SQLException;
@@ -52,7 +53,7 @@ abstract class JdbcGuardTest {
     }
   }
 
-  private void writeGuarded(FenceToken token, String writer) throws SQLException {
+  final void writeGuarded(FenceToken token, String writer) throws SQLException {
     writeGuarded(Connection.TRANSACTION_READ_COMMITTED, token, writer);
   }
 
@@ -179,6 +180,99 @@ abstract class JdbcGuardTest {
           .hasCauseInstanceOf(StaleTokenException.class);
     }
     assertThat(writers()).isEqualTo("old new");
+  }
+
+  @Test
+  void aHolderWritesAgainWithTheSameToken() throws SQLException {
+    writeGuarded(OLD, "first");
+    writeGuarded(OLD, "second");
+    assertThat(writers()).isEqualTo("first second");
+  }
+
+  /** A database may skip an update that changes nothing, and with it the lock. */
+  @Test
+  void theNextHolderAlsoWaitsForATransactionThatDidNotChangeTheRow() throws Exception {
+    writeGuarded(OLD, "first");
+    try (Connection first = connect()) {
+      first.setAutoCommit(false);
+      guard.check(first, OLD);
+      Future<?> second =
+          other.submit(
+              () -> {
+                writeGuarded(NEW, "new");
+                return null;
+              });
+      assertThatThrownBy(() -> second.get(300, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      write(first, "old");
+      first.commit();
+      second.get(30, TimeUnit.SECONDS);
+    }
+    assertThat(writers()).isEqualTo("first old new");
+  }
+
+  @Test
+  void aZombieWhoseSnapshotStillShowsItsOwnTokenIsNotAdmitted() throws SQLException {
+    writeGuarded(OLD, "old");
+    try (Connection zombie = connect()) {
+      zombie.setAutoCommit(false);
+      zombie.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      assertThat(guard.highestToken(zombie, OLD.fence())).isEqualTo(7);
+      writeGuarded(NEW, "new");
+      assertThatThrownBy(() -> guard.check(zombie, OLD))
+          .isInstanceOfSatisfying(
+              SQLException.class,
+              refusal -> assertThat(refusal.getSQLState()).isIn("40001", "40F01"));
+      zombie.rollback();
+    }
+  }
+
+  @Test
+  void fencesWithSimilarNamesHaveTheirOwnMarks() throws SQLException {
+    List<String> names =
+        List.of("ab", "aB", "Ab", "ab ", "äb", "a\u0308b", "ss", "ß", "😀", "😁", "x".repeat(256));
+    try (Connection connection = connect()) {
+      connection.setAutoCommit(false);
+      for (int i = 0; i < names.size(); i++) {
+        guard.check(connection, new FenceToken(names.get(i), 100 - i));
+        connection.commit();
+      }
+      for (int i = 0; i < names.size(); i++) {
+        assertThat(guard.highestToken(connection, names.get(i))).isEqualTo(100 - i);
+      }
+      assertThatThrownBy(() -> guard.check(connection, new FenceToken("ab", 1)))
+          .hasMessage("token 1 of fence 'ab' is stale: the database has seen token 100");
+      connection.rollback();
+    }
+  }
+
+  /** The table that version 0.1.0 created, with one mark. */
+  final void createEarlierTable(String fence, long token) throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("DROP TABLE palisade_fence");
+      statement.execute(
+          "CREATE TABLE palisade_fence (fence VARCHAR(256) PRIMARY KEY, token BIGINT NOT NULL)");
+      statement.execute("INSERT INTO palisade_fence VALUES ('" + fence + "', " + token + ")");
+      guard.createTable(connection);
+    }
+  }
+
+  @Test
+  void theMarksInATableOfAnEarlierVersionCountAndStayWhereThatVersionReadsThem()
+      throws SQLException {
+    createEarlierTable("report", 8);
+    assertThatThrownBy(() -> writeGuarded(OLD, "zombie")).isInstanceOf(StaleTokenException.class);
+    writeGuarded(new FenceToken("report", 8), "same");
+    writeGuarded(NEW, "new");
+    assertThat(writers()).isEqualTo("same new");
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery("SELECT token FROM palisade_fence WHERE fence = 'report'")) {
+      assertThat(row.next()).isTrue();
+      assertThat(row.getLong(1)).isEqualTo(9);
+    }
   }
 
   @Test
