@@ -12,6 +12,11 @@ import java.util.function.UnaryOperator;
 /**
  * An object store over HTTP, with the headers of S3. Requests are sent as they are, or signed by
  * the function that is given. Safe for many threads.
+ *
+ * <p>A key is the object's name as it is, not part of a URL: this class encodes it. A key that a
+ * store could take for another one is refused with an {@link IllegalArgumentException}: one with a
+ * backslash or half of a surrogate pair, or with a part between slashes that is empty, {@code .} or
+ * {@code ..}.
  */
 public final class HttpObjectStore implements ObjectStore {
   /** Where an object carries its token. */
@@ -27,13 +32,18 @@ public final class HttpObjectStore implements ObjectStore {
   /**
    * @param bucket ends with a slash; keys follow it
    * @param timeout how long a request may take
-   * @param signer adds what the store requires, such as an Authorization header
+   * @param signer adds what the store requires, such as an Authorization header. The path of the
+   *     request is already encoded; sign it as it is
    */
   public HttpObjectStore(URI bucket, Duration timeout, UnaryOperator<HttpRequest> signer) {
     if (!bucket.toString().endsWith("/")) {
       throw new IllegalArgumentException("the bucket must end with a slash, was " + bucket);
     }
-    this.bucket = bucket;
+    if (bucket.getRawQuery() != null || bucket.getRawFragment() != null) {
+      throw new IllegalArgumentException(
+          "the bucket must have no query and no fragment, was " + bucket);
+    }
+    this.bucket = bucket.normalize();
     this.timeout = timeout;
     this.signer = signer;
   }
@@ -45,6 +55,13 @@ public final class HttpObjectStore implements ObjectStore {
     if (response.statusCode() == 404) {
       return Optional.empty();
     }
+    if (response.statusCode() == 403) {
+      throw new IOException(
+          "HEAD "
+              + key
+              + ": status 403; check the signature and the permissions s3:GetObject and"
+              + " s3:ListBucket, without which S3 answers 403 for a missing object");
+    }
     if (response.statusCode() != 200) {
       throw new IOException("HEAD " + key + ": status " + response.statusCode());
     }
@@ -53,8 +70,14 @@ public final class HttpObjectStore implements ObjectStore {
             .headers()
             .firstValue("etag")
             .orElseThrow(() -> new IOException("HEAD " + key + ": no ETag"));
-    long token = response.headers().firstValueAsLong(TOKEN_HEADER).orElse(0);
-    return Optional.of(new Stored(version, token));
+    String token = response.headers().firstValue(TOKEN_HEADER).orElse("0");
+    try {
+      return Optional.of(new Stored(version, Long.parseLong(token)));
+    } catch (NumberFormatException garbled) {
+      throw new IOException(
+          "HEAD " + key + ": invalid " + TOKEN_HEADER + " '" + token + "'; expected a number",
+          garbled);
+    }
   }
 
   @Override
@@ -88,7 +111,7 @@ public final class HttpObjectStore implements ObjectStore {
   }
 
   private HttpRequest.Builder request(String key) {
-    return HttpRequest.newBuilder(bucket.resolve(key)).timeout(timeout);
+    return HttpRequest.newBuilder(URI.create(bucket + KeyPaths.encode(key))).timeout(timeout);
   }
 
   private HttpResponse<Void> send(HttpRequest request) throws IOException {

@@ -50,17 +50,17 @@ public final class ObjectGuard {
   }
 
   /**
-   * Makes sure that the store honours conditional writes. Some stores accept the headers and ignore
-   * them, and the guard would protect nothing. Writes an object named {@code .palisade-probe}.
+   * Makes sure that the store honours conditional writes and returns an object's token. Some stores
+   * accept the headers and ignore them, and the guard would protect nothing. Writes an object named
+   * {@code .palisade-probe}.
    *
-   * @throws IllegalStateException if the store ignores a condition
+   * @throws IllegalStateException if the store ignores a condition or loses the token
    */
   public void verifyStore() throws IOException {
-    if (store.head(PROBE).isEmpty()) {
-      store.put(PROBE, PROBE_CONTENT, 0, Optional.empty());
-    }
-    require(store.put(PROBE, PROBE_CONTENT, 0, Optional.empty()), "If-None-Match: *");
-    require(store.put(PROBE, PROBE_CONTENT, 0, Optional.of(NO_VERSION)), "If-Match");
+    writeProbe();
+    long token = PROBE_TOKEN.token();
+    require(store.put(PROBE, PROBE_CONTENT, token, Optional.empty()), "If-None-Match: *");
+    require(store.put(PROBE, PROBE_CONTENT, token, Optional.of(NO_VERSION)), "If-Match");
   }
 
   private static void require(ObjectStore.Answer answer, String header) throws IOException {
@@ -82,12 +82,14 @@ public final class ObjectGuard {
    *
    * @param content returns the bytes for a nonce of 36 ASCII characters. They must contain it as it
    *     is, where readers ignore it: in a comment, a field or the metadata of the format
-   * @throws IllegalArgumentException if they do not; nothing was written
-   * @throws StaleObjectException if a holder with a higher token has written; nothing was written
+   * @throws IllegalArgumentException if they do not, or the key is invalid; nothing was written
+   * @throws IllegalStateException if the store loses tokens
+   * @throws StaleObjectException if a holder with a higher token has written
    * @throws IOException if the store gave no certain answer; the object may or may not be written
    */
   public void put(String key, Function<String, byte[]> content, FenceToken token)
       throws IOException {
+    requireNotProbe(key);
     String nonce = UUID.randomUUID().toString();
     byte[] bytes = content.apply(nonce);
     if (!new String(bytes, StandardCharsets.ISO_8859_1).contains(nonce)) {
@@ -106,13 +108,15 @@ public final class ObjectGuard {
    * stores that give each write a new ETag, such as S3 Express One Zone, and S3 with encryption by
    * a KMS key. The first call tests this with an object named {@code .palisade-probe}.
    *
-   * @throws IllegalStateException if the ETag depends on the content alone; nothing was written
-   * @throws StaleObjectException if a holder with a higher token has written; nothing was written
+   * @throws IllegalStateException if the ETag depends on the content alone, or the store loses
+   *     tokens; nothing was written
+   * @throws StaleObjectException if a holder with a higher token has written
    * @throws IOException if the store gave no certain answer; the object may or may not be written
    */
   public void put(String key, byte[] content, FenceToken token) throws IOException {
+    requireNotProbe(key);
     if (!isEachVersionNew) {
-      isEachVersionNew = !versionOfNextProbe().equals(versionOfNextProbe());
+      isEachVersionNew = !writeProbe().equals(writeProbe());
     }
     if (!isEachVersionNew) {
       throw new IllegalStateException(
@@ -124,16 +128,38 @@ public final class ObjectGuard {
     write(key, content, token);
   }
 
-  private String versionOfNextProbe() throws IOException {
+  private static void requireNotProbe(String key) {
+    if (key.equals(PROBE)) {
+      throw new IllegalArgumentException(
+          "invalid object key '"
+              + key
+              + "': the guard tests the store with it; choose another key");
+    }
+  }
+
+  /**
+   * Writes the probe, reads its token back, and returns its version. Content and token never
+   * change, so that guards of all versions can do this at the same time.
+   */
+  private synchronized String writeProbe() throws IOException {
     write(PROBE, PROBE_CONTENT, PROBE_TOKEN);
-    return store
-        .head(PROBE)
-        .map(ObjectStore.Stored::version)
-        .orElseThrow(() -> new IOException("object '" + PROBE + "' was deleted during a test"));
+    ObjectStore.Stored probe =
+        store
+            .head(PROBE)
+            .orElseThrow(() -> new IOException("object '" + PROBE + "' was deleted during a test"));
+    if (probe.token() != PROBE_TOKEN.token()) {
+      throw new IllegalStateException(
+          ("this object store loses tokens, so it cannot keep a stale holder out: object '%s' was"
+                  + " written with token %d and read with %d; make sure that the store, proxies"
+                  + " and your adapter keep the metadata %s")
+              .formatted(PROBE, PROBE_TOKEN.token(), probe.token(), HttpObjectStore.TOKEN_HEADER));
+    }
+    return probe.version();
   }
 
   private void write(String key, byte[] content, FenceToken token) throws IOException {
     Optional<ObjectStore.Stored> seen = look(key, token);
+    boolean mayBeWritten = false;
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       ObjectStore.Answer answer =
           store.put(key, content, token.token(), seen.map(ObjectStore.Stored::version));
@@ -141,24 +167,41 @@ public final class ObjectGuard {
         return;
       }
       if (answer == ObjectStore.Answer.UNKNOWN) {
+        mayBeWritten = true;
         pause(attempt);
       }
-      Optional<ObjectStore.Stored> now = look(key, token);
-      if (seen.isPresent() && now.isEmpty()) {
-        throw new StaleObjectException(key, token, 0);
+      try {
+        Optional<ObjectStore.Stored> now = look(key, token);
+        if (seen.isPresent() && now.isEmpty()) {
+          throw new StaleObjectException(key, token, 0);
+        }
+        // Written by this holder, by an earlier attempt perhaps, or by one before it.
+        seen = now;
+      } catch (StaleObjectException refusal) {
+        throw mayBeWritten ? new StaleObjectException(refusal) : refusal;
       }
-      // Written by this holder, by an earlier attempt perhaps, or by one before it.
-      seen = now;
     }
     throw new IOException(
-        "object '%s' may or may not be written: no certain answer in %d attempts"
-            .formatted(key, ATTEMPTS));
+        mayBeWritten
+            ? "object '%s' may or may not be written: no certain answer in %d attempts"
+                .formatted(key, ATTEMPTS)
+            : ("object '%s' was not written: the store refused the condition of %d attempts; either"
+                    + " others keep writing it, or the store has a folder of this name")
+                .formatted(key, ATTEMPTS));
   }
 
   private Optional<ObjectStore.Stored> look(String key, FenceToken token) throws IOException {
     Optional<ObjectStore.Stored> stored = store.head(key);
-    if (stored.isPresent() && stored.get().token() > token.token()) {
-      throw new StaleObjectException(key, token, stored.get().token());
+    if (stored.isEmpty()) {
+      return stored;
+    }
+    long current = stored.get().token();
+    if (current > token.token()) {
+      throw new StaleObjectException(key, token, current);
+    }
+    if (current < 1 && !key.equals(PROBE)) {
+      // Either no guard wrote this object, or the store lost its token. The probe tells which.
+      writeProbe();
     }
     return stored;
   }

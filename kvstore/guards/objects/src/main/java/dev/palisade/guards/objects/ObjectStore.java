@@ -30,7 +30,8 @@ public interface ObjectStore {
   Optional<Stored> head(String key) throws IOException;
 
   /**
-   * Writes an object with a token in its metadata, on a condition.
+   * Writes an object with a token in its metadata, on a condition. Send the request once, with the
+   * library's retries off: a repeat of a write that was stored looks like {@link Answer#LOST}.
    *
    * @param expected the version to replace; empty if there must be no such object
    * @throws IOException if the request cannot succeed, for example for lack of permission

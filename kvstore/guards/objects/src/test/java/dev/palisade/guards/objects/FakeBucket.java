@@ -39,6 +39,7 @@ public final class FakeBucket implements AutoCloseable {
   private final Deque<Fault> faults = new ArrayDeque<>();
   private boolean ignoresConditions;
   private boolean isEachEtagNew;
+  private boolean dropsTokens;
   private int writes;
 
   /** Starts it, empty. */
@@ -59,6 +60,10 @@ public final class FakeBucket implements AutoCloseable {
 
   synchronized void ignoreConditions() {
     ignoresConditions = true;
+  }
+
+  synchronized void dropTokens() {
+    dropsTokens = true;
   }
 
   /** As S3 does if it encrypts with a KMS key. */
@@ -82,12 +87,14 @@ public final class FakeBucket implements AutoCloseable {
     exchange.close();
   }
 
-  private static int head(HttpExchange exchange, @Nullable Content content) {
+  private int head(HttpExchange exchange, @Nullable Content content) {
     if (content == null) {
       return 404;
     }
     exchange.getResponseHeaders().add("ETag", content.version());
-    exchange.getResponseHeaders().add(HttpObjectStore.TOKEN_HEADER, content.token());
+    if (!dropsTokens) {
+      exchange.getResponseHeaders().add(HttpObjectStore.TOKEN_HEADER, content.token());
+    }
     return 200;
   }
 

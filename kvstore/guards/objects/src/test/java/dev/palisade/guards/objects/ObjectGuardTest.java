@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.client.FenceToken;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,7 @@ final class ObjectGuardTest {
             refusal -> {
               assertThat(refusal.presented()).isEqualTo(OLD);
               assertThat(refusal.currentToken()).isEqualTo(9);
+              assertThat(refusal.mayHaveBeenWritten()).isFalse();
             });
     assertThat(stored()).isEqualTo("b");
   }
@@ -164,6 +167,72 @@ final class ObjectGuardTest {
     assertThatThrownBy(() -> put("b", OLD))
         .isInstanceOf(StaleObjectException.class)
         .hasMessageContaining("was deleted");
+  }
+
+  @Test
+  void aRefusalAfterAnAttemptWithoutAnAnswerSaysThatItMayHaveBeenStored() throws IOException {
+    ObjectGuard sleepy =
+        sleepyGuard(
+            () -> {
+              put("b", NEW);
+              bucket.next(FakeBucket.Fault.CONFLICT);
+            });
+    assertThatThrownBy(() -> put(sleepy, "a", OLD))
+        .hasMessageContaining("may have been stored")
+        .isInstanceOfSatisfying(
+            StaleObjectException.class,
+            refusal -> assertThat(refusal.mayHaveBeenWritten()).isTrue());
+  }
+
+  @Test
+  void aStoreThatLosesTokensIsRefusedAlsoIfItKeptThemAtTheStart() throws IOException {
+    guard.verifyStore();
+    put("b", NEW);
+    bucket.dropTokens();
+    assertThatThrownBy(() -> put("zombie", OLD)).hasMessageContaining("loses tokens");
+    assertThat(stored()).isEqualTo("b");
+    assertThatThrownBy(guard::verifyStore)
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining(HttpObjectStore.TOKEN_HEADER);
+  }
+
+  /** Version 0.1.0 wrote its probe with token 0. */
+  @Test
+  void objectsWithoutATokenAreReplacedInAStoreThatKeepsTokens() throws IOException {
+    store.put(".palisade-probe", bytes("conditions are kept"), 0, Optional.empty());
+    store.put("today.csv", bytes("unguarded"), 0, Optional.empty());
+    guard.verifyStore();
+    put("a", OLD);
+    assertThat(stored()).isEqualTo("a");
+  }
+
+  @Test
+  void aKeyIsTheNameOfItsObject() throws IOException {
+    for (String key : List.of("order#1", "why?", "100%25", "a b+c", "job:7", "%2E%2E/é*~")) {
+      guard.put(key, nonce -> bytes(key + nonce), OLD);
+      assertThat(bucket.text(key)).startsWith(key);
+    }
+    assertThat(KeyPaths.encode("a b+c/é*~=%7E")).isEqualTo("a%20b%2Bc/%C3%A9%2A~%3D%257E");
+  }
+
+  @Test
+  void aKeyThatAStoreCouldTakeForAnotherIsRefused() {
+    for (String key :
+        List.of(
+            "", "/a", "a/", "a//b", ".", "a/./b", "../b", "a\\b", "a\uD800", ".palisade-probe")) {
+      assertThatThrownBy(() -> guard.put(key, ObjectGuardTest::bytes, OLD))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageStartingWith("invalid object key '" + key + "'");
+    }
+  }
+
+  @Test
+  void aBucketWhoseUrlWouldSwallowTheKeysIsRefused() {
+    for (String end : List.of("?a=/", "#/")) {
+      URI url = URI.create(bucket.address() + end);
+      assertThatThrownBy(() -> new HttpObjectStore(url, Duration.ofSeconds(1), request -> request))
+          .hasMessageContaining("no query and no fragment");
+    }
   }
 
   @Test
