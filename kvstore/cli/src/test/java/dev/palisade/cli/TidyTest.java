@@ -36,6 +36,7 @@ class TidyTest {
           "ExecutorService",
           "IllegalStateException",
           "LockRegistry",
+          "PostConstruct",
           "PreparedStatement",
           "RaftOptions",
           "ReadOnlySafe",

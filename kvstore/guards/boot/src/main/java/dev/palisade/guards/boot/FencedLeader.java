@@ -22,6 +22,10 @@ import java.lang.annotation.Target;
  * lead by the time it continues: the store then refuses its writes. If the store refuses the
  * instance as a candidate, because of its roles for example, calls throw an {@link
  * IllegalStateException} that says why.
+ *
+ * <p>A proxy of the bean guards the method, so <b>a call from the same object is not guarded</b>.
+ * The application does not start if it has no client, or if a proxy cannot intercept the method.
+ * Methods inherit the annotation from interfaces and superclasses.
  */
 @Documented
 @Target(ElementType.METHOD)

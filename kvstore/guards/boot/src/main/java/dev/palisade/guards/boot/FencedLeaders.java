@@ -1,55 +1,76 @@
 package dev.palisade.guards.boot;
 
 import dev.palisade.client.AcquireOptions;
-import dev.palisade.client.ElectionListener;
 import dev.palisade.client.FenceToken;
-import dev.palisade.client.Leadership;
-import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.client.RefusedException;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
 
 /**
  * Carries out {@link FencedLeader}: joins the elections that the beans name, and runs their methods
- * while this instance leads. Thread-safe.
+ * while this instance leads. Refuses a bean whose methods it cannot guard. Thread-safe.
  */
 public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostProcessor
     implements SmartInitializingSingleton, DisposableBean {
   private static final long serialVersionUID = 1L;
   private static final ThreadLocal<@Nullable FenceToken> CURRENT = new ThreadLocal<>();
 
-  private final transient Supplier<PalisadeClient> client;
+  /** The bean of a test that replaces beans with mocks, which no post-processor sees. */
+  private static final String MOCKS =
+      "org.springframework.test.context.bean.override.internalBeanOverrideRegistry";
+
+  private enum Phase {
+    STARTING,
+    RUNNING,
+    CLOSED
+  }
+
+  private final transient ObjectProvider<PalisadeClient> clients;
   private final transient Supplier<AcquireOptions> options;
+  private final transient Map<Class<?>, LeaderMethods> byClass = new ConcurrentHashMap<>();
 
-  /** By election; null until all beans exist. Guarded by itself. */
-  private final transient Map<String, Optional<Leadership>> leaderships = new TreeMap<>();
+  /** The names of the beans that got a proxy. */
+  private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
 
-  /** By election: why the store refused this instance. */
-  private final transient Map<String, RefusedException> refusals = new ConcurrentHashMap<>();
+  /** By election. Changes of it, and the two fields below, are guarded by this. */
+  private final transient Map<String, Candidate> candidates = new ConcurrentHashMap<>();
 
-  FencedLeaders(Supplier<PalisadeClient> client, Supplier<AcquireOptions> options) {
-    this.client = client;
+  private final transient List<LeaderMethods> joinAtStart = new ArrayList<>();
+  private Phase phase = Phase.STARTING;
+
+  FencedLeaders(ObjectProvider<PalisadeClient> clients, Supplier<AcquireOptions> options) {
+    this.clients = clients;
     this.options = options;
-    advisor =
-        new DefaultPointcutAdvisor(
-            AnnotationMatchingPointcut.forMethodAnnotation(FencedLeader.class),
-            (MethodInterceptor) this::invoke);
+    advisor = new DefaultPointcutAdvisor(new Marked(), (MethodInterceptor) this::invoke);
+    // After Spring's own proxies, and before the post-processors that keep a bean to call it
+    // later, such as those for listeners of messages: they must get the proxy.
+    setOrder(HIGHEST_PRECEDENCE + 1);
   }
 
   /**
@@ -60,83 +81,171 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   public static FenceToken currentToken() {
     FenceToken token = CURRENT.get();
     if (token == null) {
-      throw new IllegalStateException("this thread is not running a method with @FencedLeader");
+      throw new IllegalStateException(
+          "this thread is not running a method with @FencedLeader, or the method was called from"
+              + " its own object; call it from another bean");
     }
     return token;
   }
 
-  @Override
-  public Object postProcessAfterInitialization(Object bean, String beanName) {
-    ReflectionUtils.doWithMethods(bean.getClass(), this::note);
-    return super.postProcessAfterInitialization(bean, beanName);
+  private final class Marked extends StaticMethodMatcherPointcut {
+    @Override
+    public boolean matches(Method method, @Nullable Class<?> targetClass) {
+      return electionOf(method, targetClass) != null;
+    }
   }
 
-  private void note(Method method) {
-    FencedLeader leader = AnnotatedElementUtils.findMergedAnnotation(method, FencedLeader.class);
-    if (leader == null) {
-      return;
+  private @Nullable String electionOf(Method method, @Nullable Class<?> targetClass) {
+    return methodsOf(targetClass == null ? method.getDeclaringClass() : targetClass)
+        .electionOf(method);
+  }
+
+  private LeaderMethods methodsOf(Class<?> type) {
+    return byClass.computeIfAbsent(ClassUtils.getUserClass(type), LeaderMethods::new);
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String beanName) {
+    methodsOf(bean.getClass()).requireGuardable(callbacksOf(beanName));
+    return bean;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String beanName) {
+    Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    LeaderMethods methods = methodsOf(type);
+    // A scoped proxy passes calls on to another bean, which is guarded.
+    if (methods.isEmpty() || bean instanceof AopInfrastructureBean) {
+      return bean;
     }
-    if (method.getReturnType().isPrimitive() && method.getReturnType() != void.class) {
-      throw new IllegalStateException(
-          "@FencedLeader on " + method + ": a method that is skipped cannot return a primitive");
+    if (bean instanceof Advised) {
+      methods.requireGuardable(callbacksOf(beanName));
+    } else {
+      requireProxyable(type, beanName);
     }
-    synchronized (leaderships) {
-      leaderships.putIfAbsent(leader.value(), Optional.empty());
+    Object proxy = super.postProcessAfterInitialization(bean, beanName);
+    if (!(proxy instanceof Advised advised)
+        || advised.indexOf(Objects.requireNonNull(advisor)) < 0) {
+      throw methods.refusal(
+          "bean '" + beanName + "' is behind a proxy that hides it; declare it as a plain bean");
     }
+    if (AopUtils.isJdkDynamicProxy(proxy)) {
+      methods.requireIn(List.of(proxy.getClass().getInterfaces()));
+    } else {
+      methods.requireOverridableIn(proxy.getClass());
+    }
+    guarded.add(beanName);
+    joinOnceStarted(methods);
+    return proxy;
+  }
+
+  /** What can be told before the bean and its proxy exist. */
+  private void requireProxyable(Class<?> type, String beanName) {
+    LeaderMethods methods = methodsOf(type);
+    methods.requireGuardable(callbacksOf(beanName));
+    if (!methods.hasOnlyInterfaces() && (isProxyTargetClass() || !methods.areInInterfaces())) {
+      methods.requireOverridableIn(type);
+    }
+  }
+
+  private Set<String> callbacksOf(String beanName) {
+    Set<String> names = new HashSet<>();
+    if (beanFactory != null && beanFactory.containsBeanDefinition(beanName)) {
+      BeanDefinition definition = beanFactory.getBeanDefinition(beanName);
+      Stream.ofNullable(definition.getInitMethodName()).forEach(names::add);
+      Stream.ofNullable(definition.getDestroyMethodName()).forEach(names::add);
+    }
+    return names;
   }
 
   @Override
   public void afterSingletonsInstantiated() {
-    synchronized (leaderships) {
-      leaderships.replaceAll((election, none) -> Optional.of(join(election)));
-    }
-  }
-
-  private Leadership join(String election) {
-    return client.get().elections().join(election, options.get(), new Refusals(election));
-  }
-
-  /** Does not start or stop work: each call asks whether this instance leads. */
-  private final class Refusals implements ElectionListener {
-    private final String election;
-
-    Refusals(String election) {
-      this.election = election;
-    }
-
-    @Override
-    public void onElected(FenceToken token) {}
-
-    @Override
-    public void onRevoked(LossReason reason) {}
-
-    @Override
-    public void onRefused(RefusedException refusal) {
-      refusals.put(election, refusal);
-    }
-  }
-
-  /** Fails a call if this instance cannot lead, and joins again: its roles may have changed. */
-  private void requireNoRefusal(String election) {
-    RefusedException refusal = refusals.remove(election);
-    if (refusal != null) {
-      synchronized (leaderships) {
-        leaderships.computeIfPresent(election, (name, refused) -> Optional.of(join(name)));
+    ConfigurableListableBeanFactory beans = Objects.requireNonNull(beanFactory);
+    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+      if (!guarded.contains(name)) {
+        checkUnseen(beans, name);
       }
-      throw new IllegalStateException(
-          "this instance cannot lead in '" + election + "': " + refusal.getMessage(), refusal);
+    }
+    List<LeaderMethods> waiting;
+    synchronized (this) {
+      phase = Phase.RUNNING;
+      waiting = List.copyOf(joinAtStart);
+      joinAtStart.clear();
+    }
+    waiting.forEach(this::joinOnceStarted);
+  }
+
+  /** A bean that has no proxy: it is yet to be created, or was created without this processor. */
+  private void checkUnseen(ConfigurableListableBeanFactory beans, String name) {
+    Object existing = beans.getSingleton(name);
+    Class<?> type;
+    LeaderMethods methods;
+    try {
+      type =
+          existing == null
+              ? beans.getType(name, false)
+              : AopProxyUtils.ultimateTargetClass(existing);
+      if (type == null) {
+        return;
+      }
+      methods = methodsOf(type);
+    } catch (BeansException | IllegalStateException classIsMissing) {
+      return; // Spring cannot create such a bean either.
+    }
+    if (methods.isEmpty()) {
+      return;
+    }
+    if (existing == null) {
+      requireProxyable(ClassUtils.getUserClass(type), name);
+      clientFor(methods);
+    } else if (!beans.containsBean(MOCKS)) {
+      throw methods.refusal(
+          "bean '"
+              + name
+              + "' has no proxy, because it was registered as a finished object or a"
+              + " post-processor depends on it; let Spring create it, and inject it lazily there");
+    }
+  }
+
+  private PalisadeClient clientFor(LeaderMethods methods) {
+    PalisadeClient client = clients.getIfAvailable();
+    if (client == null) {
+      throw methods.refusal(
+          "there is no client to elect a leader with; set palisade.endpoints, or declare a"
+              + " PalisadeClient bean");
+    }
+    return client;
+  }
+
+  /** An instance must not lead before it has a bean that does the work. */
+  private void joinOnceStarted(LeaderMethods methods) {
+    synchronized (this) {
+      if (phase == Phase.STARTING) {
+        joinAtStart.add(methods);
+      }
+      if (phase != Phase.RUNNING || candidates.keySet().containsAll(methods.elections())) {
+        return;
+      }
+    }
+    // Outside the lock: these may create beans.
+    PalisadeClient client = clientFor(methods);
+    AcquireOptions campaign = options.get();
+    synchronized (this) {
+      for (String election : methods.elections()) {
+        if (phase == Phase.RUNNING && !candidates.containsKey(election)) {
+          Candidate candidate = new Candidate(client, election, campaign);
+          candidate.join();
+          candidates.put(election, candidate);
+        }
+      }
     }
   }
 
   private @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-    FencedLeader leader =
-        Objects.requireNonNull(
-            AnnotatedElementUtils.findMergedAnnotation(invocation.getMethod(), FencedLeader.class));
-    requireNoRefusal(leader.value());
-    Optional<FenceToken> token;
-    synchronized (leaderships) {
-      token = leaderships.getOrDefault(leader.value(), Optional.empty()).flatMap(Leadership::token);
-    }
+    Object target = invocation.getThis();
+    String election = electionOf(invocation.getMethod(), target == null ? null : target.getClass());
+    Candidate candidate = candidates.get(Objects.requireNonNull(election));
+    Optional<FenceToken> token = candidate == null ? Optional.empty() : candidate.token();
     if (token.isEmpty()) {
       return null;
     }
@@ -155,9 +264,9 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
 
   @Override
   public void destroy() {
-    synchronized (leaderships) {
-      leaderships.values().forEach(each -> each.ifPresent(Leadership::close));
-      leaderships.clear();
+    synchronized (this) {
+      phase = Phase.CLOSED;
     }
+    candidates.values().forEach(Candidate::leave);
   }
 }

@@ -19,19 +19,22 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Creates a client, and the beans that use it, if {@code palisade.endpoints} is set. */
 @AutoConfiguration(
     afterName = "org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration",
     beforeName = "org.springframework.boot.integration.autoconfigure.IntegrationAutoConfiguration")
-@ConditionalOnProperty("palisade.endpoints")
+@Import(FencedLeaderAutoConfiguration.class)
 @EnableConfigurationProperties(PalisadeProperties.class)
 public class PalisadeAutoConfiguration {
 
   /** Files with the certificate of an SSL bundle; they follow its changes. */
   @Bean
+  @Conditional(OnEndpoints.class)
   @ConditionalOnMissingBean
   @ConditionalOnProperty("palisade.ssl-bundle")
   SslBundleFolder palisadeSslBundleFolder(PalisadeProperties properties, SslBundles bundles)
@@ -41,6 +44,7 @@ public class PalisadeAutoConfiguration {
 
   /** The client of the application. */
   @Bean
+  @Conditional(OnEndpoints.class)
   @ConditionalOnMissingBean
   PalisadeClient palisadeClient(
       PalisadeProperties properties,
@@ -56,19 +60,13 @@ public class PalisadeAutoConfiguration {
     return builder.build();
   }
 
-  private static AcquireOptions options(PalisadeProperties properties) {
+  static AcquireOptions options(PalisadeProperties properties) {
     AcquireOptions options = AcquireOptions.ttl(properties.lockTtl());
     return properties.instance() == null ? options : options.holder(properties.instance());
   }
 
-  /** Runs methods with {@link FencedLeader} on one instance. */
-  @Bean
-  static FencedLeaders palisadeFencedLeaders(
-      ObjectProvider<PalisadeClient> client, ObjectProvider<PalisadeProperties> properties) {
-    return new FencedLeaders(client::getObject, () -> options(properties.getObject()));
-  }
-
   @Configuration(proxyBeanMethods = false)
+  @Conditional(OnEndpoints.class)
   @ConditionalOnClass(LockRegistry.class)
   static class Locks {
     /** The locks of Spring Integration, kept in the store. */
@@ -81,6 +79,7 @@ public class PalisadeAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
+  @Conditional(OnEndpoints.class)
   @ConditionalOnClass(HealthIndicator.class)
   static class Health {
     /** Whether the store answers. */
@@ -93,6 +92,7 @@ public class PalisadeAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
+  @Conditional(OnEndpoints.class)
   @ConditionalOnClass(MeterBinder.class)
   static class Metrics {
     /** Times of the client's calls. */

@@ -4,6 +4,10 @@ import dev.palisade.client.GetResult;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.ReadOptions;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
@@ -12,11 +16,10 @@ import org.springframework.boot.health.contributor.Health;
  * orchestrator restart the application for it; a restart does not help the store.
  */
 final class PalisadeHealthIndicator extends AbstractHealthIndicator {
-  /** The key that it reads, which need not exist. */
+  /** The key that it reads if the client is no principal; it need not exist. */
   private static final String KEY = "palisade/health";
 
-  private static final ReadOptions SOON =
-      ReadOptions.linearizable().withTimeout(Duration.ofSeconds(2));
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final PalisadeClient client;
 
@@ -26,8 +29,31 @@ final class PalisadeHealthIndicator extends AbstractHealthIndicator {
   }
 
   @Override
-  protected void doHealthCheck(Health.Builder builder) {
-    GetResult answer = client.get(KEY, SOON);
+  protected void doHealthCheck(Health.Builder builder) throws Exception {
+    String principal = principal();
+    if (!principal.isEmpty()) {
+      builder.up().withDetail("principal", principal);
+      return;
+    }
+    // Either roles are not enforced, or the store denies this client everything.
+    GetResult answer = client.get(KEY, ReadOptions.linearizable().withTimeout(TIMEOUT));
     builder.up().withDetail("revision", answer.revision());
+  }
+
+  /** A linearizable read that needs no right. It takes no timeout, so another thread waits. */
+  private String principal() throws Exception {
+    FutureTask<String> question = new FutureTask<>(() -> client.roles().whoAmI().name());
+    Thread thread = new Thread(question, "palisade-health");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      return question.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
+    } catch (TimeoutException e) {
+      throw new TimeoutException("no leader answered within " + TIMEOUT.toSeconds() + " s");
+    } finally {
+      question.cancel(true);
+    }
   }
 }
