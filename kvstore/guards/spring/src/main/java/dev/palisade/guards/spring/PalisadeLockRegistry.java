@@ -36,11 +36,12 @@ public final class PalisadeLockRegistry implements RenewableLockRegistry<Palisad
   /**
    * The lock of a key.
    *
-   * @param lockKey its text names the lock
+   * @param lockKey its text names the lock; if the name would exceed 256 bytes, a hash replaces its
+   *     end
    */
   @Override
   public PalisadeLock obtain(Object lockKey) {
-    String name = prefix + lockKey;
+    String name = LockNames.of(prefix, String.valueOf(lockKey));
     synchronized (locks) {
       PalisadeLock lock =
           locks.computeIfAbsent(name, each -> new PalisadeLock(client.locks().get(each, options)));

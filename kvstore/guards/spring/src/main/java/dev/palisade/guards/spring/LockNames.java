@@ -1,0 +1,45 @@
+package dev.palisade.guards.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** The names of the fences for the keys of a registry. All instances must agree: never change. */
+final class LockNames {
+  private static final int LONGEST_BYTES = 256;
+
+  private LockNames() {}
+
+  /**
+   * Prefix and key if they fit. Otherwise as much of them as fits before {@code #} and the SHA-256
+   * of both, so that roles for a prefix cover long keys too.
+   */
+  static String of(String prefix, String key) {
+    String name = prefix + key;
+    byte[] bytes = name.getBytes(UTF_8);
+    if (bytes.length <= LONGEST_BYTES) {
+      return name;
+    }
+    String hash = "#" + HexFormat.of().formatHex(sha256(bytes));
+    int room = LONGEST_BYTES - hash.length();
+    if (prefix.getBytes(UTF_8).length > room) {
+      throw new IllegalArgumentException(
+          "prefix '" + prefix + "' leaves no room for a long key; use at most " + room + " bytes");
+    }
+    int end = room;
+    while ((bytes[end] & 0xC0) == 0x80) {
+      end--; // Within a character.
+    }
+    return new String(bytes, 0, end, UTF_8) + hash;
+  }
+
+  private static byte[] sha256(byte[] bytes) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(bytes);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+}
