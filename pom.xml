@@ -289,6 +289,12 @@
         <artifactId>shedlock-core</artifactId>
         <version>7.9.0</version>
       </dependency>
+      <!-- ShedLock's own tests of a provider; later versions of them are not published. -->
+      <dependency>
+        <groupId>net.javacrumbs.shedlock</groupId>
+        <artifactId>shedlock-test-support</artifactId>
+        <version>6.6.1</version>
+      </dependency>
       <dependency>
         <groupId>org.springframework.integration</groupId>
         <artifactId>spring-integration-core</artifactId>

@@ -72,6 +72,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Short examples of the documents use these. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -268,14 +268,26 @@ class GuardsIT {
   }
 
   @Test
-  void anExtensionKeepsALeastTimeThatTheLockCanGuarantee(PalisadeClient client) {
+  void anExtensionKeepsItsLeastTime(PalisadeClient client) {
     PalisadeLockProvider provider = new PalisadeLockProvider(client);
     Duration minute = Duration.ofMinutes(1);
     LockConfiguration hourly = job("hourly", minute, minute);
     SimpleLock first = provider.lock(hourly).orElseThrow();
-    assertThat(first.extend(Duration.ofHours(1), Duration.ofHours(1))).isEmpty();
-    first.extend(minute, minute).orElseThrow().unlock();
+    SimpleLock longer = first.extend(Duration.ofHours(1), Duration.ofHours(1)).orElseThrow();
+    longer.extend(minute, minute).orElseThrow().unlock();
     assertThat(provider.lock(hourly)).as("within its least time").isEmpty();
+  }
+
+  @Test
+  void aLongKeyOfSpringIntegrationHasALockOfItsOwn(PalisadeClient client) {
+    String path = "/folder".repeat(60);
+    PalisadeLock lock = new PalisadeLockRegistry(client).obtain(path + "/a");
+    PalisadeLockRegistry otherNode = new PalisadeLockRegistry(client);
+    assertThat(lock.tryLock()).isTrue();
+    assertThat(otherNode.obtain(path + "/a").tryLock()).isFalse();
+    assertThat(otherNode.obtain(path + "/b").tryLock()).isTrue();
+    otherNode.obtain(path + "/b").unlock();
+    lock.unlock();
   }
 
   @Test

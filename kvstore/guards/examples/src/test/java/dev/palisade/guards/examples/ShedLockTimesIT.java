@@ -1,0 +1,152 @@
+package dev.palisade.guards.examples;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.palisade.client.AcquireOptions;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.LeaseState;
+import dev.palisade.client.LockHandle;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.guards.shedlock.PalisadeLockProvider;
+import dev.palisade.test.Palisade;
+import dev.palisade.test.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** ShedLock's two times count from the start of a job, whatever happens to its node. */
+@Palisade(nodes = 1)
+@Timeout(180)
+@Tag("slow")
+class ShedLockTimesIT {
+  private static final Duration SLACK = ofSeconds(2);
+
+  private final TestCluster cluster;
+
+  ShedLockTimesIT(TestCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  private static LockConfiguration job(String name, Duration atMost, Duration atLeast) {
+    return new LockConfiguration(Instant.now(), name, atMost, atLeast);
+  }
+
+  /** Starts three jobs, and runs until it is killed. */
+  static final class Node {
+    private Node() {}
+
+    public static void main(String[] args) throws IOException {
+      try (PalisadeClient client = PalisadeClient.builder().endpoints(args[0]).build()) {
+        PalisadeLockProvider provider = new PalisadeLockProvider(client);
+        assertThat(provider.lock(job("least", ofMinutes(10), ofMinutes(1)))).isPresent();
+        assertThat(provider.lock(job("between", ofMinutes(10), ZERO))).isPresent();
+        assertThat(provider.lock(job("most", ofSeconds(16), ZERO))).isPresent();
+        System.out.println("started");
+        var unused = System.in.read();
+      }
+    }
+  }
+
+  /** How long the store keeps the lock if nobody renews anything. */
+  private Duration kept(String job) {
+    PalisadeClient client = cluster.client();
+    return client.locks().queue("shedlock/" + job).places().stream()
+        .flatMap(place -> client.leases().state(place.lease()).stream())
+        .map(LeaseState::remaining)
+        .max(Comparator.naturalOrder())
+        .orElse(ZERO);
+  }
+
+  private static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos);
+  }
+
+  @Test
+  void theLocksOfANodeThatIsKilledEndBetweenTheirTimes() throws Exception {
+    Process node =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Node.class.getName(),
+                cluster.endpoints().get(0))
+            .redirectErrorStream(true)
+            .start();
+    long started;
+    try {
+      assertThat(node.inputReader().lines().anyMatch("started"::equals)).isTrue();
+      started = System.nanoTime();
+      await("the jobs outlive their first leases")
+          .atMost(ofMinutes(1))
+          .until(() -> since(started).compareTo(ofSeconds(12)) > 0);
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+    assertThat(since(started).plus(kept("most"))).isCloseTo(ofSeconds(16), SLACK);
+    assertThat(since(started).plus(kept("least"))).isBetween(ofSeconds(50), ofSeconds(62));
+    assertThat(kept("between")).isPositive().isLessThan(ofSeconds(10).plus(SLACK));
+  }
+
+  @Test
+  void aShutdownDuringAJobKeepsItsLeastTime(PalisadeClient client) {
+    LockConfiguration mail = job("mail", ofMinutes(10), ofMinutes(5));
+    try (PalisadeClient node = cluster.newClient(settings -> settings)) {
+      assertThat(new PalisadeLockProvider(node).lock(mail)).isPresent();
+    }
+    assertThat(new PalisadeLockProvider(client).lock(mail)).isEmpty();
+    assertThat(kept("mail")).isBetween(ofMinutes(4), ofMinutes(5).plus(SLACK));
+  }
+
+  @Test
+  void anExtensionKeepsTheTokenAndItsLeastTimeOutlivesTheNode(PalisadeClient client) {
+    try (PalisadeClient node = cluster.newClient(settings -> settings)) {
+      PalisadeLockProvider provider = new PalisadeLockProvider(node);
+      SimpleLock lock = provider.lock(job("long", ofMinutes(1), ZERO)).orElseThrow();
+      FenceToken token = provider.currentToken().orElseThrow();
+      SimpleLock extended = lock.extend(ofMinutes(10), ofMinutes(5)).orElseThrow();
+      assertThat(provider.currentToken()).contains(token);
+      assertThat(client.fences().check(token).live()).as("during the job").isTrue();
+      extended.unlock();
+      assertThat(client.fences().check(token).live()).as("after the job").isFalse();
+    }
+    assertThat(kept("long")).isBetween(ofMinutes(4), ofMinutes(5).plus(SLACK));
+  }
+
+  @Test
+  void aJobThatLostItsLockCannotProlongThatOfTheNextRun(PalisadeClient client) {
+    PalisadeLockProvider provider = new PalisadeLockProvider(client);
+    LockConfiguration taken = job("taken", ofMinutes(1), ZERO);
+    SimpleLock first = provider.lock(taken).orElseThrow();
+    client.fences().release(provider.currentToken().orElseThrow());
+    SimpleLock second = provider.lock(taken).orElseThrow();
+    assertThat(first.extend(ofMinutes(10), ofMinutes(5))).isEmpty();
+    first.unlock();
+    second.unlock();
+    assertThat(kept("taken")).isZero();
+  }
+
+  /** Earlier releases of the provider take the lock exclusively. */
+  @Test
+  void aJobAndAnExclusiveHolderKeepEachOtherOut(PalisadeClient client) {
+    PalisadeLockProvider provider = new PalisadeLockProvider(client);
+    LockConfiguration mixed = job("mixed", ofMinutes(10), ofMinutes(5));
+    try (LockHandle held = client.locks().acquire("shedlock/mixed", AcquireOptions.standard())) {
+      assertThat(provider.lock(mixed)).isEmpty();
+      assertThat(held.isHeld()).isTrue();
+    }
+    provider.lock(mixed).orElseThrow().unlock();
+    assertThat(client.locks().get("shedlock/mixed").tryLock()).isFalse();
+  }
+}
