@@ -43,6 +43,21 @@ class DocsTest {
   }
 
   @Test
+  void theDependencyOfTheClientHasTheVersionThatThisCheckoutInstalls() throws IOException {
+    String version =
+        read("pom.xml")
+            .lines()
+            .filter(line -> line.contains("<version>"))
+            .findFirst()
+            .orElseThrow();
+    // A release changes the version only in the build files.
+    String number = version.strip().replaceFirst("(-SNAPSHOT)?</version>", "");
+    for (String document : List.of("README.md", "docs/client.md")) {
+      assertThat(read(document)).contains("<artifactId>palisade-client</artifactId>\n  " + number);
+    }
+  }
+
+  @Test
   void everySettingIsInTheTableAsTheServerKnowsIt() throws IOException {
     StringBuilder expected = new StringBuilder();
     for (ConfigKey key : ConfigKey.values()) {
