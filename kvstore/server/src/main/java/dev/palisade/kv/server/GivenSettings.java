@@ -22,8 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The given values; each is checked when it is read. */
 record GivenSettings(Map<ConfigKey, Given> given) {
-  /** A value and where it came from. */
-  record Given(String value, String source) {}
+  /**
+   * A value and where it came from.
+   *
+   * @param literal the value with the quotes and the comment that it has in a file
+   */
+  record Given(String value, String source, String literal) {
+    Given(String value, String source) {
+      this(value, source, value);
+    }
+  }
 
   ServerConfig config() {
     List<MemberEndpoints> members = members();

@@ -70,9 +70,9 @@ public record MemberEndpoints(NodeId id, InetSocketAddress peers, InetSocketAddr
           "member '" + text + "' is not of the form ID=PEER_HOST:PORT,CLIENT_HOST:PORT");
     }
     return new MemberEndpoints(
-        new NodeId(id(text, text.substring(0, equals))),
-        endpoint(text, endpoints[0]),
-        endpoint(text, endpoints[1]));
+        new NodeId(id(text, text.substring(0, equals).strip())),
+        endpoint(text, endpoints[0].strip()),
+        endpoint(text, endpoints[1].strip()));
   }
 
   /** Both endpoints, as a membership contains them. */

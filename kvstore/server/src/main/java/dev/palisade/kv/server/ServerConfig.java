@@ -119,6 +119,7 @@ public record ServerConfig(
       }
     }
     flags.forEach((name, value) -> given.put(keyOf(name, "flag --"), flag(name, value)));
+    given.replaceAll(GivenPaths.of(environment)::resolve);
     return new GivenSettings(given).config();
   }
 
@@ -144,11 +145,7 @@ public record ServerConfig(
 
   private static void readFile(Path file, Map<ConfigKey, Given> given) throws IOException {
     SettingsFile.read(file)
-        .forEach(
-            (name, value) -> {
-              ConfigKey key = keyOf(name, "file " + file + ": ");
-              given.put(key, new Given(value, "file " + file));
-            });
+        .forEach((name, value) -> given.put(keyOf(name, value.source() + ": "), value));
   }
 
   private static ConfigKey keyOf(String name, String where) {
