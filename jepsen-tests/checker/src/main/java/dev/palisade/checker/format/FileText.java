@@ -6,6 +6,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +16,11 @@ import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** Reads the text of a file in UTF-8, decompressing it if it is gzip. */
+/** Reads the text of a file in UTF-8 or UTF-16, decompressing it if it is gzip. */
 final class FileText {
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};
+  private static final byte[] UTF_16LE = {(byte) 0xff, (byte) 0xfe};
+  private static final byte[] UTF_16BE = {(byte) 0xfe, (byte) 0xff};
 
   /** The first bytes of other compression formats. */
   private static final Map<String, byte[]> OTHERS = new LinkedHashMap<>();
@@ -35,7 +38,7 @@ final class FileText {
   /**
    * Reads the text.
    *
-   * @throws MalformedHistoryException if it is damaged, not UTF-8, or in another compression format
+   * @throws MalformedHistoryException if it is damaged, or in another encoding or compression
    */
   static String of(byte[] bytes) throws IOException {
     if (startsWith(bytes, GZIP)) {
@@ -66,17 +69,16 @@ final class FileText {
   }
 
   private static String decode(byte[] bytes) {
-    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    boolean isUtf16 = startsWith(bytes, UTF_16LE) || startsWith(bytes, UTF_16BE);
+    Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    CharsetDecoder decoder = charset.newDecoder();
     ByteBuffer in = ByteBuffer.wrap(bytes);
     CharBuffer out = CharBuffer.allocate(bytes.length + 1);
     CoderResult result = decoder.decode(in, out, true);
     if (result.isError()) {
-      int line = 1;
-      for (int i = 0; i < in.position(); i++) {
-        line += bytes[i] == '\n' ? 1 : 0;
-      }
+      int line = 1 + (int) out.flip().chars().filter(c -> c == '\n').count();
       throw new MalformedHistoryException(
-          line, "the file is not UTF-8 at byte " + in.position() + "; convert it");
+          line, "the file is not " + charset + " at byte " + in.position() + "; convert it");
     }
     String text = out.flip().toString();
     return text.startsWith("\ufeff") ? text.substring(1) : text;

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +30,22 @@ public enum HistoryFormat {
    * record, or {@code [process type f value]}.
    */
   EDN,
-  /** A JSON object a line with process, type, f, key, value, index and time. */
+  /**
+   * JSON objects with process, type, f, key, value, index and time. They are written one a line,
+   * and also read indented or from an array.
+   */
   JSONL,
   /** The printed history or the log of a Jepsen run, of any object; read only. */
   ETCD,
   /** EDN of a key-value store with {@code :key}, one event a line. */
   KV;
 
+  private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+[{\\[\\]]");
+  private static final Pattern INDENTED_JSON = Pattern.compile("\\s*+\\{\\h*+\\R");
+
   /**
-   * Reads a history from a file in UTF-8. It may be compressed with gzip, whatever its name.
+   * Reads a history from a file in UTF-8 or UTF-16. It may be compressed with gzip, whatever its
+   * name.
    *
    * @throws MalformedHistoryException if it is not a history
    * @throws IOException if it cannot be read
@@ -85,7 +94,7 @@ public enum HistoryFormat {
     return switch (this) {
       case EDN -> parseEdn(text);
       case KV -> withKeys(parseEdn(text));
-      case JSONL -> parseJsonLines(text);
+      case JSONL -> parseJson(text);
       case ETCD -> EtcdLog.read(text);
     };
   }
@@ -203,15 +212,23 @@ public enum HistoryFormat {
     OpFields.op(line, in.read(), processes).ifPresent(op -> history.add(line, op));
   }
 
-  private static History parseJsonLines(String text) {
+  private static History parseJson(String text) {
     History.Builder history = History.builder();
     ProcessNumbers processes = new ProcessNumbers(history);
-    int number = 0;
-    for (String line : text.lines().toList()) {
-      int at = ++number;
-      if (!line.isBlank()) {
-        Object event = new JsonReader(new TextCursor(line, at)).readOnly();
-        OpFields.op(at, event, processes).ifPresent(op -> history.add(at, op));
+    ObjIntConsumer<@Nullable Object> add =
+        (event, line) -> OpFields.op(line, event, processes).ifPresent(op -> history.add(line, op));
+    if (JSON_ARRAY.matcher(text).lookingAt()) {
+      new JsonReader(new TextCursor(text, 1)).readElements(add);
+    } else if (INDENTED_JSON.matcher(text).lookingAt()) {
+      new JsonReader(new TextCursor(text, 1)).readValues(add);
+    } else {
+      // Line by line, so that an error names the torn line and not the next one.
+      int number = 0;
+      for (String line : text.lines().toList()) {
+        number++;
+        if (!line.isBlank()) {
+          add.accept(new JsonReader(new TextCursor(line, number)).readOnly(), number);
+        }
       }
     }
     return history.build();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,38 @@ final class JsonReader {
       throw in.malformed("'" + in.peek() + "' follows the value; expected one object on a line");
     }
     return value;
+  }
+
+  /** Passes each element of the array that is the whole text to the action, with its line. */
+  void readElements(ObjIntConsumer<@Nullable Object> action) {
+    skipBlank();
+    in.expect('[');
+    skipBlank();
+    for (boolean isFirst = true; in.peek() != ']'; isFirst = false) {
+      if (!isFirst) {
+        in.expect(',');
+      }
+      readNext(action);
+    }
+    in.take();
+    skipBlank();
+    if (!in.atEnd()) {
+      throw in.malformed("unexpected text after the array of events");
+    }
+  }
+
+  /** Passes each value of the text to the action, with the line on which it begins. */
+  void readValues(ObjIntConsumer<@Nullable Object> action) {
+    while (!in.atEnd()) {
+      readNext(action);
+    }
+  }
+
+  private void readNext(ObjIntConsumer<@Nullable Object> action) {
+    skipBlank();
+    int line = in.line();
+    action.accept(read(), line);
+    skipBlank();
   }
 
   private @Nullable Object read() {

@@ -5,6 +5,7 @@ import dev.palisade.checker.Linearizability;
 import dev.palisade.checker.Verdict;
 import dev.palisade.checker.check.Checks;
 import dev.palisade.checker.check.HistoryCheck;
+import dev.palisade.checker.format.HistoryFile;
 import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.KeyedValues;
@@ -17,6 +18,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.output.RawText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -126,7 +128,8 @@ public final class CheckCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "1..*",
-      description = "Histories, in UTF-8, also compressed with gzip; - is standard input.")
+      description =
+          "Histories, in UTF-8 or UTF-16, also compressed with gzip; - is standard input.")
   private List<String> files = new ArrayList<>();
 
   private boolean reportFailed;
@@ -146,8 +149,7 @@ public final class CheckCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "standard input (-) is given twice, but can be read only once");
     }
-    new Refusals(spec.commandLine().getParseResult(), choice, check).refuseIgnored();
-    judgeOf(History.of(List.of())); // Refuses invalid options before it reads any file.
+    choice.format().ifPresent(this::refuseInvalidOptions); // Before any file is read.
     List<String> verdicts = new ArrayList<>();
     for (String file : files) {
       FileVerdict verdict = judge(file);
@@ -159,6 +161,11 @@ public final class CheckCommand implements Callable<Integer> {
       verdicts.add(verdict.verdict());
     }
     return exitCode(verdicts);
+  }
+
+  private void refuseInvalidOptions(HistoryFormat format) {
+    new Refusals(spec.commandLine().getParseResult(), choice, check).refuseIgnored(format);
+    judgeOf(new HistoryFile(format, History.of(List.of())));
   }
 
   private int exitCode(List<String> verdicts) {
@@ -178,12 +185,13 @@ public final class CheckCommand implements Callable<Integer> {
     FileVerdict of(String file, long beganNanos);
   }
 
-  private Judge judgeOf(History history) {
-    return check == null ? linearizability(history) : ruleOf(check, history);
+  private Judge judgeOf(HistoryFile content) {
+    return check == null ? linearizability(content) : ruleOf(check, content);
   }
 
-  private Judge linearizability(History history) {
-    Linearizability<?> checker = checker(choice.model(history));
+  private Judge linearizability(HistoryFile content) {
+    History history = content.history();
+    Linearizability<?> checker = checker(choice.model(content));
     return (file, began) -> {
       History judged = withKeys(history).orElse(history);
       Verdict verdict = checker.check(judged).demanding(judged);
@@ -192,10 +200,11 @@ public final class CheckCommand implements Callable<Integer> {
     };
   }
 
-  private Judge ruleOf(String name, History history) {
+  private Judge ruleOf(String name, HistoryFile content) {
+    History history = content.history();
     boolean ofOneObject = name.equals(Checks.SEQUENTIAL_CONSISTENCY);
     Checks.Parameters parameters =
-        new Checks.Parameters(total, choice.modelOr("register", history));
+        new Checks.Parameters(total, choice.modelOr("register", content));
     HistoryCheck whole = Checks.named(name, parameters, perKey);
     HistoryCheck byKey = Checks.named(name, parameters, !ofOneObject);
     return (file, began) -> {
@@ -217,10 +226,11 @@ public final class CheckCommand implements Callable<Integer> {
   private FileVerdict judge(String file) {
     long began = System.nanoTime();
     try {
-      History history = read(file);
-      return history.callCount() == 0
+      HistoryFile content = read(file);
+      refuseInvalidOptions(content.format());
+      return content.history().callCount() == 0
           ? FileVerdict.undecided(file, 0, NOTHING, System.nanoTime() - began)
-          : judged(file, history, began);
+          : judged(file, content, began);
     } catch (MalformedHistoryException e) {
       return FileVerdict.malformed(file, String.valueOf(e.getMessage()), System.nanoTime() - began);
     } catch (IOException e) {
@@ -228,23 +238,30 @@ public final class CheckCommand implements Callable<Integer> {
     }
   }
 
-  private FileVerdict judged(String file, History history, long began) {
+  private FileVerdict judged(String file, HistoryFile content, long began) {
     try {
-      return judgeOf(history).of(file, began);
+      return judgeOf(content).of(file, began);
     } catch (NotUnderstoodException e) {
       return FileVerdict.undecided(
           file,
-          history.callCount(),
+          content.history().callCount(),
           "not understood: " + e.getMessage(),
           System.nanoTime() - began);
     }
   }
 
-  private History read(String file) throws IOException {
-    HistoryFormat format = choice.format();
-    return file.equals(STANDARD_INPUT)
-        ? format.read(options.environment().in())
-        : format.read(options.environment().path(file));
+  private HistoryFile read(String file) throws IOException {
+    if (file.equals(STANDARD_INPUT)) {
+      return read(options.environment().in());
+    }
+    try (InputStream in = Files.newInputStream(options.environment().path(file))) {
+      return read(in);
+    }
+  }
+
+  private HistoryFile read(InputStream in) throws IOException {
+    HistoryFormat format = choice.format().orElse(null);
+    return format == null ? HistoryFile.read(in) : new HistoryFile(format, format.read(in));
   }
 
   private String whyUnreadable(String file, IOException thrown) {

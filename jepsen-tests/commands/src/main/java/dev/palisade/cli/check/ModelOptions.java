@@ -1,5 +1,6 @@
 package dev.palisade.cli.check;
 
+import dev.palisade.checker.format.HistoryFile;
 import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.MalformedHistoryException;
@@ -12,6 +13,7 @@ import dev.palisade.checker.value.Symbol;
 import dev.palisade.checker.value.Unread;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,10 +50,9 @@ final class ModelOptions {
 
   @Option(
       names = "--format",
-      required = true,
       paramLabel = "FORMAT",
-      description = "One of: ${COMPLETION-CANDIDATES}.")
-  private Format format = Format.edn;
+      description = "One of: ${COMPLETION-CANDIDATES}. Default: what each file contains.")
+  private @Nullable Format named;
 
   @Option(
       names = "--initial",
@@ -86,9 +87,10 @@ final class ModelOptions {
       description = "Permits of a semaphore, or the most holds of a reentrant mutex (default: 1).")
   private int permits = 1;
 
-  /** The format of the files. */
-  HistoryFormat format() {
-    return HistoryFormat.valueOf(format.name().toUpperCase(Locale.ROOT));
+  /** The format of all files, if it was given. */
+  Optional<HistoryFormat> format() {
+    return Optional.ofNullable(named)
+        .map(format -> HistoryFormat.valueOf(format.name().toUpperCase(Locale.ROOT)));
   }
 
   /**
@@ -96,14 +98,14 @@ final class ModelOptions {
    *
    * @throws IllegalArgumentException if there is neither
    */
-  String modelName() {
+  String modelName(HistoryFormat format) {
     if (name != null) {
       return name;
     }
     return switch (format) {
-      case etcd -> "cas-register";
-      case kv -> "key-value";
-      case edn, jsonl ->
+      case ETCD -> "cas-register";
+      case KV -> "key-value";
+      case EDN, JSONL ->
           throw new IllegalArgumentException(
               "--model is missing; expected one of " + String.join(", ", Models.names()));
     };
@@ -119,25 +121,25 @@ final class ModelOptions {
    *
    * @throws IllegalArgumentException if there is none of that name, or an option is invalid
    */
-  Model<?> model(History history) {
-    return modelNamed(modelName(), history);
+  Model<?> model(HistoryFile file) {
+    return modelNamed(modelName(file.format()), file);
   }
 
   /** The model that was given, or another. */
-  Model<?> modelOr(String otherwise, History history) {
-    return modelNamed(modelNameOr(otherwise), history);
+  Model<?> modelOr(String otherwise, HistoryFile file) {
+    return modelNamed(modelNameOr(otherwise), file);
   }
 
-  private Model<?> modelNamed(String chosen, History history) {
+  private Model<?> modelNamed(String chosen, HistoryFile file) {
     if (permits < 1) {
       throw new IllegalArgumentException("--permits is " + permits + "; expected at least 1");
     }
     boolean evidence =
         failedCas == null
-            ? format == Format.etcd && !hasFailedCasWithError(history)
+            ? file.format() == HistoryFormat.ETCD && !hasFailedCasWithError(file.history())
             : failedCas == Failed.evidence;
     FailedCas failed = evidence ? FailedCas.EVIDENCE : FailedCas.DROPPED;
-    Object value = initial == null ? null : parse(initial);
+    Object value = initial == null ? null : parse(initial, file.format());
     return Models.named(chosen, new Models.Parameters(value, nilRead(value), failed, permits));
   }
 
@@ -157,10 +159,10 @@ final class ModelOptions {
     return holds ? NilRead.UNKNOWN : NilRead.ABSENT;
   }
 
-  private @Nullable Object parse(String text) {
-    String expected = "; expected a value in " + (format == Format.jsonl ? "JSON" : "EDN");
+  private @Nullable Object parse(String text, HistoryFormat format) {
+    String expected = "; expected a value in " + (format == HistoryFormat.JSONL ? "JSON" : "EDN");
     try {
-      Object value = format().parseValue(text);
+      Object value = format.parseValue(text);
       if (value instanceof Symbol || Unread.within(value) != null) {
         throw new IllegalArgumentException(
             "--initial is '" + text + "'" + expected + ", such as 0 or '\"" + text + "\"'");

@@ -20,18 +20,18 @@ record Refusals(ParseResult given, ModelOptions choice, @Nullable String check) 
   private static final List<String> OF_CHECKS = List.of("--per-key", "--total");
 
   /**
-   * Checks all options.
+   * Checks all options for files of this format.
    *
    * @throws IllegalArgumentException naming the first that would be ignored, and why
    */
-  void refuseIgnored() {
+  void refuseIgnored(HistoryFormat format) {
     refuse(OF_CLUSTERS, "check reads files, not a cluster");
-    if (choice.format() == HistoryFormat.KV) {
+    if (format == HistoryFormat.KV) {
       refuse(List.of("--keyed"), "in the format kv each event has a separate key");
     }
     if (check == null) {
       refuse(OF_CHECKS, "it needs --check");
-      ofModel(choice.modelName());
+      ofModel(choice.modelName(format));
     } else {
       ofCheck(check);
     }

@@ -271,6 +271,26 @@ class CheckFilesTest {
         .isEqualTo(ExitCode.VIOLATION);
   }
 
+  @Test
+  void eachFileShowsItsOwnFormat() throws IOException {
+    write("edn", WRITE);
+    write(
+        "array",
+        """
+        [{"process": 0, "type": "invoke", "f": "read"},
+         {"process": 0, "type": "ok", "f": "read", "value": 2}]
+        """);
+    input = "0 :invoke :write 4\n0 :ok :write 4\n".getBytes(StandardCharsets.UTF_16);
+    assertThat(check("--model", "register", "edn", "array", "-")).isEqualTo(ExitCode.VIOLATION);
+    assertThat(text(out)).contains("edn\tlinearizable", "array\tviolation", "-\tlinearizable");
+    assertThat(check("--model", "register", "--initial", "2", "array")).isEqualTo(ExitCode.OK);
+    assertThat(check("-")).as("a printed history has a default model").isEqualTo(ExitCode.OK);
+    assertThat(check("edn")).isEqualTo(ExitCode.USAGE);
+    assertThat(text(err)).contains("--model is missing");
+    assertThat(check("--model", "mutex", "--initial", "0", "edn")).isEqualTo(ExitCode.USAGE);
+    assertThat(text(err)).contains("would be ignored");
+  }
+
   private void write(String name, String text) throws IOException {
     Files.writeString(folder.resolve(name), text);
   }
