@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.SecretFile;
 import dev.palisade.cli.base.Steps;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
@@ -17,7 +18,6 @@ import dev.palisade.client.Role;
 import dev.palisade.client.RoleList;
 import dev.palisade.client.Roles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -165,11 +165,14 @@ public final class AuthCommand implements Runnable {
   }
 
   private String firstLineOf(String file) throws IOException {
-    return Files.readString(options.environment().path(file))
-        .lines()
-        .findFirst()
-        .filter(line -> !line.isBlank())
-        .orElseThrow(() -> new CommandFailed(ExitCode.USAGE, "the file " + file + " is empty"));
+    String password =
+        SecretFile.lines(options.environment().path(file)).stream()
+            .findFirst()
+            .orElseThrow(() -> new CommandFailed(ExitCode.USAGE, "the file " + file + " is empty"));
+    if (!password.equals(password.strip())) {
+      options.note("the password in " + file + " begins or ends with a space, which is part of it");
+    }
+    return password;
   }
 
   private static @Nullable Principal find(PalisadeClient client, String name) {

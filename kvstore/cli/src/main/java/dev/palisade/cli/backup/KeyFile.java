@@ -4,9 +4,14 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
+import dev.palisade.cli.base.SecretFile;
 import dev.palisade.kv.rocks.BackupKey;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -40,10 +45,16 @@ final class KeyFile {
       return command == null ? null : run(command, options);
     }
     try {
-      return BackupKey.read(options.environment().path(name));
+      Path file = options.environment().path(name);
+      return keyOf(SecretFile.lines(file), file.toString());
     } catch (IOException e) {
       throw new CommandFailed(ExitCode.USAGE, "cannot use --key-file: " + Reasons.of(e));
     }
+  }
+
+  private static BackupKey keyOf(List<String> lines, String source) throws IOException {
+    byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+    return BackupKey.read(new ByteArrayInputStream(text), source);
   }
 
   /** The command shares the terminal, so that it can ask for a password. */
@@ -57,7 +68,7 @@ final class KeyFile {
               .start();
       BackupKey key;
       try (InputStream output = process.getInputStream()) {
-        key = BackupKey.read(output, "its output");
+        key = keyOf(SecretFile.lines(output, "its output"), "its output");
       }
       int exitCode = process.onExit().join().exitValue();
       if (exitCode != 0) {

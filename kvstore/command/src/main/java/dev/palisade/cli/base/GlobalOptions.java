@@ -5,7 +5,6 @@ import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -140,22 +139,25 @@ public final class GlobalOptions {
    * @throws CommandFailed if the file cannot be read
    */
   public Optional<String> login() {
+    return loginLine().map(String::strip);
+  }
+
+  /** The same with the spaces around it. */
+  Optional<String> loginLine() {
     String chosen = login != null ? login : environment.variables().get("PALISADE_LOGIN");
     if (chosen == null || chosen.isEmpty()) {
       return Optional.empty();
     }
     String first;
     try {
-      first = Files.readString(environment.path(chosen)).lines().findFirst().orElse("").strip();
+      first = SecretFile.lines(environment.path(chosen)).stream().findFirst().orElse("");
     } catch (IOException e) {
       throw new CommandFailed(ExitCode.USAGE, "cannot read --login: " + Reasons.of(e));
     }
     if (first.isEmpty()) {
       throw new CommandFailed(
           ExitCode.USAGE,
-          "the first line of --login "
-              + environment.path(chosen)
-              + " is empty; expected a token or NAME:PASSWORD");
+          "--login " + environment.path(chosen) + " is empty; expected a token or NAME:PASSWORD");
     }
     return Optional.of(first);
   }
