@@ -1,28 +1,27 @@
 package dev.palisade.tls;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CRL;
-import java.security.cert.CertPathValidator;
-import java.security.cert.Certificate;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
-import java.security.cert.PKIXParameters;
-import java.security.cert.X509CRL;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -41,10 +40,7 @@ record Credentials(
     @Nullable PrivateKey key,
     List<X509Certificate> chain,
     X509ExtendedTrustManager authorities,
-    List<CRL> revoked) {
-
-  private static final String KEY_BEGIN = "-----BEGIN PRIVATE KEY-----";
-  private static final String KEY_END = "-----END PRIVATE KEY-----";
+    List<RevocationList> revoked) {
 
   /**
    * Checks the contents.
@@ -52,10 +48,11 @@ record Credentials(
    * @throws IOException if something is wrong with them; the message says what
    */
   static Credentials of(TlsFolder.Contents contents) throws IOException {
-    List<X509Certificate> chain = certificates(TlsFolder.CERTIFICATE, contents.certificate());
-    List<X509Certificate> authorities = certificates(TlsFolder.AUTHORITIES, contents.authorities());
+    List<X509Certificate> chain = Pem.certificates(TlsFolder.CERTIFICATE, contents.certificate());
+    List<X509Certificate> authorities =
+        Pem.certificates(TlsFolder.AUTHORITIES, contents.authorities());
     requireValidNow(chain);
-    PrivateKey key = key(contents.key(), chain.get(0).getPublicKey());
+    PrivateKey key = Pem.key(contents.key(), chain.get(0).getPublicKey());
     try {
       if (!belong(key, chain.get(0).getPublicKey())) {
         throw new IOException(
@@ -64,7 +61,11 @@ record Credentials(
       }
       KeyStore anchors = storeOf(authorities);
       verify(chain, anchors);
-      return new Credentials(key, chain, trusting(anchors), revocations(contents, authorities));
+      return new Credentials(
+          key,
+          chain,
+          trusting(anchors),
+          RevocationList.read(contents.revoked(), both(chain, authorities)));
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
     }
@@ -72,10 +73,14 @@ record Credentials(
 
   /** As {@link #of}, for a client that only checks the nodes. */
   static Credentials anonymous(TlsFolder.Contents contents) throws IOException {
-    List<X509Certificate> authorities = certificates(TlsFolder.AUTHORITIES, contents.authorities());
+    List<X509Certificate> authorities =
+        Pem.certificates(TlsFolder.AUTHORITIES, contents.authorities());
     try {
       return new Credentials(
-          null, List.of(), trusting(storeOf(authorities)), revocations(contents, authorities));
+          null,
+          List.of(),
+          trusting(storeOf(authorities)),
+          RevocationList.read(contents.revoked(), authorities));
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
     }
@@ -85,15 +90,33 @@ record Credentials(
     return chain.get(0);
   }
 
+  /** Of the own certificate and those of the CAs above it, the one that expires first. */
+  X509Certificate firstToExpire() {
+    return withAuthorities(chain).stream()
+        .min(Comparator.comparing(X509Certificate::getNotAfter))
+        .orElseThrow();
+  }
+
+  /** These credentials, which also refuse what the lists in this text revoke. */
+  Credentials alsoRefusing(String lists) throws IOException {
+    List<X509Certificate> known = both(chain, Arrays.asList(authorities.getAcceptedIssuers()));
+    return new Credentials(
+        key, chain, authorities, both(revoked, RevocationList.read(lists, known)));
+  }
+
   /**
    * Refuses a revoked certificate.
    *
-   * @throws CertificateException if one of them is revoked
+   * @throws CertificateException if one of them is revoked, or a CA above them
    */
   void requireNotRevoked(X509Certificate[] certificates) throws CertificateException {
-    for (CRL list : revoked) {
-      for (X509Certificate each : certificates) {
-        if (list.isRevoked(each)) {
+    if (revoked.isEmpty()) {
+      return;
+    }
+    List<X509Certificate> all = withAuthorities(Arrays.asList(certificates));
+    for (RevocationList list : revoked) {
+      for (X509Certificate each : all) {
+        if (list.revokes(each, all)) {
           throw new CertificateException(
               "the certificate of " + each.getSubjectX500Principal() + " was revoked");
         }
@@ -101,44 +124,38 @@ record Credentials(
     }
   }
 
-  private static List<X509Certificate> certificates(String file, String pem) throws IOException {
-    List<X509Certificate> found = new ArrayList<>();
-    try {
-      for (Certificate each : x509().generateCertificates(stream(pem))) {
-        found.add((X509Certificate) each);
-      }
-    } catch (CertificateException e) {
-      throw new IOException(file + " holds no valid certificate: " + e.getMessage(), e);
+  /**
+   * Adds the trusted CAs above these certificates: nobody has to show an intermediate that is in
+   * {@code ca.crt}. Of a CA that was renewed with the same key, the latest certificate counts.
+   */
+  private List<X509Certificate> withAuthorities(List<X509Certificate> shown) {
+    List<X509Certificate> all = new ArrayList<>(shown);
+    X509Certificate[] trusted = authorities.getAcceptedIssuers();
+    for (int i = 0; i < all.size(); i++) {
+      X509Certificate issued = all.get(i);
+      Arrays.stream(trusted)
+          .filter(each -> hasIssued(each, issued))
+          .max(Comparator.comparing(X509Certificate::getNotAfter))
+          .filter(each -> !all.contains(each))
+          .ifPresent(all::add);
     }
-    if (found.isEmpty()) {
-      throw new IOException(file + " holds no certificate in PEM (BEGIN CERTIFICATE)");
-    }
-    return List.copyOf(found);
+    return all;
   }
 
-  private static PrivateKey key(String pem, PublicKey belongsTo) throws IOException {
-    int begin = pem.indexOf(KEY_BEGIN);
-    int end = pem.indexOf(KEY_END);
-    if (begin < 0 || end < begin) {
-      throw new IOException(
-          TlsFolder.KEY
-              + " holds no unencrypted PKCS #8 key (BEGIN PRIVATE KEY); convert another one with"
-              + " 'openssl pkcs8 -topk8 -nocrypt'");
+  private static boolean hasIssued(X509Certificate authority, X509Certificate issued) {
+    if (!authority.getSubjectX500Principal().equals(issued.getIssuerX500Principal())) {
+      return false;
     }
     try {
-      byte[] encoded =
-          Base64.getMimeDecoder()
-              .decode(
-                  pem.substring(begin + KEY_BEGIN.length(), end)
-                      .getBytes(StandardCharsets.ISO_8859_1));
-      return KeyFactory.getInstance(belongsTo.getAlgorithm())
-          .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      // Without the cause, whose message could show a part of the key.
-      throw new IOException(
-          "the key in %s is not a valid %s key, as the certificate in %s needs it"
-              .formatted(TlsFolder.KEY, belongsTo.getAlgorithm(), TlsFolder.CERTIFICATE));
+      issued.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
     }
+  }
+
+  private static <T> List<T> both(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
   private static boolean belong(PrivateKey key, PublicKey certified)
@@ -182,13 +199,23 @@ record Credentials(
   /** The own certificate is checked as others will check it. */
   private static void verify(List<X509Certificate> chain, KeyStore anchors)
       throws GeneralSecurityException {
-    PKIXParameters parameters = new PKIXParameters(anchors);
+    X509CertSelector own = new X509CertSelector();
+    own.setCertificate(chain.get(0));
+    PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, own);
     parameters.setRevocationEnabled(false);
-    List<X509Certificate> path =
-        chain.stream()
-            .filter(each -> !each.getSubjectX500Principal().equals(each.getIssuerX500Principal()))
-            .toList();
-    CertPathValidator.getInstance("PKIX").validate(x509().generateCertPath(path), parameters);
+    parameters.addCertStore(
+        CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
+    try {
+      CertPathBuilder.getInstance("PKIX").build(parameters);
+    } catch (CertPathBuilderException e) {
+      throw new CertificateException(
+          "no valid chain leads from the issuer %s to a CA in %s; %s must hold the certificate, then every intermediate one"
+              .formatted(
+                  chain.get(0).getIssuerX500Principal(),
+                  TlsFolder.AUTHORITIES,
+                  TlsFolder.CERTIFICATE),
+          e);
+    }
   }
 
   private static KeyStore storeOf(List<X509Certificate> authorities)
@@ -211,43 +238,5 @@ record Credentials(
       }
     }
     throw new GeneralSecurityException("this JDK has no X.509 trust manager");
-  }
-
-  /** Accepts only lists that an authority has signed: anybody else could revoke a node. */
-  private static List<CRL> revocations(
-      TlsFolder.Contents contents, List<X509Certificate> authorities)
-      throws GeneralSecurityException, IOException {
-    if (contents.revoked().isBlank()) {
-      return List.of();
-    }
-    List<CRL> lists = new ArrayList<>();
-    for (CRL list : x509().generateCRLs(stream(contents.revoked()))) {
-      if (authorities.stream().noneMatch(authority -> hasSigned(authority, list))) {
-        throw new IOException(
-            "a list in "
-                + TlsFolder.REVOKED
-                + " is not signed by a CA in "
-                + TlsFolder.AUTHORITIES);
-      }
-      lists.add(list);
-    }
-    return List.copyOf(lists);
-  }
-
-  private static boolean hasSigned(X509Certificate authority, CRL list) {
-    try {
-      ((X509CRL) list).verify(authority.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
-  }
-
-  private static ByteArrayInputStream stream(String pem) {
-    return new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  private static CertificateFactory x509() throws CertificateException {
-    return CertificateFactory.getInstance("X.509");
   }
 }

@@ -14,7 +14,7 @@ public final class TlsFolder {
   /** The program's certificate, then those between it and the authority, if any. */
   public static final String CERTIFICATE = "tls.crt";
 
-  /** The private key of the certificate, in PKCS #8. */
+  /** The private key of the certificate, in PKCS #8, PKCS #1 or SEC 1. */
   public static final String KEY = "tls.key";
 
   /** The authorities to trust; two while one replaces the other. */

@@ -151,9 +151,9 @@ public final class CertsCommand implements Runnable {
       name = "revoke",
       mixinStandardHelpOptions = true,
       description = {
-        "Revoke a certificate, and delete its folder.",
+        "Revoke all certificates of a node or a client, and delete its folder.",
         "",
-        "Copy the changed folders to the nodes: they then refuse new connections with it."
+        "Copy the changed folders to the nodes: they then refuse new connections with them."
       })
   int revoke(
       @Parameters(paramLabel = "FOLDER", description = "Its folder, for example 'node-4'.")

@@ -1,6 +1,7 @@
 package dev.palisade.tls.issue;
 
 import dev.palisade.tls.CertificateName;
+import dev.palisade.tls.RevokedHolders;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -51,6 +52,7 @@ public final class CertificateAuthority {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final byte[] ECDSA_WITH_SHA256 = Der.sequence(Der.id("1.2.840.10045.4.3.2"));
   private static final int KEY_ID_BYTES = 20;
+  private static final int RANDOM_SERIAL_BITS = 96;
 
   private final X509Certificate certificate;
   private final PrivateKey key;
@@ -77,12 +79,21 @@ public final class CertificateAuthority {
             extension("2.5.29.17", Der.sequence(uri("spiffe://" + clusterId))),
             extension("2.5.29.14", Der.octets(keyId(pair.getPublic()))));
     X509Certificate certificate =
-        sign(new ToSign(name, name, validity, pair.getPublic(), extensions), pair.getPrivate());
+        sign(
+            new ToSign(name, name, validity, pair.getPublic(), extensions),
+            BigInteger.ZERO,
+            pair.getPrivate());
     return new CertificateAuthority(certificate, pair.getPrivate());
   }
 
   /** A new key with a certificate for it. */
   public Issued issue(Subject subject, Validity validity) throws GeneralSecurityException {
+    return issue(subject, validity, BigInteger.ZERO);
+  }
+
+  /** The same, with at least this serial number, whatever the clock says. */
+  Issued issue(Subject subject, Validity validity, BigInteger leastSerial)
+      throws GeneralSecurityException {
     KeyPair pair = newKey();
     boolean isNode = subject.name().kind() == CertificateName.Kind.NODE;
     byte[] client = Der.id("1.3.6.1.5.5.7.3.2");
@@ -112,12 +123,22 @@ public final class CertificateAuthority {
                 validity,
                 pair.getPublic(),
                 extensions),
+            leastSerial,
             key),
         pair.getPrivate());
   }
 
+  /**
+   * Serial numbers rise with time, so that one number tells what was issued before a revocation.
+   * Those of version 0.1.0 have 127 random bits, and are below all of these.
+   */
+  static BigInteger firstSerialAt(Instant time) {
+    return BigInteger.valueOf(time.toEpochMilli()).shiftLeft(RANDOM_SERIAL_BITS);
+  }
+
   /** A signed list of revoked certificates, in DER. */
-  byte[] revoke(Collection<BigInteger> serials, Instant now) throws GeneralSecurityException {
+  byte[] revoke(Collection<BigInteger> serials, RevokedHolders holders, Instant now)
+      throws GeneralSecurityException {
     byte[][] entries =
         serials.stream()
             .map(serial -> Der.sequence(Der.integer(serial), Der.time(now)))
@@ -133,8 +154,8 @@ public final class CertificateAuthority {
             Der.explicit(
                 0,
                 Der.sequence(
-                    extension(
-                        "2.5.29.20", Der.integer(BigInteger.valueOf(now.getEpochSecond()))))));
+                    extension("2.5.29.20", Der.integer(BigInteger.valueOf(now.toEpochMilli()))),
+                    extension(RevokedHolders.EXTENSION, holders.encoded()))));
     return signed(list, key);
   }
 
@@ -153,12 +174,16 @@ public final class CertificateAuthority {
       PublicKey key,
       List<byte[]> extensions) {}
 
-  private static X509Certificate sign(ToSign parts, PrivateKey with)
+  private static X509Certificate sign(ToSign parts, BigInteger leastSerial, PrivateKey with)
       throws GeneralSecurityException {
+    BigInteger serial =
+        firstSerialAt(Instant.now())
+            .max(leastSerial)
+            .add(new BigInteger(RANDOM_SERIAL_BITS, RANDOM));
     byte[] body =
         Der.sequence(
             Der.explicit(0, Der.integer(BigInteger.TWO)), // Version 3.
-            Der.integer(new BigInteger(127, RANDOM).setBit(126)),
+            Der.integer(serial),
             ECDSA_WITH_SHA256,
             parts.issuer().getEncoded(),
             Der.sequence(Der.time(parts.validity().from()), Der.time(parts.validity().until())),

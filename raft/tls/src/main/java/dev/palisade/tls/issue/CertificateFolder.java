@@ -4,7 +4,7 @@ import dev.palisade.tls.CertificateName;
 import dev.palisade.tls.TlsFolder;
 import java.io.IOException;
 import java.io.InputStream;
-import java.math.BigInteger;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -12,11 +12,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.cert.CRL;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
@@ -25,8 +22,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -36,11 +31,14 @@ import java.util.stream.Stream;
  * <pre>
  * ca/ca.crt        the authority's certificate; while it is replaced, the new one and the old one
  * ca/ca.key        its key: anyone who has it can issue certificates, so keep it offline
+ * ca/old-*.key     the key of an authority that is being replaced, to sign its revocations
+ * ca/ca.crl        what was revoked: one list for each authority
+ * ca/issued        the serial numbers that each holder got
  * node-1/          tls.crt, tls.key, ca.crt of node 1
  * client-admin/    the same for the client "admin"
  * </pre>
  *
- * <p>Not thread-safe.
+ * <p>Changes take turns, also between processes.
  */
 public final class CertificateFolder {
   private static final String AUTHORITY = "ca";
@@ -94,15 +92,15 @@ public final class CertificateFolder {
    */
   public Path issueNode(int node, List<String> hosts) throws IOException {
     Path holder = nodeFolder(node);
-    issue(holder, new Subject(CertificateName.ofNode(clusterId(), node), hosts));
-    return holder;
+    return alone(
+        () -> issue(holder, new Subject(CertificateName.ofNode(clusterId(), node), hosts)));
   }
 
   /** The same for a client. */
   public Path issueClient(String name) throws IOException {
     Path holder = clientFolder(name);
-    issue(holder, new Subject(CertificateName.ofClient(clusterId(), name), List.of()));
-    return holder;
+    return alone(
+        () -> issue(holder, new Subject(CertificateName.ofClient(clusterId(), name), List.of())));
   }
 
   /** Where the identity of a node is, or would be. */
@@ -120,9 +118,13 @@ public final class CertificateFolder {
     return Files.exists(holder.resolve(TlsFolder.CERTIFICATE));
   }
 
-  /** Replaces every certificate and its key; returns their folders. */
+  /** Replaces every certificate that is not revoked, and its key; returns their folders. */
   public List<Path> renewAll() throws IOException {
-    List<Path> holders = holders();
+    return alone(this::renew);
+  }
+
+  private List<Path> renew() throws IOException {
+    List<Path> holders = unrevokedHolders();
     List<Subject> subjects = new ArrayList<>();
     for (Path holder : holders) { // All first: one that is damaged must not stop it halfway.
       try {
@@ -131,6 +133,7 @@ public final class CertificateFolder {
         throw new IOException(holder + ": " + e.getMessage(), e);
       }
     }
+    publish(revocations(), authorities());
     for (int i = 0; i < holders.size(); i++) {
       issue(holders.get(i), subjects.get(i));
     }
@@ -142,14 +145,27 @@ public final class CertificateFolder {
    * {@link #renewAll} then makes certificates of the new one.
    */
   public List<Path> addAuthority() throws IOException {
-    write(newAuthority(clusterId()), authorities());
-    return distributeAuthorities();
+    return alone(
+        () -> {
+          Revocations revocations = revocations();
+          PrivateFile.write(
+              oldKey(authorities().get(0)),
+              Files.readString(authority(AUTHORITY_KEY), StandardCharsets.ISO_8859_1));
+          write(newAuthority(clusterId()), authorities());
+          publish(revocations, authorities());
+          return distributeAuthorities();
+        });
   }
 
   /** Ends the replacement: nodes and clients trust only the new authority. */
   public List<Path> dropOldAuthorities() throws IOException {
-    X509Certificate newest = authorities().get(0);
-    for (Path holder : holders()) {
+    return alone(this::dropOld);
+  }
+
+  private List<Path> dropOld() throws IOException {
+    List<X509Certificate> all = authorities();
+    X509Certificate newest = all.get(0);
+    for (Path holder : unrevokedHolders()) {
       if (!read(holder.resolve(TlsFolder.CERTIFICATE))
           .get(0)
           .getIssuerX500Principal()
@@ -158,43 +174,29 @@ public final class CertificateFolder {
             holder + " has a certificate of the old CA; run 'palisade certs rotate' first");
       }
     }
+    publish(revocations(), List.of(newest));
     PrivateFile.write(authority(TlsFolder.AUTHORITIES), pem(List.of(newest)));
-    Files.deleteIfExists(authority(TlsFolder.REVOKED)); // It lists certificates of the old one.
+    for (X509Certificate each : all) {
+      Files.deleteIfExists(oldKey(each));
+    }
     return distributeAuthorities();
   }
 
   /**
-   * Revokes the certificate of a holder and deletes its folder.
+   * Revokes every certificate that a holder has got so far, and deletes its folder.
    *
    * @param holder name of its folder, such as {@code node-4}
    * @return the folders of the others, whose lists of revoked certificates changed
    */
   public List<Path> revoke(String holder) throws IOException {
-    Path revoked = folder.resolve(holder);
-    if (!holders().contains(revoked)) {
-      throw new IOException(
-          "there is no certificate %s in %s; there are %s"
-              .formatted(holder, folder, holders().stream().map(Path::getFileName).toList()));
-    }
-    X509Certificate certificate = read(revoked.resolve(TlsFolder.CERTIFICATE)).get(0);
-    CertificateAuthority authority = newest();
-    if (!certificate
-        .getIssuerX500Principal()
-        .equals(authority.certificate().getSubjectX500Principal())) {
-      throw new IOException(
-          holder
-              + " has a certificate of the old CA; 'palisade certs rotate --drop-old-ca'"
-              + " invalidates it");
-    }
-    try {
-      Set<BigInteger> serials = revokedSerials();
-      serials.add(certificate.getSerialNumber());
-      PrivateFile.write(
-          authority(TlsFolder.REVOKED),
-          PrivateFile.pem("X509 CRL", authority.revoke(serials, Instant.now())));
-    } catch (GeneralSecurityException e) {
-      throw new IOException("cannot write the list of revoked certificates: " + e.getMessage(), e);
-    }
+    return alone(() -> revoke(folder.resolve(holder)));
+  }
+
+  private List<Path> revoke(Path revoked) throws IOException {
+    CertificateName name = holderOf(revoked);
+    Revocations revocations = revocations();
+    revocations.add(name, issued().of(name), Instant.now());
+    publish(revocations, authorities());
     distributeAuthorities(); // While the certificate is there, this call can be repeated.
     for (String file :
         List.of(TlsFolder.KEY, TlsFolder.CERTIFICATE, TlsFolder.AUTHORITIES, TlsFolder.REVOKED)) {
@@ -208,31 +210,128 @@ public final class CertificateFolder {
     return holders();
   }
 
-  private Set<BigInteger> revokedSerials() throws IOException, GeneralSecurityException {
-    Set<BigInteger> serials = new TreeSet<>();
-    if (Files.exists(authority(TlsFolder.REVOKED))) {
-      try (InputStream in = Files.newInputStream(authority(TlsFolder.REVOKED))) {
-        CRL list = CertificateFactory.getInstance("X.509").generateCRL(in);
-        Set<? extends X509CRLEntry> entries = ((X509CRL) list).getRevokedCertificates();
-        if (entries != null) {
-          entries.forEach(entry -> serials.add(entry.getSerialNumber()));
+  /** Whom a folder is for, or was for if it is gone. */
+  private CertificateName holderOf(Path holder) throws IOException {
+    List<Path> holders = holders();
+    if (holders.contains(holder)) {
+      return recordCertificateIn(holder);
+    }
+    for (CertificateName.Kind kind : CertificateName.Kind.values()) {
+      String prefix = kind == CertificateName.Kind.NODE ? "node-" : "client-";
+      String given = String.valueOf(holder.getFileName());
+      if (given.startsWith(prefix) && holder.equals(folder.resolve(given))) {
+        CertificateName name =
+            new CertificateName(clusterId(), kind, given.substring(prefix.length()));
+        if (!issued().of(name).isEmpty()) {
+          return name;
         }
       }
     }
-    return serials;
+    throw new IOException(
+        "there is no certificate %s in %s; there are %s. If its folder was deleted, issue it again and revoke that"
+            .formatted(
+                holder.getFileName(), folder, holders.stream().map(Path::getFileName).toList()));
   }
 
-  private void issue(Path holder, Subject subject) throws IOException {
+  /** Version 0.1.0 kept no record. Returns the holder. */
+  private CertificateName recordCertificateIn(Path holder) throws IOException {
+    X509Certificate certificate = read(holder.resolve(TlsFolder.CERTIFICATE)).get(0);
+    try {
+      CertificateName name = Subject.of(certificate).name();
+      issued().add(name, certificate.getSerialNumber());
+      return name;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(holder + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Has each of these authorities sign what was revoked, if anything was. */
+  private void publish(Revocations revocations, List<X509Certificate> authorities)
+      throws IOException {
+    if (revocations.isEmpty()) {
+      return;
+    }
+    try {
+      StringBuilder lists = new StringBuilder(revocations.signedBy(newest(), Instant.now()));
+      for (X509Certificate old : authorities.subList(1, authorities.size())) {
+        lists.append(
+            Files.exists(oldKey(old))
+                ? revocations.signedBy(withKey(old, oldKey(old)), Instant.now())
+                : revocations.signedEarlierBy(old));
+      }
+      PrivateFile.write(authority(TlsFolder.REVOKED), lists.toString());
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot write the list of revoked certificates: " + e.getMessage(), e);
+    }
+  }
+
+  private Path issue(Path holder, Subject subject) throws IOException {
+    if (has(holder)) {
+      try {
+        recordCertificateIn(holder);
+      } catch (IOException damaged) {
+        // Issuing repairs the folder, and a revocation reaches that certificate by its name.
+      }
+    }
     try {
       CertificateAuthority.Issued issued =
-          newest().issue(subject, CertificateAuthority.Validity.from(Instant.now(), life));
+          newest()
+              .issue(
+                  subject,
+                  CertificateAuthority.Validity.from(Instant.now(), life),
+                  revocations().leastSerialOf(subject.name()));
+      issued().add(subject.name(), issued.certificate().getSerialNumber());
       PrivateFile.write(
           holder.resolve(TlsFolder.KEY), PrivateFile.pem("PRIVATE KEY", issued.key().getEncoded()));
       PrivateFile.write(holder.resolve(TlsFolder.CERTIFICATE), pem(List.of(issued.certificate())));
       distributeAuthorities(holder);
+      return holder;
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot issue a certificate: " + e.getMessage(), e);
     }
+  }
+
+  private interface Change<T> {
+    T make() throws IOException;
+  }
+
+  /** Two changes at once would each write a list without the other's revocation. */
+  private <T> T alone(Change<T> change) throws IOException {
+    requireAuthority();
+    synchronized (CertificateFolder.class) { // The lock of a file belongs to the whole process.
+      try (FileChannel lock = PrivateFile.open(authority("lock"))) {
+        lock.lock();
+        return change.make();
+      }
+    }
+  }
+
+  private Revocations revocations() throws IOException {
+    return Revocations.read(authority(TlsFolder.REVOKED));
+  }
+
+  private IssuedSerials issued() {
+    return new IssuedSerials(authority("issued"));
+  }
+
+  private Path oldKey(X509Certificate authority) {
+    return authority("old-" + authority.getSerialNumber().toString(16) + ".key");
+  }
+
+  /** The folder of a revoked holder may come back, for example from a backup. */
+  private List<Path> unrevokedHolders() throws IOException {
+    Revocations revocations = revocations();
+    List<Path> valid = new ArrayList<>();
+    for (Path holder : holders()) {
+      try {
+        if (!revocations.include(read(holder.resolve(TlsFolder.CERTIFICATE)).get(0))) {
+          valid.add(holder);
+        }
+      } catch (GeneralSecurityException e) {
+        throw new IOException(holder + ": " + e.getMessage(), e);
+      }
+    }
+    return valid;
   }
 
   private List<Path> distributeAuthorities() throws IOException {
@@ -282,8 +381,12 @@ public final class CertificateFolder {
   }
 
   private CertificateAuthority newest() throws IOException {
-    X509Certificate certificate = authorities().get(0);
-    String pem = Files.readString(authority(AUTHORITY_KEY), StandardCharsets.ISO_8859_1);
+    return withKey(authorities().get(0), authority(AUTHORITY_KEY));
+  }
+
+  private static CertificateAuthority withKey(X509Certificate certificate, Path keyFile)
+      throws IOException {
+    String pem = Files.readString(keyFile, StandardCharsets.ISO_8859_1);
     try {
       byte[] encoded = Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z ]+-----", ""));
       PrivateKey key =
@@ -291,17 +394,21 @@ public final class CertificateFolder {
               .generatePrivate(new PKCS8EncodedKeySpec(encoded));
       return new CertificateAuthority(certificate, key);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IOException(authority(AUTHORITY_KEY) + " holds no valid key"); // Shows none of it.
+      throw new IOException(keyFile + " holds no valid key"); // Shows none of it.
     }
   }
 
   private List<X509Certificate> authorities() throws IOException {
+    requireAuthority();
+    return read(authority(TlsFolder.AUTHORITIES));
+  }
+
+  private void requireAuthority() throws IOException {
     if (!exists()) {
       throw new IOException(
           "there is no CA in %s; create one with 'palisade certs init'"
               .formatted(folder.resolve(AUTHORITY)));
     }
-    return read(authority(TlsFolder.AUTHORITIES));
   }
 
   private Path authority(String file) {

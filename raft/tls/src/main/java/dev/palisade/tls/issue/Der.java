@@ -54,13 +54,11 @@ final class Der {
     ByteArrayOutputStream encoded = new ByteArrayOutputStream();
     encoded.write(40 * Integer.parseInt(arcs[0]) + Integer.parseInt(arcs[1]));
     for (int i = 2; i < arcs.length; i++) {
-      int arc = Integer.parseInt(arcs[i]);
-      for (int shift = 28; shift > 0; shift -= 7) {
-        if (arc >>> shift != 0) {
-          encoded.write(0x80 | arc >>> shift & 0x7F);
-        }
+      BigInteger arc = new BigInteger(arcs[i]);
+      for (int shift = (arc.bitLength() - 1) / 7 * 7; shift > 0; shift -= 7) {
+        encoded.write(0x80 | (arc.shiftRight(shift).intValue() & 0x7F));
       }
-      encoded.write(arc & 0x7F);
+      encoded.write(arc.intValue() & 0x7F);
     }
     return tagged(0x06, encoded.toByteArray());
   }

@@ -1,14 +1,17 @@
 package dev.palisade.tls.issue;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
+import java.util.Set;
 
 /** Files that only their owner may read, whatever the umask is: files 0600, folders 0700. */
 final class PrivateFile {
@@ -26,6 +29,12 @@ final class PrivateFile {
     Files.createFile(draft, only("rw-------"));
     Files.writeString(draft, text, StandardCharsets.ISO_8859_1);
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Opens a file for writing, and creates it if it is missing. */
+  static FileChannel open(Path file) throws IOException {
+    return FileChannel.open(
+        file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), only("rw-------"));
   }
 
   /** PEM (RFC 7468). */

@@ -29,7 +29,7 @@ class CertificateFolderTest {
 
     try (Stream<Path> all = Files.walk(folder)) {
       assertThat(all)
-          .hasSize(12)
+          .hasSize(14)
           .allSatisfy(
               path ->
                   assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
