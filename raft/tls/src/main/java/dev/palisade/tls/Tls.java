@@ -53,13 +53,20 @@ public final class Tls implements AutoCloseable {
   private final Path folder;
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
   private volatile Credentials current;
+
+  /** What the certificate must be good for; null unless this program is a node. */
+  private final @Nullable NodeIdentity node;
+
+  /** Why others refuse the certificate in use, apart from its dates and its revocation. */
+  private volatile List<String> flaws = List.of();
+
   private final AcceptedConnections accepted;
 
-  /** The contents in use. For the watching thread. */
-  private TlsFolder.Contents used;
+  /** The contents in use. Only the watching thread changes it. */
+  private volatile TlsFolder.Contents used;
 
   /** The contents that were last refused, so that they are logged once. As above. */
-  private TlsFolder.@Nullable Contents refused;
+  private volatile TlsFolder.@Nullable Contents refused;
 
   /** The contents that were last seen, perhaps in the middle of a change. As above. */
   private TlsFolder.@Nullable Contents seen;
@@ -68,12 +75,18 @@ public final class Tls implements AutoCloseable {
   private @Nullable Thread watching;
   private volatile boolean isQuiet;
 
-  private Tls(Path folder, TlsFolder.Contents contents, Credentials credentials) {
+  private Tls(
+      Path folder,
+      TlsFolder.Contents contents,
+      Credentials credentials,
+      @Nullable NodeIdentity node) {
     this.folder = folder;
+    this.node = node;
     this.used = contents;
     this.current = credentials;
     accepted = new AcceptedConnections(() -> current);
     use(credentials);
+    flaws = flawsOf(credentials);
   }
 
   /**
@@ -82,10 +95,24 @@ public final class Tls implements AutoCloseable {
    * @throws IOException if a file is missing, or they do not fit together; the message says why
    */
   public static Tls open(Path folder) throws IOException {
+    return openAs(folder, null);
+  }
+
+  /**
+   * As {@link #open}, for a node: it takes changed files only if they serve it as well as those in
+   * use.
+   *
+   * @param host the name or address to which the cluster sends clients for this node
+   */
+  public static Tls openForNode(Path folder, CertificateName name, String host) throws IOException {
+    return openAs(folder, new NodeIdentity(name, host));
+  }
+
+  private static Tls openAs(Path folder, @Nullable NodeIdentity node) throws IOException {
     TlsFolder.Contents contents = TlsFolder.read(folder);
     while (true) {
       try {
-        return new Tls(folder, contents, Credentials.of(contents));
+        return new Tls(folder, contents, Credentials.of(contents), node);
       } catch (IOException e) {
         // Files are replaced one by one, so they may fit together a moment later.
         TlsFolder.Contents later = readAfterAMoment(folder);
@@ -107,7 +134,7 @@ public final class Tls implements AutoCloseable {
     }
     TlsFolder.Contents contents = TlsFolder.readAuthorities(folder);
     try {
-      return new Tls(folder, contents, Credentials.anonymous(contents));
+      return new Tls(folder, contents, Credentials.anonymous(contents), null);
     } catch (IOException e) {
       throw new IOException(folder + ": " + e.getMessage(), e);
     }
@@ -203,9 +230,60 @@ public final class Tls implements AutoCloseable {
     return connecting(Trust.ServerNames.HOST, certificate -> {});
   }
 
-  /** The last moment at which this program's certificate is valid; it must have one. */
+  /**
+   * The last moment at which this program's certificate and those of the CAs above it are all
+   * valid; it must have one.
+   */
   public Instant expiresAt() {
-    return current.own().getNotAfter().toInstant();
+    return current.firstToExpire().getNotAfter().toInstant();
+  }
+
+  /** The subject of this program's certificate; empty if it has none. */
+  public Optional<String> subject() {
+    return isAnonymous()
+        ? Optional.empty()
+        : Optional.of(current.own().getSubjectX500Principal().getName());
+  }
+
+  /** Why others refuse this program's certificate at this time; empty if they do not. */
+  public Optional<String> problem(Instant now) {
+    return flaws.stream().findFirst().or(() -> lapseOf(current, now));
+  }
+
+  /** Whether the folder has changed, so that the next handshakes may end differently. Reads it. */
+  public boolean hasUntriedFiles() {
+    try {
+      TlsFolder.Contents contents = read();
+      return !contents.equals(used) && !contents.equals(refused);
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  private TlsFolder.Contents read() throws IOException {
+    return isAnonymous() ? TlsFolder.readAuthorities(folder) : TlsFolder.read(folder);
+  }
+
+  private List<String> flawsOf(Credentials credentials) {
+    return node == null ? List.of() : node.flawsOf(credentials);
+  }
+
+  private static Optional<String> lapseOf(Credentials credentials, Instant now) {
+    if (credentials.chain().isEmpty()) {
+      return Optional.empty();
+    }
+    X509Certificate first = credentials.firstToExpire();
+    if (now.isAfter(first.getNotAfter().toInstant())) {
+      return Optional.of(
+          "the certificate of %s expired at %s"
+              .formatted(first.getSubjectX500Principal(), first.getNotAfter().toInstant()));
+    }
+    try {
+      credentials.requireNotRevoked(credentials.chain().toArray(X509Certificate[]::new));
+      return Optional.empty();
+    } catch (CertificateException revoked) {
+      return Optional.of(String.valueOf(revoked.getMessage()));
+    }
   }
 
   AcceptedConnections accepted() {
@@ -288,12 +366,12 @@ public final class Tls implements AutoCloseable {
 
   /** Uses changed files once they have stayed the same between two looks. */
   void look(Instant now) {
-    if (!isAnonymous() && expiry.isDue(current.own(), now)) {
+    if (!isAnonymous() && expiry.isDue(current.firstToExpire(), now)) {
       warnOfExpiry(now);
     }
     TlsFolder.Contents contents;
     try {
-      contents = isAnonymous() ? TlsFolder.readAuthorities(folder) : TlsFolder.read(folder);
+      contents = read();
     } catch (IOException changing) {
       seen = null; // They may be replaced one by one. If they stay away, the old ones still work.
       return;
@@ -304,7 +382,12 @@ public final class Tls implements AutoCloseable {
       return;
     }
     try {
-      use(isAnonymous() ? Credentials.anonymous(contents) : Credentials.of(contents));
+      Credentials changed =
+          isAnonymous() ? Credentials.anonymous(contents) : Credentials.of(contents);
+      List<String> changedFlaws = flawsOf(changed);
+      requireNoWorse(changed, changedFlaws, now);
+      use(changed);
+      flaws = changedFlaws;
       used = contents;
       refused = null;
       accepted.drain();
@@ -316,6 +399,7 @@ public final class Tls implements AutoCloseable {
         return;
       }
       refused = contents;
+      takeRevocations(contents);
       tell(
           Level.WARNING,
           "continuing with the earlier certificates; those in {0} are unusable: {1}",
@@ -324,8 +408,37 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  /** A flaw that the files in use have too must not keep a node from renewing its certificate. */
+  private void requireNoWorse(Credentials changed, List<String> changedFlaws, Instant now)
+      throws IOException {
+    if (node == null) {
+      return;
+    }
+    Optional<String> worse =
+        changedFlaws.stream()
+            .filter(flaw -> !flaws.contains(flaw))
+            .findFirst()
+            .or(() -> lapseOf(current, now).isPresent() ? Optional.empty() : lapseOf(changed, now));
+    if (worse.isPresent()) {
+      throw new IOException(worse.get());
+    }
+  }
+
+  /** A revocation counts even if the files that came with it are unusable. */
+  private void takeRevocations(TlsFolder.Contents contents) {
+    try {
+      Credentials stricter = current.alsoRefusing(contents.revoked());
+      if (!stricter.revoked().equals(current.revoked())) {
+        current = stricter;
+        accepted.drain();
+      }
+    } catch (IOException unusable) {
+      // The caller logs that the folder is unusable.
+    }
+  }
+
   private void warnOfExpiry(Instant now) {
-    String name = current.own().getSubjectX500Principal().getName();
+    String name = current.firstToExpire().getSubjectX500Principal().getName();
     long hours = Duration.between(now, expiresAt()).toHours();
     if (now.isBefore(expiresAt())) {
       tell(

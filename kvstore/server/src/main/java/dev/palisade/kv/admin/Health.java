@@ -55,8 +55,16 @@ public final class Health {
 
   /** Whether the node can serve clients, check by check. */
   public static List<HealthCheck> ready(NodeReadings node) {
-    return List.of(
-        leader(node.status()), caughtUp(node), intact(node), diskKeepsUp(node), hasRoom(node));
+    List<HealthCheck> checks =
+        new ArrayList<>(
+            List.of(
+                leader(node.status()),
+                caughtUp(node),
+                intact(node),
+                diskKeepsUp(node),
+                hasRoom(node)));
+    node.certificate().ifPresent(checks::add);
+    return checks;
   }
 
   private static HealthCheck diskKeepsUp(NodeReadings node) {

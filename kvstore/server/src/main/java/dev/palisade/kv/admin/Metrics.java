@@ -118,7 +118,8 @@ public final class Metrics implements AutoCloseable {
   private static void addExpiry(Instant end, Exposition into) {
     into.gauge(
         "palisade_certificate_expiry_timestamp_seconds",
-        "When this node's certificate expires, in seconds since 1970. Absent without TLS.",
+        "When this node's certificate or a CA above it expires, in seconds since 1970."
+            + " Absent without TLS.",
         end.getEpochSecond());
   }
 

@@ -7,6 +7,7 @@ import dev.palisade.raft.replica.ReplicaFigures;
 import dev.palisade.raft.runtime.LoopFigures;
 import dev.palisade.raft.runtime.NodeFigures;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The figures of a running node at one moment. Reading them waits for nothing.
@@ -15,6 +16,7 @@ import java.util.List;
  * @param isRepairing whether the node lacks data that its disk lost
  * @param clientLoops the threads that serve clients
  * @param traffic of clients
+ * @param certificate whether others accept the node's certificate; empty without TLS
  */
 public record NodeReadings(
     Status status,
@@ -26,4 +28,5 @@ public record NodeReadings(
     OperationCounts operations,
     EventCounts events,
     List<LoopFigures> clientLoops,
-    ClientTraffic traffic) {}
+    ClientTraffic traffic,
+    Optional<HealthCheck> certificate) {}

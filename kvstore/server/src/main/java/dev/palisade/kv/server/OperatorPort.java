@@ -33,7 +33,7 @@ final class OperatorPort implements AutoCloseable {
 
   private OperatorPort(ServerConfig config, InetSocketAddress listen, ConsoleKeys keys)
       throws IOException {
-    tls = config.security().tls().isPresent() ? Tls.open(config.security().tls().get()) : null;
+    tls = CertificateWatch.open(config);
     Set<String> hosts = new TreeSet<>(Set.of("localhost"));
     hosts.add(listen.getHostString());
     hosts.add(config.own().clients().getHostString());

@@ -28,7 +28,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,8 +91,7 @@ public final class PalisadeServer implements AutoCloseable {
       throws IOException {
     this.config = config;
     this.halt = halt;
-    Optional<Path> certificates = config.security().tls();
-    tls = certificates.isPresent() ? Tls.open(certificates.get()) : null;
+    tls = CertificateWatch.open(config);
     leadership =
         new Leadership(
             config.initialMembership().addresses(),
@@ -362,6 +360,9 @@ public final class PalisadeServer implements AutoCloseable {
   private void serve() throws IOException {
     if (tls != null) {
       tls.watch();
+      CertificateWatch certificate = new CertificateWatch(tls, figures);
+      certificate.look();
+      timer.every(HEALTH_MILLIS, certificate::look);
     }
     port.start();
     timer.start(edge, connections, leadership, port);

@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.admin.Headroom;
+import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.StateReadings;
@@ -16,6 +17,7 @@ import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,7 @@ final class ServerFigures {
   private final Supplier<ClientTraffic> traffic;
   private volatile String adminEndpoint = "";
   private volatile Headroom headroom = Headroom.UNKNOWN;
+  private volatile Optional<HealthCheck> certificate = Optional.empty();
   private volatile List<LimitUse> limits = List.of();
 
   ServerFigures(
@@ -65,6 +68,10 @@ final class ServerFigures {
 
   void measured(Headroom now) {
     headroom = now;
+  }
+
+  void certificateChecked(HealthCheck now) {
+    certificate = Optional.of(now);
   }
 
   Headroom headroom() {
@@ -115,7 +122,8 @@ final class ServerFigures {
         edge.counts(),
         events,
         loops.stream().map(LoopProbe::figures).toList(),
-        traffic.get());
+        traffic.get(),
+        certificate);
   }
 
   /** What the state contains; null if it was busy for too long. */

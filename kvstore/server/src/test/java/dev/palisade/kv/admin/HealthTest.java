@@ -4,10 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.runtime.LoopFigures;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
   private final SampleNode node = new SampleNode();
+
+  @Test
+  void aNodeWhoseCertificateOthersRefuseIsNotReady() {
+    HealthCheck expired = new HealthCheck("certificate", false, "expired");
+    node.certificate = Optional.of(expired);
+
+    assertThat(Health.ready(node.readings())).contains(expired);
+  }
 
   @Test
   void aNodeThatKnowsTheLeaderAndHasEverythingIsReady() {

@@ -29,6 +29,7 @@ public final class SampleNode implements ObservedNode {
   @Nullable NodeId leader = new NodeId(1);
   long appliedIndex = 1_000_000;
   boolean isRepairing;
+  volatile Optional<HealthCheck> certificate = Optional.empty();
   long diskMicros = 900;
   boolean canaryPasses = true;
   LoopFigures replicaLoop = new LoopFigures("replica", true, 0, 1_000_000_000);
@@ -80,7 +81,8 @@ public final class SampleNode implements ObservedNode {
         BusyClients.counts(),
         new EventCounts(),
         List.of(new LoopFigures("clients", true, 0, 0)),
-        new ClientTraffic(new Share(3, 1_000), 123_456, 654_321));
+        new ClientTraffic(new Share(3, 1_000), 123_456, 654_321),
+        certificate);
   }
 
   /** The disk of n9 is slow. */

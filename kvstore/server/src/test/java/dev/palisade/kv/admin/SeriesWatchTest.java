@@ -13,6 +13,7 @@ import dev.palisade.raft.replica.ReplicaFigures;
 import dev.palisade.raft.runtime.NodeFigures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +109,8 @@ class SeriesWatchTest {
         operations,
         events,
         sample.clientLoops(),
-        sample.traffic());
+        sample.traffic(),
+        Optional.empty());
   }
 
   @Test

@@ -122,6 +122,9 @@ class ListenersTest {
     Instant expires = Objects.requireNonNull(server).certificateExpiresAt().orElseThrow();
     assertThat(Duration.between(Instant.now(), expires))
         .isBetween(Duration.ofHours(23), Duration.ofHours(25));
+    assertThat(Objects.requireNonNull(server).figures().readings().certificate())
+        .hasValueSatisfying(
+            check -> assertThat(check.detail()).isEqualTo("is valid until " + expires));
   }
 
   @Test
