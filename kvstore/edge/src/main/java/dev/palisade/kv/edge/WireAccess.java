@@ -97,7 +97,7 @@ final class WireAccess {
 
   private static Credential credential(AccessCredential credential) {
     return switch (credential.getProofCase()) {
-      case CERTIFICATE -> new Credential.Certificate(0, credential.getCertificate());
+      case CERTIFICATE -> new Credential.Certificate(0, readable(credential.getCertificate()));
       case PASSWORD ->
           new Credential.Password(
               0,
@@ -109,6 +109,14 @@ final class WireAccess {
           throw new IllegalArgumentException(
               "the credential is empty; set a certificate, a password or a token");
     };
+  }
+
+  /** A subject that cannot be read would never match. */
+  private static String readable(String name) {
+    if (SubjectName.isSubject(name)) {
+      var unused = SubjectName.readingsOf(name);
+    }
+    return name;
   }
 
   /** Everything without secrets. */

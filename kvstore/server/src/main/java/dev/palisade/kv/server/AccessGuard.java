@@ -52,6 +52,7 @@ final class AccessGuard implements ServerInterceptor {
   private final ClientLoop clients;
   private final AuditTrail trail;
   private final Map<Object, Running> running = new ConcurrentHashMap<>();
+  private final SubjectSpellings spellings = new SubjectSpellings();
   private volatile Policy judged = Policy.OPEN;
 
   AccessGuard(Supplier<Policy> policy, Passwords passwords, ClientLoop clients, AuditTrail trail) {
@@ -80,7 +81,8 @@ final class AccessGuard implements ServerInterceptor {
       Proof certificate =
           ClientConnection.current()
               .certificate(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-      return begin(new Beginning<>(call, headers, next, rule), certificate);
+      return begin(
+          new Beginning<>(call, headers, next, rule), spellings.respell(certificate, policy.get()));
     }
     if (header.startsWith(BEARER)) {
       Proof token = new Proof.Token(digest(header.substring(BEARER.length()).strip()));

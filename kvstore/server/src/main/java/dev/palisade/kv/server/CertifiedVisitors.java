@@ -12,7 +12,11 @@ import javax.net.ssl.SSLSession;
  * With TLS, a visitor of the admin port must show a certificate of this cluster, and belong to a
  * principal while roles are enforced. Without TLS there is nothing to check. Thread-safe.
  */
-record CertifiedVisitors(Supplier<Policy> policy) implements Visitors {
+record CertifiedVisitors(Supplier<Policy> policy, SubjectSpellings spellings) implements Visitors {
+  CertifiedVisitors(Supplier<Policy> policy) {
+    this(policy, new SubjectSpellings());
+  }
+
   @Override
   public Optional<String> refusal(Exchange exchange) {
     SSLSession session = exchange.session();
@@ -26,7 +30,7 @@ record CertifiedVisitors(Supplier<Policy> policy) implements Visitors {
               + " --cacert ca.crt");
     }
     Policy now = policy.get();
-    return now.isEnforced() && !now.isKnown(now.callerOf(shown))
+    return now.isEnforced() && !now.isKnown(now.callerOf(spellings.respell(shown, now)))
         ? Optional.of(
             "this cluster serves only its principals, and the certificate does not belong to one")
         : Optional.empty();
