@@ -3,6 +3,7 @@ package dev.palisade.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.palisade.client.engine.Call;
+import dev.palisade.client.transport.Rejection;
 import dev.palisade.client.transport.StatusText;
 import dev.palisade.proto.kv.Error;
 import io.grpc.Attributes;
@@ -87,6 +88,10 @@ final class NodeCall {
     }
     if (kind == Call.Kind.MUTATION && (mayBeSent || status.getCode() != Status.Code.UNAVAILABLE)) {
       return new UnknownOutcomeException(what + ": " + StatusText.of(status), null);
+    }
+    String rejection = Rejection.byTls(status);
+    if (rejection != null) {
+      return new NodeFailedException(what, rejection, failure);
     }
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED -> timedOut("no answer in time");

@@ -18,6 +18,11 @@ public interface ChangeStream {
      * @param reason in one line, for people
      */
     void ended(String reason);
+
+    /** The stream ended, because TLS or the roles keep this client from the node. */
+    default void rejected(String reason) {
+      ended(reason);
+    }
   }
 
   /** Opens streams. */

@@ -344,6 +344,19 @@ public final class ClientEngine {
 
   // Ends of calls.
 
+  /** The nodes do not accept this client, so no call would get an answer by its deadline. */
+  void onRejected(Error error) {
+    // First removes all calls: the owner of one may add another.
+    List<Call> calls = new ArrayList<>();
+    deadlines.removeAll(calls::add);
+    for (Call call : calls) {
+      if (!call.hasEnded()) {
+        endWith(call, error, call.mayBeApplied());
+      }
+    }
+    outbox.sweep();
+  }
+
   private void tick() {
     if (closed) {
       return;

@@ -1,5 +1,6 @@
 package dev.palisade.client.engine;
 
+import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.StatusResponse;
 import java.util.Collection;
@@ -24,6 +25,7 @@ final class LeaderSearch {
   private final Set<String> asked = new LinkedHashSet<>();
   private final Map<String, Long> claims = new LinkedHashMap<>();
   private final Map<String, String> said = new LinkedHashMap<>();
+  private final Rejections rejections = new Rejections();
   private long doubtedTerm;
   private boolean doubtIsOver;
   private boolean over;
@@ -97,6 +99,16 @@ final class LeaderSearch {
             askAgain();
           }
 
+          @Override
+          public void rejected(String reason) {
+            onSilence(endpoint, reason);
+            Error error = rejections.rejected(endpoint, reason, asked, timers.nanoTime());
+            if (error != null && !over) {
+              tracker.onRejected(error);
+            }
+            askAgain();
+          }
+
           private void askAgain() {
             if (!over) {
               timers.schedule(() -> ask(endpoint, backoff), backoff.nextNanos());
@@ -111,6 +123,7 @@ final class LeaderSearch {
     }
     tracker.members().named(KnownMembers.endpoints(status));
     tracker.circuits().tried(endpoint);
+    rejections.accepted(endpoint);
     said.put(endpoint, "is " + status.getRole() + " in term " + status.getTerm());
     if (status.getRole().equals("leader")) {
       claims.put(endpoint, status.getTerm());

@@ -218,6 +218,11 @@ final class LeaderTracker {
     engine.flush();
   }
 
+  /** The search found that the nodes do not accept this client. */
+  void onRejected(Error error) {
+    engine.onRejected(error);
+  }
+
   /** The search found a node that does not lead. It can still answer stale reads. */
   void onFollower(String endpoint) {
     if (current == null && engine.hasStaleRead()) {

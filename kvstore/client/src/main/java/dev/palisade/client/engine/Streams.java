@@ -23,5 +23,10 @@ public interface Streams {
      * @param reason one line of text for people
      */
     void failed(String reason);
+
+    /** TLS or the roles keep this client from the node. */
+    default void rejected(String reason) {
+      failed(reason);
+    }
   }
 }

@@ -32,6 +32,7 @@ public final class WatchEngine {
   private final ChangeStream.Opener streams;
   private final KnownMembers members;
   private final Backoff backoff;
+  private final Rejections rejections = new Rejections();
 
   /** Watches on no stream, in the order in which they will start. */
   private final Set<WatchCall> waiting = new LinkedHashSet<>();
@@ -319,6 +320,7 @@ public final class WatchEngine {
 
     @Override
     public void received(WatchResponse response) {
+      rejections.clear();
       for (WatchItem item : response.getItemsList()) {
         if (this != link) {
           return; // The rest is asked for again elsewhere.
@@ -331,6 +333,23 @@ public final class WatchEngine {
     public void ended(String reason) {
       if (this == link) {
         moveOn(reason);
+      }
+    }
+
+    @Override
+    public void rejected(String reason) {
+      if (this != link) {
+        return;
+      }
+      moveOn(reason);
+      Error error = rejections.rejected(endpoint, reason, members.endpoints(), timers.nanoTime());
+      if (error != null) {
+        rejections.clear();
+        for (WatchCall watch : List.copyOf(waiting)) {
+          if (waiting.remove(watch)) { // The owner of one may stop another.
+            refuse(watch, error);
+          }
+        }
       }
     }
   }

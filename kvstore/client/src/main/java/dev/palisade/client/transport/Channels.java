@@ -5,6 +5,7 @@ import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ProxiedSocketAddress;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.ChannelOption;
@@ -51,6 +52,7 @@ public final class Channels {
   private final Loop loop;
   private final int connectMillis;
   private final @Nullable InetSocketAddress httpProxy;
+  private final @Nullable Tls certificate;
   private final @Nullable SslContext tls;
   private final @Nullable String authorization;
   private final ConcurrentHashMap<String, Connection> connections = new ConcurrentHashMap<>();
@@ -64,7 +66,7 @@ public final class Channels {
     this.loop = loop;
     this.connectMillis = Math.toIntExact(connectMillis);
     this.httpProxy = httpProxy == null ? null : address(httpProxy);
-    Tls certificate = identity.tls();
+    certificate = identity.tls();
     tls = certificate == null ? null : certificate.toServers();
     authorization = identity.authorization();
   }
@@ -77,6 +79,11 @@ public final class Channels {
   /** Whether they use TLS. */
   public boolean areEncrypted() {
     return tls != null;
+  }
+
+  /** Why TLS or the roles have rejected a call that ended so; null if they have not. */
+  @Nullable String rejectionIn(Status status, @Nullable Metadata trailers) {
+    return Rejection.of(status, trailers, certificate);
   }
 
   /** The channel to host:port. An earlier failed attempt does not delay the next one. */

@@ -6,7 +6,6 @@ import dev.palisade.proto.kv.WatchResponse;
 import dev.palisade.proto.kv.WatchesGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class GrpcChangeStream implements ChangeStream {
   private static final int WINDOW_MESSAGES = 64;
 
+  private final Channels channels;
   private final Loop loop;
   private final ClientCall<WatchRequest, WatchResponse> call;
   private int consumed;
 
-  GrpcChangeStream(ManagedChannel channel, Loop loop) {
+  GrpcChangeStream(Channels channels, String endpoint, Loop loop) {
+    this.channels = channels;
     this.loop = loop;
-    call = channel.newCall(WatchesGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    call = channels.to(endpoint).newCall(WatchesGrpc.getWatchMethod(), CallOptions.DEFAULT);
   }
 
   @Override
@@ -66,7 +67,11 @@ final class GrpcChangeStream implements ChangeStream {
 
     @Override
     public void onClose(Status status, @Nullable Metadata trailers) {
-      loop.run(() -> listener.ended(StatusText.of(status)));
+      String rejection = channels.rejectionIn(status, trailers);
+      loop.run(
+          rejection == null
+              ? () -> listener.ended(StatusText.of(status))
+              : () -> listener.rejected(rejection));
     }
   }
 }

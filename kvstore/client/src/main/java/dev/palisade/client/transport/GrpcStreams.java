@@ -57,8 +57,15 @@ final class GrpcStreams implements Streams {
     public void onError(Throwable failure) {
       loop.run(
           () -> {
-            if (!answered) {
-              listener.failed(StatusText.of(Status.fromThrowable(failure)));
+            if (answered) {
+              return;
+            }
+            Status status = Status.fromThrowable(failure);
+            String rejection = channels.rejectionIn(status, Status.trailersFromThrowable(failure));
+            if (rejection == null) {
+              listener.failed(StatusText.of(status));
+            } else {
+              listener.rejected(rejection);
             }
           });
     }

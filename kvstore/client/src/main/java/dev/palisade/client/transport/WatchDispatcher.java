@@ -33,7 +33,7 @@ public final class WatchDispatcher implements AutoCloseable {
             loop,
             () -> ThreadLocalRandom.current().nextLong(),
             new GrpcStreams(loop, channels),
-            endpoint -> new GrpcChangeStream(channels.to(endpoint), loop));
+            endpoint -> new GrpcChangeStream(channels, endpoint, loop));
   }
 
   /**

@@ -218,6 +218,9 @@ abstract class InFlight {
       audited.ended(result, reply, parts);
     }
     tellObservers(result);
+    if (result.hasError()) {
+      result.setError(WireErrors.namingCaller(result.getError(), reply.proof()));
+    }
     VisibleResult.restrict(result, parts.policy(), reply.proof());
     reply.add(result.setId(id).setCluster(parts.lineage().identity()).build());
   }

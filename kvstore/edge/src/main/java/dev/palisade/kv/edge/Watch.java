@@ -107,7 +107,7 @@ final class Watch {
             policy,
             policy.callerOf(stream.proof()),
             Needs.ofWatch(interest.range(), interest.wantsPrevious(), untilFenced));
-    return denied == null ? null : WireErrors.of(denied);
+    return denied == null ? null : WireErrors.namingCaller(WireErrors.of(denied), stream.proof());
   }
 
   /** Why its client, which may have it, may not start so far in the past; null if it may. */

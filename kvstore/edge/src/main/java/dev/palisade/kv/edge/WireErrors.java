@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.Limits.Breach;
 import dev.palisade.kv.state.Outcome;
@@ -73,6 +74,16 @@ public final class WireErrors {
               .setLeaseEnded(LeaseEndedDetail.newBuilder().setLease(lease))
               .build();
     };
+  }
+
+  /** Tells an unknown caller which certificate it showed; the state's own texts never change. */
+  static Error namingCaller(Error error, Proof shown) {
+    return error.getCode() == ErrorCode.UNKNOWN_CALLER
+            && shown instanceof Proof.Certificate(var name)
+        ? error.toBuilder()
+            .setMessage(error.getMessage() + "; this call showed the certificate of '" + name + "'")
+            .build()
+        : error;
   }
 
   private static Error overQuota(Outcome.OverQuota over) {

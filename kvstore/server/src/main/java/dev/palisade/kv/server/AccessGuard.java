@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ final class AccessGuard implements ServerInterceptor {
 
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** In the trailers of a refusal: this node's roles may be out of date, so ask again. */
+  private static final Metadata.Key<String> PROVISIONAL =
+      Metadata.Key.of("palisade-provisional", Metadata.ASCII_STRING_MARSHALLER);
+
   private static final String BEARER = "Bearer ";
   private static final String BASIC = "Basic ";
   private static final String NEEDS_LOGIN =
@@ -48,6 +54,7 @@ final class AccessGuard implements ServerInterceptor {
       ClientConnection connection, Proof proof, MethodRule rule, boolean isAnonymous) {}
 
   private final Supplier<Policy> policy;
+  private final BooleanSupplier isCurrent;
   private final Passwords passwords;
   private final ClientLoop clients;
   private final AuditTrail trail;
@@ -55,7 +62,16 @@ final class AccessGuard implements ServerInterceptor {
   private final SubjectSpellings spellings = new SubjectSpellings();
   private volatile Policy judged = Policy.OPEN;
 
-  AccessGuard(Supplier<Policy> policy, Passwords passwords, ClientLoop clients, AuditTrail trail) {
+  /**
+   * @param isCurrent whether this node has applied what the cluster has committed, or nearly
+   */
+  AccessGuard(
+      Supplier<Policy> policy,
+      BooleanSupplier isCurrent,
+      Passwords passwords,
+      ClientLoop clients,
+      AuditTrail trail) {
+    this.isCurrent = isCurrent;
     this.policy = policy;
     this.passwords = passwords;
     this.clients = clients;
@@ -183,7 +199,10 @@ final class AccessGuard implements ServerInterceptor {
     Caller caller = policy.callerOf(proof);
     if (!policy.isKnown(caller)) {
       return "this cluster serves only its principals, and this call is not identified as one of"
-          + " theirs";
+          + " theirs"
+          + (proof instanceof Proof.Certificate(var name)
+              ? "; it showed the certificate of '" + name + "'"
+              : "");
     }
     Verb verb = rule.verb();
     Rights rights = policy.rightsOf(caller);
@@ -192,9 +211,12 @@ final class AccessGuard implements ServerInterceptor {
         : "principal '%s' lacks the verb %s".formatted(caller.owner(), verb.word());
   }
 
-  private static <Q, R> ServerCall.Listener<Q> refuse(
-      ServerCall<Q, R> call, Status status, String why) {
-    call.close(status.withDescription(why), new Metadata());
+  private <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status status, String why) {
+    Metadata trailers = new Metadata();
+    if (!isCurrent.getAsBoolean()) {
+      trailers.put(PROVISIONAL, "true");
+    }
+    call.close(status.withDescription(why), trailers);
     return new ServerCall.Listener<>() {};
   }
 

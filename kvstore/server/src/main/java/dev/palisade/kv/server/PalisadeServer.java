@@ -52,6 +52,7 @@ public final class PalisadeServer implements AutoCloseable {
   private static final long DRAIN_MILLIS = 1_000;
   private static final long HEALTH_MILLIS = 1_000;
   private static final long SUSPICION_MILLIS = 250;
+  private static final long CURRENT_ENTRIES = 100;
 
   private final ServerConfig config;
   private final @Nullable Tls tls;
@@ -148,13 +149,21 @@ public final class PalisadeServer implements AutoCloseable {
             accepted,
             new ClientPort.Served(
                 services(replica, diagnostics),
-                new AccessGuard(this::policy, passwords, clients, audit)),
+                new AccessGuard(this::policy, this::isCurrent, passwords, clients, audit)),
             e -> halted("clients", e));
   }
 
   /** The roles as of the last applied entry. */
   Policy policy() {
     return state.machine().policy();
+  }
+
+  /** A node that has just started, or is cut off, may not know the newest principals. */
+  private boolean isCurrent() {
+    long committed = node.figures().clusterCommitIndex();
+    return node.replica().status().leader() != null
+        && committed > 0
+        && committed - node.replica().applier().appliedIndex() <= CURRENT_ENTRIES;
   }
 
   private List<BindableService> services(Replica<Outcome> replica, Diagnostics diagnostics) {

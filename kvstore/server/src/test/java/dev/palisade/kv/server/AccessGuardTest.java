@@ -39,7 +39,8 @@ class AccessGuardTest {
     EmbeddedChannel socket = new EmbeddedChannel();
     try (Passwords passwords = new Passwords(policy::get)) {
       ClientLoop clients = new ClientLoop(socket.eventLoop(), broken -> {});
-      AccessGuard guard = new AccessGuard(policy::get, passwords, clients, AuditTrail.NONE);
+      AccessGuard guard =
+          new AccessGuard(policy::get, () -> true, passwords, clients, AuditTrail.NONE);
       Metadata headers = new Metadata();
       headers.put(
           Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer secret");
