@@ -1,13 +1,13 @@
 package dev.palisade.cli.load;
 
-import dev.palisade.tls.TlsFolder;
-import io.grpc.ChannelCredentials;
+import dev.palisade.tls.Tls;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
-import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +30,9 @@ final class PlainChannel {
    */
   static ManagedChannelBuilder<?> to(String endpoint, Optional<Path> tls, Optional<String> login) {
     ManagedChannelBuilder<?> channel =
-        Grpc.newChannelBuilder(
-            endpoint,
-            tls.map(PlainChannel::credentials).orElseGet(InsecureChannelCredentials::create));
+        tls.isEmpty()
+            ? Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
+            : NettyChannelBuilder.forTarget(endpoint).sslContext(context(tls.get()));
     login.ifPresent(
         shown -> {
           Metadata headers = new Metadata();
@@ -48,14 +48,9 @@ final class PlainChannel {
         : "Bearer " + login;
   }
 
-  private static ChannelCredentials credentials(Path folder) {
-    try {
-      TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
-      if (!TlsFolder.isAnonymous(folder)) {
-        tls.keyManager(
-            folder.resolve(TlsFolder.CERTIFICATE).toFile(), folder.resolve(TlsFolder.KEY).toFile());
-      }
-      return tls.trustManager(folder.resolve(TlsFolder.AUTHORITIES).toFile()).build();
+  private static SslContext context(Path folder) {
+    try (Tls tls = Tls.openForClient(folder)) {
+      return tls.toServers();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the certificates in " + folder, e);
     }
