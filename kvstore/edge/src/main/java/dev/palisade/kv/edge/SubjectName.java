@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,9 +24,9 @@ public record SubjectName(List<String> parts) {
       Pattern.compile("^subject\\s*[=:]\\s*", Pattern.CASE_INSENSITIVE);
 
   /** Attributes that the JDK would not read, or would write as a number with an encoded value. */
-  private static final Map<String, String> IDS = new TreeMap<>();
+  private static final SortedMap<String, String> IDS = new TreeMap<>();
 
-  private static final Map<String, String> KEYWORDS = new TreeMap<>();
+  private static final SortedMap<String, String> KEYWORDS = new TreeMap<>();
 
   static {
     IDS.put("EMAILADDRESS", "1.2.840.113549.1.9.1");
@@ -41,7 +41,9 @@ public record SubjectName(List<String> parts) {
     IDS.put("DNQUALIFIER", "2.5.4.46");
     IDS.put("PSEUDONYM", "2.5.4.65");
     IDS.put("ORGANIZATIONIDENTIFIER", "2.5.4.97");
-    IDS.forEach((keyword, id) -> KEYWORDS.put(id, keyword));
+    for (String keyword : IDS.sequencedKeySet()) {
+      KEYWORDS.put(IDS.get(keyword), keyword);
+    }
   }
 
   /** Whether this name of a credential is a subject, and not that of a client or a node. */
