@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Palisade(settings = "keep-revisions=1000")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(180)
+@Tag("slow")
 class PalisadeExtensionIT {
   private final TestCluster cluster;
 
