@@ -78,7 +78,7 @@ class DocsTest {
     if (key == ConfigKey.TRACE_TO) {
       return "no traces";
     }
-    if (key == ConfigKey.FENCE_COMMAND) {
+    if (key == ConfigKey.FENCE_COMMAND || key == ConfigKey.TRACE_HEADERS) {
       return "none";
     }
     return key.standard().isEmpty() ? "its address in `members`" : "`" + key.standard() + "`";

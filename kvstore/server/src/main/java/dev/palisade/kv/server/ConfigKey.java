@@ -172,6 +172,11 @@ public enum ConfigKey {
       "",
       "address of a collector that takes traces as OTLP over HTTP, for example"
           + " http://collector:4318; empty for none"),
+  TRACE_HEADERS(
+      "trace-headers",
+      "",
+      "headers of the requests to the collector, as name=value,name=value with percent-encoded"
+          + " values; empty for none"),
   TRACE_PERCENT(
       "trace-percent",
       "0",

@@ -6,6 +6,7 @@ import dev.palisade.kv.server.ServerConfig.Audit;
 import dev.palisade.kv.server.ServerConfig.Listen;
 import dev.palisade.kv.server.ServerConfig.Logs;
 import dev.palisade.kv.server.ServerConfig.Traces;
+import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig.Timeouts;
 import dev.palisade.raft.detect.DetectorSettings;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The given values; each is checked when it is read. */
@@ -189,11 +191,20 @@ record GivenSettings(Map<ConfigKey, Given> given) {
   }
 
   private Traces traces() {
-    String collector = get(ConfigKey.TRACE_TO).value().trim();
-    if (!collector.isEmpty() && !collector.matches("https?://[^/?#\\s]+/?")) {
-      throw wrong(ConfigKey.TRACE_TO, "is not an address such as http://collector:4318");
+    long percent = number(ConfigKey.TRACE_PERCENT, 0, 100);
+    if (get(ConfigKey.TRACE_TO).value().isBlank()) {
+      return new Traces(null, percent);
     }
-    return new Traces(collector, number(ConfigKey.TRACE_PERCENT, 0, 100));
+    Collector collector = parsed(ConfigKey.TRACE_TO, Collector::at);
+    return new Traces(parsed(ConfigKey.TRACE_HEADERS, collector::with), percent);
+  }
+
+  private <T> T parsed(ConfigKey key, Function<String, T> parser) {
+    try {
+      return parser.apply(get(key).value().trim());
+    } catch (IllegalArgumentException e) {
+      throw wrong(key, String.valueOf(e.getMessage()));
+    }
   }
 
   private boolean isTrue(ConfigKey key) {
@@ -259,6 +270,11 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     Given value = get(key);
     return new IllegalArgumentException(
         "%s '%s' (%s) %s; it is %s"
-            .formatted(key.key(), value.value(), value.source(), why, key.description()));
+            .formatted(
+                key.key(),
+                ShownSettings.shown(key, value.value()),
+                value.source(),
+                why,
+                key.description()));
   }
 }

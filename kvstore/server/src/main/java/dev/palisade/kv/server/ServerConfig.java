@@ -4,6 +4,7 @@ import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.AuditedAction;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.server.GivenSettings.Given;
+import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -75,11 +76,11 @@ public record ServerConfig(
   /**
    * Where to send traces.
    *
-   * @param collector its address; empty for none
+   * @param collector null for none
    * @param percent how many calls to trace, of those whose client does not say whether it traces
    *     them
    */
-  public record Traces(String collector, double percent) {}
+  public record Traces(@Nullable Collector collector, double percent) {}
 
   /** How to log. */
   public record Logs(Format format, String level) {

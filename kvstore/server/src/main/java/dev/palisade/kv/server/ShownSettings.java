@@ -10,10 +10,10 @@ final class ShownSettings {
   private static final String LEFT_OUT = "(left out)";
 
   /** Settings with such a name are secret as a whole. */
-  private static final Pattern SECRET = Pattern.compile("password|secret|token|credential");
+  private static final Pattern SECRET = Pattern.compile("password|secret|token|credential|headers");
 
   /** The name and the password in an address. */
-  private static final Pattern LOGIN = Pattern.compile("(?<=://)[^/@\\s]*@");
+  private static final Pattern LOGIN = Pattern.compile("(?<=://)[^/\\s]*@");
 
   private ShownSettings() {}
 
@@ -26,7 +26,7 @@ final class ShownSettings {
     return text.toString();
   }
 
-  private static String shown(ConfigKey key, String value) {
+  static String shown(ConfigKey key, String value) {
     if (value.isEmpty()) {
       return value;
     }

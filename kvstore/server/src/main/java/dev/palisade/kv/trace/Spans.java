@@ -57,11 +57,10 @@ final class Spans implements AutoCloseable {
   private long epochOffsetNanos;
 
   /**
-   * @param collector its address without a path
    * @param instance names this node
    * @param dropped gets the number of traces that were lost, on the thread of the spans
    */
-  Spans(String collector, String instance, LongConsumer dropped) {
+  Spans(Collector collector, String instance, LongConsumer dropped) {
     this.dropped = dropped;
     resource =
         Resource.create(
@@ -71,7 +70,8 @@ final class Spans implements AutoCloseable {
                 .build());
     exporter =
         OtlpHttpSpanExporter.builder()
-            .setEndpoint(collector.replaceFirst("/$", "") + "/v1/traces")
+            .setEndpoint(collector.endpoint())
+            .setHeaders(collector::headers)
             .build();
     var unused =
         thread.scheduleWithFixedDelay(
@@ -131,7 +131,6 @@ final class Spans implements AutoCloseable {
         exporter.export(List.copyOf(batch)).join(EXPORT_SECONDS, TimeUnit.SECONDS);
     batch.clear();
     if (!result.isSuccess()) {
-      // Without the address, which may contain a password.
       drop(traces, "the collector did not take them");
     }
   }

@@ -46,15 +46,14 @@ public final class Tracing implements AutoCloseable {
   private final Map<Long, SpanContext> syncs = new LinkedHashMap<>();
 
   /**
-   * @param collector where it takes OTLP over HTTP, for example {@code http://collector:4318};
-   *     empty to trace nothing
+   * @param collector null to trace nothing
    * @param share of the calls to trace whose client does not say whether it traces them; 0 to 1
    * @param dropped gets the number of traces that did not reach the collector
    */
-  public Tracing(NodeId self, String collector, double share, LongConsumer dropped) {
+  public Tracing(NodeId self, @Nullable Collector collector, double share, LongConsumer dropped) {
     this.self = self;
     this.share = share;
-    spans = collector.isEmpty() ? null : new Spans(collector, self.toString(), dropped);
+    spans = collector == null ? null : new Spans(collector, self.toString(), dropped);
   }
 
   /**

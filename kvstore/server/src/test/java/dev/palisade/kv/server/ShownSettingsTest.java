@@ -18,6 +18,7 @@ class ShownSettingsTest {
                 "data", "data",
                 "members", "1=a:7001,a:7002",
                 "fence-command", "/bin/ipmi --password hunter2",
+                "trace-headers", "x-api-key=hunter2",
                 "trace-to", "http://user:hunter2@collector:4318"),
             Map.of(),
             Optional.empty());

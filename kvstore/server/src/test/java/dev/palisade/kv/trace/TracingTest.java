@@ -27,7 +27,7 @@ class TracingTest {
   private static final double HARDLY_ANY = Double.MIN_VALUE;
 
   private final Tracing tracing =
-      new Tracing(new NodeId(1), "http://127.0.0.1:9", HARDLY_ANY, _ -> {});
+      new Tracing(new NodeId(1), Collector.at("http://127.0.0.1:9"), HARDLY_ANY, _ -> {});
 
   @AfterEach
   void close() {
@@ -44,7 +44,8 @@ class TracingTest {
 
   @Test
   void aShareOfTheOtherCallsIsTraced() {
-    try (Tracing half = new Tracing(new NodeId(1), "http://127.0.0.1:9", 0.5, _ -> {})) {
+    try (Tracing half =
+        new Tracing(new NodeId(1), Collector.at("http://127.0.0.1:9"), 0.5, _ -> {})) {
       int traced = 0;
       for (int i = 0; i < 1_000; i++) {
         traced += half.begin("").isEmpty() ? 0 : 1;
@@ -57,7 +58,7 @@ class TracingTest {
   void stagesKeepTheirLengthHoweverShortTheyAre() {
     CompletableFuture<EndedSpan> made = new CompletableFuture<>();
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
-    try (Spans spans = new Spans("http://127.0.0.1:9", "n1", _ -> {})) {
+    try (Spans spans = new Spans(Collector.at("http://127.0.0.1:9"), "n1", _ -> {})) {
       spans.later(() -> made.complete(spans.add("applied", ids, 5, 20_005)));
       assertThat(made.join().getEndEpochNanos() - made.join().getStartEpochNanos())
           .isEqualTo(20_000);
@@ -71,7 +72,7 @@ class TracingTest {
     String address = "http://127.0.0.1:" + collector.getAddress().getPort();
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
     AtomicLong dropped = new AtomicLong();
-    try (Spans spans = new Spans(address, "n1", dropped::addAndGet)) {
+    try (Spans spans = new Spans(Collector.at(address), "n1", dropped::addAndGet)) {
       for (int i = 0; i < 5_000; i++) {
         spans.later(() -> spans.add("applied", ids, 0, 1));
       }
