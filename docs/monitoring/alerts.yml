@@ -40,7 +40,10 @@ groups:
           description: "Until it has caught up, the cluster may not survive the loss of another node. If this grows, its disk or processor is too slow for the load."
 
       - alert: PalisadeLogDiskSlow
-        expr: histogram_quantile(0.99, rate(palisade_log_sync_duration_seconds_bucket[5m])) > 0.1
+        # A Prometheus that scrapes native histograms has no series of buckets.
+        expr: >-
+          (histogram_quantile(0.99, rate(palisade_log_sync_duration_seconds[5m]))
+          or histogram_quantile(0.99, rate(palisade_log_sync_duration_seconds_bucket[5m]))) > 0.1
         for: 5m
         labels:
           severity: warning
