@@ -210,7 +210,7 @@ public final class CertificateFolder {
     return holders();
   }
 
-  /** Whom a folder is for, or was for if it is gone. */
+  /** The holder that a folder belongs to, also after the folder was deleted. */
   private CertificateName holderOf(Path holder) throws IOException {
     List<Path> holders = holders();
     if (holders.contains(holder)) {

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The record of what was issued to whom, so that a revocation list can name every certificate of a
- * holder. A line has the holder's URI, a space, and a serial number in hexadecimal digits.
+ * Records the serial numbers of each holder's certificates, so that a revocation list can name them
+ * all. A line has the holder's URI, a space, and a serial number in hexadecimal digits.
  */
 record IssuedSerials(Path file) {
   void add(CertificateName holder, BigInteger serial) throws IOException {
