@@ -321,6 +321,12 @@
         <artifactId>micrometer-core</artifactId>
         <version>1.17.2</version>
       </dependency>
+      <!-- @PostConstruct and @PreDestroy, for a test of the starter. -->
+      <dependency>
+        <groupId>jakarta.annotation</groupId>
+        <artifactId>jakarta.annotation-api</artifactId>
+        <version>3.0.0</version>
+      </dependency>
       <!-- Types of Kubernetes, and their reader, for a test of the manifests. -->
       <dependency>
         <groupId>io.fabric8</groupId>

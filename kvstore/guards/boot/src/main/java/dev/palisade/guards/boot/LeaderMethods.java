@@ -18,6 +18,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -105,7 +106,9 @@ final class LeaderMethods {
             || (InitializingBean.class.isAssignableFrom(type) && name.equals("afterPropertiesSet"))
             || (DisposableBean.class.isAssignableFrom(type) && name.equals("destroy"))
             || (AutoCloseable.class.isAssignableFrom(type) && name.equals("close"))
-            || CALLBACK_ANNOTATIONS.stream().anyMatch(MergedAnnotations.from(method)::isPresent));
+            || CALLBACK_ANNOTATIONS.stream()
+                .anyMatch(
+                    MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)::isPresent));
   }
 
   /** Whether Spring makes a proxy of the interfaces for this class, whatever its settings say. */

@@ -3,6 +3,9 @@ package dev.palisade.guards.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.palisade.guards.boot.library.PackagePrivateJob;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +53,29 @@ class FencedLeaderRefusalsTest {
     }
   }
 
+  static class Constructed {
+    @PostConstruct
+    @FencedLeader("job")
+    public void work() {
+      throw new AssertionError("it ran");
+    }
+  }
+
+  static class Destroyed {
+    @PreDestroy
+    @FencedLeader("job")
+    public void work() {}
+  }
+
+  static class ConstructedByItsSuperclass extends Constructed {
+    @Override
+    public void work() {
+      throw new AssertionError("it ran");
+    }
+  }
+
+  static class OfAnotherPackage extends PackagePrivateJob {}
+
   static class Primitive {
     @FencedLeader("job")
     public int work() {
@@ -75,6 +101,10 @@ class FencedLeaderRefusalsTest {
         arguments(PrivateMethod.class, "a private method"),
         arguments(StaticMethod.class, "a static method"),
         arguments(Initializing.class, "init and destroy methods"),
+        arguments(Constructed.class, "init and destroy methods"),
+        arguments(ConstructedByItsSuperclass.class, "init and destroy methods"),
+        arguments(Destroyed.class, "init and destroy methods"),
+        arguments(OfAnotherPackage.class, "a package-private method of another package"),
         arguments(Primitive.class, "cannot return a primitive"),
         arguments(Nameless.class, "name has 0 bytes"));
   }
