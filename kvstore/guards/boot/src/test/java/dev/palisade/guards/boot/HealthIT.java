@@ -28,6 +28,35 @@ class HealthIT {
     return Objects.requireNonNull(new PalisadeHealthIndicator(client).health()).getStatus();
   }
 
+  private static void awaitDetails(PalisadeClient client, Map<String, Object> expected) {
+    PalisadeHealthIndicator indicator = new PalisadeHealthIndicator(client);
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(
+            () ->
+                assertThat(Objects.requireNonNull(indicator.health()).getDetails())
+                    .isEqualTo(expected));
+  }
+
+  @Test
+  void everyClientThatIsUpShowsTheRevision() {
+    try (TestCluster cluster = TestCluster.start(1, Map.of());
+        PalisadeClient stranger = clientOf(cluster).build()) {
+      awaitDetails(stranger, Map.of("revision", stranger.put("a", "1").revision()));
+      stranger.roles().putPrincipal("admin", List.of("root"));
+      stranger.roles().putPrincipal("billing", List.of());
+      try (PalisadeClient admin =
+              clientOf(cluster).token(stranger.roles().addToken("admin")).build();
+          PalisadeClient billing =
+              clientOf(cluster).token(stranger.roles().addToken("billing")).build()) {
+        admin.roles().enforce(true);
+        long revision = admin.put("a", "2").revision();
+        awaitDetails(admin, Map.of("principal", "admin", "revision", revision));
+        awaitDetails(billing, Map.of("principal", "billing", "revision", revision));
+      }
+    }
+  }
+
   @Test
   void healthNeedsNoRightButAStoreThatAnswersAndKnowsTheClient() {
     try (TestCluster cluster = TestCluster.start(1, Map.of());
