@@ -19,8 +19,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -122,6 +125,35 @@ class ShedLockTimesIT {
       assertThat(client.fences().check(token).live()).as("after the job").isFalse();
     }
     assertThat(kept("long")).isBetween(ofMinutes(4), ofMinutes(5).plus(SLACK));
+  }
+
+  /** That provider accepts no time below 30 seconds. */
+  @Test
+  void theKeepAliveProviderKeepsLockAndTokenBeyondTheMostTime(PalisadeClient client) {
+    PalisadeLockProvider provider = new PalisadeLockProvider(client);
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try {
+      SimpleLock alive =
+          new KeepAliveLockProvider(provider, timer)
+              .lock(job("alive", ofSeconds(30), ofSeconds(20)))
+              .orElseThrow();
+      FenceToken token = provider.currentToken().orElseThrow();
+      SimpleLock plain = provider.lock(job("plain", ofSeconds(32), ZERO)).orElseThrow();
+      await("a later job without extensions loses its lock")
+          .atMost(ofMinutes(2))
+          .pollInterval(ofSeconds(1))
+          .until(() -> kept("plain").isZero());
+      plain.unlock();
+      assertThat(provider.currentToken()).contains(token);
+      assertThat(client.fences().check(token).live()).as("during the job").isTrue();
+      assertThat(provider.lock(job("alive", ofSeconds(30), ZERO))).isEmpty();
+      alive.unlock();
+      assertThat(provider.currentToken()).isEmpty();
+      assertThat(client.fences().check(token).live()).as("after the job").isFalse();
+      assertThat(kept("alive")).isZero();
+    } finally {
+      timer.shutdownNow();
+    }
   }
 
   @Test
