@@ -36,6 +36,11 @@
       <artifactId>grpc-netty-shaded</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams-tck-flow</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-test</artifactId>
       <version>${project.version}</version>

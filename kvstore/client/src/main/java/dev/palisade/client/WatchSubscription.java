@@ -79,6 +79,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
             engine -> {
               if (count < 1) {
                 engine.stop(this);
+                items.clear(); // The error must not wait behind items that nobody requests.
                 endWith(
                     new IllegalArgumentException(
                         "a request for " + count + " items; give at least 1"));
