@@ -92,8 +92,10 @@
     <java.command>${java.home}/bin/java</java.command>
 
     <grpc.version>1.85.1</grpc.version>
-    <!-- The newest generator that is published as a binary. -->
-    <grpc.generator.version>1.83.1</grpc.generator.version>
+    <!-- Generated code needs a runtime at least as new as its generator, and Spring Boot chooses the
+         runtime of an application. These are the least versions of docs/client.md. -->
+    <grpc.generator.version>1.80.0</grpc.generator.version>
+    <protobuf.generator.version>4.34.2</protobuf.generator.version>
     <netty.version>4.2.22.Final</netty.version>
     <guava.version>33.7.2-android</guava.version>
     <protobuf.version>4.36.2</protobuf.version>

@@ -38,7 +38,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protoc>${protobuf.version}</protoc>
+          <protoc>${protobuf.generator.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
