@@ -67,8 +67,8 @@ public final class AcquireOptions {
    * limit.
    *
    * <p>If the store does not answer, the attempt fails after this time too, but not before 2 s, so
-   * that it survives a change of leader. Zero stands for the timeout of the client then, and no
-   * limit for that timeout or the time to live, whichever is longer.
+   * that it survives a change of leader. Zero stands for the timeout of the client then. Without a
+   * limit, the attempt outlasts every outage.
    */
   public AcquireOptions wait(Duration wait) {
     if (wait.isNegative()) {

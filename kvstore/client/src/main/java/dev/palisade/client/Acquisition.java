@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.AwaitResponse;
 import dev.palisade.proto.kv.FenceState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The place and the lock end with the lease, and only this attempt uses the lease. So however
  * the attempt fails, ending the lease leaves nothing behind. A1: the lease is renewed from before
- * the wait. A2: when the attempt ends without a handle, the lease is ended.
+ * the wait. A2: when the attempt ends without a handle, the lease is ended. A3: a waiter holds
+ * nothing, so when it loses its lease or its place, it ends that lease and queues with a new one,
+ * for as long as its caller waits.
  */
 final class Acquisition {
   /** The leader answers at the latest after this long, so that a dead one is noticed. */
@@ -35,6 +38,9 @@ final class Acquisition {
   private final Platform platform;
   private final long startNanos;
   private final CompletableFuture<LockHandle> result = new CompletableFuture<>();
+
+  /** The lease that waits. What is heard of an earlier one no longer counts. */
+  private final AtomicReference<@Nullable KeptLease> waiting = new AtomicReference<>();
 
   private Acquisition(Calls calls, KeptLeases leases, String lock, AcquireOptions options) {
     this.calls = calls;
@@ -58,16 +64,13 @@ final class Acquisition {
 
   /** How much longer the store may take to answer with a place in the queue; at least 1 ms. */
   private Duration timeToAnswer() {
-    Duration most = calls.defaultTimeout();
-    if (!options.waitsNot()) {
-      most =
-          options
-              .waitLimit()
-              .map(wait -> longer(wait, LEAST_TIME_TO_ANSWER))
-              .orElse(longer(options.ttl(), most));
+    Duration left = longer(options.ttl(), calls.defaultTimeout());
+    Duration wait = options.waitLimit().orElse(null);
+    if (wait != null) {
+      Duration most = wait.isZero() ? calls.defaultTimeout() : longer(wait, LEAST_TIME_TO_ANSWER);
+      left = most.minusNanos(platform.nanoTime() - startNanos);
     }
-    Duration left = shorter(most, MOST_TIME_TO_ANSWER).minusNanos(platform.nanoTime() - startNanos);
-    return longer(left, Duration.ofMillis(1));
+    return longer(shorter(left, MOST_TIME_TO_ANSWER), Duration.ofMillis(1));
   }
 
   private static Duration longer(Duration one, Duration other) {
@@ -100,6 +103,7 @@ final class Acquisition {
       failOrRepeat(lossOf(lease, late), true, this::askForLease);
       return;
     }
+    waiting.set(lease);
     Probes probes = options.probes();
     lease.renewWhile(() -> result.isDone() ? probes.isHealthy() : probes.isHealthyWhileWaiting());
     // Keeps A2, also when the caller cancels.
@@ -116,7 +120,8 @@ final class Acquisition {
   /** Fails, or asks again after a pause if that may help and the caller waits for that long. */
   private void failOrRepeat(Throwable failure, boolean mayHelp, Runnable request) {
     long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, platform);
-    if (mayHelp && !options.waitsNot() && pauseMillis < timeToAnswer().toMillis()) {
+    boolean hasTime = options.waitLimit().isEmpty() || pauseMillis < timeToAnswer().toMillis();
+    if (mayHelp && !options.waitsNot() && hasTime) {
       platform.after(pauseMillis, request);
     } else {
       result.completeExceptionally(failure);
@@ -125,7 +130,7 @@ final class Acquisition {
 
   /** If the outcome of this request is unknown, another one could queue twice. */
   private void askForPlace(KeptLease lease) {
-    if (!result.isDone()) {
+    if (waitsWith(lease)) {
       calls
           .start(
               LockRequests.acquire(lock, lease.id(), options, timeToAnswer())
@@ -135,7 +140,33 @@ final class Acquisition {
   }
 
   private void lost(KeptLease lease, LossReason reason) {
-    result.completeExceptionally(lossOf(lease, reason));
+    queueAgainOrFail(lease, lossOf(lease, reason));
+  }
+
+  private boolean waitsWith(KeptLease lease) {
+    return !result.isDone() && waiting.get() == lease;
+  }
+
+  /** Keeps A3. */
+  private void queueAgainOrFail(KeptLease lease, Throwable failure) {
+    if (!waiting.compareAndSet(lease, null) || result.isDone()) {
+      return;
+    }
+    if (hasLostOnlyItsPlace(failure)
+        && remainingWait().compareTo(Duration.ofMillis(PAUSE_MILLIS)) > 0
+        && options.probes().isHealthyWhileWaiting()) {
+      lease.release();
+      platform.after(PAUSE_MILLIS, this::askForLease);
+    } else {
+      result.completeExceptionally(failure);
+    }
+  }
+
+  private static boolean hasLostOnlyItsPlace(Throwable failure) {
+    if (failure instanceof LeaseLostException lost) {
+      return lost.reason() != LossReason.CLIENT_CLOSED && lost.reason() != LossReason.PROBE_FAILED;
+    }
+    return failure instanceof UnknownOutcomeException || failure instanceof ClusterChangedException;
   }
 
   private LeaseLostException lossOf(KeptLease lease, LossReason reason) {
@@ -147,7 +178,11 @@ final class Acquisition {
 
   private void onPlace(KeptLease lease, AcquireResponse answer, @Nullable Throwable failure) {
     if (failure != null) {
-      failOrRepeat(failure, Refusals.isTemporary(failure), () -> askForPlace(lease));
+      if (Refusals.isTemporary(failure) && waitsWith(lease)) {
+        failOrRepeat(failure, true, () -> askForPlace(lease));
+      } else {
+        queueAgainOrFail(lease, failure);
+      }
     } else if (answer.getToken() != 0) {
       succeed(lease, answer.getTicket(), answer.getToken());
     } else {
@@ -156,7 +191,7 @@ final class Acquisition {
   }
 
   private void await(KeptLease lease, long ticket, FenceState state) {
-    if (result.isDone()) {
+    if (!waitsWith(lease)) {
       return;
     }
     Duration left = remainingWait();
@@ -195,14 +230,15 @@ final class Acquisition {
                 Math.max(0, remainingWait().toMillis()));
         platform.after(pauseMillis, () -> await(lease, ticket, before));
       } else {
-        result.completeExceptionally(failure);
+        queueAgainOrFail(lease, failure);
       }
     } else if (answer.getToken() != 0) {
       succeed(lease, ticket, answer.getToken());
     } else if (answer.getPosition() != 0) {
       await(lease, ticket, answer.getState());
     } else {
-      result.completeExceptionally(
+      queueAgainOrFail(
+          lease,
           new LeaseLostException(
               "lock '" + lock + "': its place in the queue has ended",
               lease.id(),
@@ -214,6 +250,9 @@ final class Acquisition {
     LossReason reason = lease.lossNow();
     if (reason != null) {
       lost(lease, reason); // This process was paused, and hears of the lock too late.
+      return;
+    }
+    if (!waiting.compareAndSet(lease, null)) {
       return;
     }
     options.probes().granted();

@@ -64,12 +64,10 @@ public final class FencedLock implements Lock {
   }
 
   /**
-   * Takes the lock; an interrupt does not end the wait.
+   * Takes the lock; neither an interrupt nor an outage of the store ends the wait.
    *
    * @param ttl how long the lock stays with a process that has died; does not apply if this thread
    *     holds the lock already
-   * @throws LeaseLostException if the store did not answer for that long while this thread waited,
-   *     so that its place in the queue is lost
    */
   public void lock(Duration ttl) {
     AcquireOptions timed = options.withTtl(ttl);

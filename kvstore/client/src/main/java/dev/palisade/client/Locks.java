@@ -22,12 +22,12 @@ public final class Locks {
    * Waits for a lock and takes it. The queue is in the store: first come, first served.
    *
    * <p>If this ends without a handle, by an exception or an interrupt, it leaves no place in the
-   * queue.
+   * queue. A waiter that loses its place, for example in an outage, queues again.
    *
    * @param name 1 to 256 bytes of UTF-8
    * @throws FencedException with reason HELD, and the holder, when the time to wait is over
-   * @throws LeaseLostException if the place in the queue is lost, because the store did not answer
-   *     for as long as the time to live
+   * @throws LeaseLostException if the place in the queue is lost and there is no time left to take
+   *     a new one, or a probe of the options fails
    * @throws PalisadeException if the store answers nothing for as long as {@link
    *     AcquireOptions#wait} says
    * @throws RefusedException if the thread is interrupted; it stays interrupted

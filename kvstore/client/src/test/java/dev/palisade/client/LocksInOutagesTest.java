@@ -1,5 +1,6 @@
 package dev.palisade.client;
 
+import static dev.palisade.proto.kv.Operation.RequestCase.GRANT_LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -64,6 +65,59 @@ final class LocksInOutagesTest {
       answerAgain();
       assertThat(attempt.get(30, TimeUnit.SECONDS).isHeld()).isTrue();
     }
+  }
+
+  @Test
+  void aWaiterOutlivesAnOutageThatIsLongerThanItsTimeToLive() throws Exception {
+    try (PalisadeClient client = clientWithTimeout(Duration.ofMillis(300))) {
+      client.locks().acquire("job", PATIENT);
+      FencedLock lock = client.locks().get("job", AcquireOptions.ttl(Duration.ofMillis(600)));
+      CompletableFuture<FenceToken> token =
+          CompletableFuture.supplyAsync(lock::lockAndGetToken, task -> new Thread(task).start());
+      await("it waits").atMost(Duration.ofSeconds(30)).until(() -> store.places() >= 2);
+      answerNothing();
+      int grants = node.received(GRANT_LEASE).size();
+      await("it asks for a new lease")
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> node.received(GRANT_LEASE).size() > grants);
+      waitForTheTimeout(client);
+      assertThat(token).isNotDone();
+      store.endAll();
+      answerAgain();
+      assertThat(token.get(30, TimeUnit.SECONDS).fence()).isEqualTo("job");
+    }
+  }
+
+  @Test
+  void theLimitOfAWaitAlsoEndsAWaiterThatHasLostItsPlace() {
+    try (PalisadeClient client = clientWithTimeout(Duration.ofSeconds(40))) {
+      client.locks().acquire("job", PATIENT);
+      node.follow(
+          operation -> {
+            var answer = store.apply(operation);
+            if (operation.hasAcquire()) {
+              store.end(operation.getAcquire().getLease());
+            }
+            return answer;
+          });
+      assertThatThrownBy(() -> client.locks().acquire("job", PATIENT.wait(Duration.ofMillis(400))))
+          .isInstanceOfAny(LeaseLostException.class, FencedException.class);
+      assertThat(store.places()).isOne();
+    }
+  }
+
+  @Test
+  void closingTheClientEndsAWaitWithoutALimitInAnOutage() {
+    answerNothing();
+    CompletableFuture<LockHandle> attempt;
+    try (PalisadeClient client = clientWithTimeout(Duration.ofMillis(100))) {
+      attempt = client.locks().acquireAsync("job", AcquireOptions.ttl(Duration.ofMillis(100)));
+      waitForTheTimeout(client);
+      waitForTheTimeout(client);
+      assertThat(attempt).isNotDone();
+    }
+    assertThatThrownBy(() -> attempt.get(30, TimeUnit.SECONDS))
+        .hasCauseInstanceOf(ClientClosedException.class);
   }
 
   @Test

@@ -168,13 +168,15 @@ final class LocksTest {
   }
 
   @Test
-  void aCampaignEndsWithItsLease() {
+  void aWaiterWhoseLeaseHasEndedQueuesAgainWithANewOne() throws Exception {
     LockHandle holder = client.locks().acquire("job", BRIEF);
     CompletableFuture<LockHandle> next = queueBehind(holder);
+    long ended = node.received(ACQUIRE).get(1).getAcquire().getLease();
     store.endAll();
-    assertThatThrownBy(() -> next.get(30, TimeUnit.SECONDS))
-        .cause()
-        .isInstanceOf(LeaseLostException.class);
+    LockHandle held = next.get(30, TimeUnit.SECONDS);
+    assertThat(held.lease()).isNotEqualTo(ended);
+    assertThat(held.isHeld()).isTrue();
+    assertThat(store.places()).isOne();
   }
 
   @Test
@@ -321,7 +323,7 @@ final class LocksTest {
           }
           return answer;
         });
-    assertThatThrownBy(() -> client.locks().acquire("job", BRIEF.withTtl(ttl)))
+    assertThatThrownBy(() -> client.locks().acquire("job", BRIEF.withTtl(ttl).wait(Duration.ZERO)))
         .isInstanceOfSatisfying(
             LeaseLostException.class,
             lost -> assertThat(lost.reason()).isEqualTo(LossReason.NOT_RENEWED));
