@@ -37,7 +37,9 @@ final class PrivateFiles {
 
   private static void set(MethodHandle umask) {
     try {
-      int ignored = (int) umask.invokeExact(OWNER_ONLY);
+      int before = (int) umask.invokeExact(OWNER_ONLY);
+      // For the command of 'palisade lock'; the launcher sets the same property.
+      System.setProperty("palisade.caller.umask", Integer.toOctalString(before & 0777));
     } catch (RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {

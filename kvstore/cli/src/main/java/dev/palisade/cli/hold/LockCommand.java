@@ -1,21 +1,20 @@
 package dev.palisade.cli.hold;
 
-import dev.palisade.cli.base.CommandFailed;
-import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.DurationText;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.watchdog.GuardedCommand;
+import dev.palisade.cli.watchdog.GuardedCommand.Detached;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.LockHandle;
-import dev.palisade.client.LossReason;
 import dev.palisade.client.PalisadeClient;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,9 +34,13 @@ import picocli.CommandLine.Parameters;
       "  PALISADE_TOKEN      the fencing token, higher than those of all earlier holders",
       "  PALISADE_ENDPOINTS  the cluster",
       "  PALISADE_CLUSTER    its identity, so that no other cluster accepts PALISADE_FENCE",
+      "  PALISADE_TLS        your certificate, if you use one",
+      "  PALISADE_LOGIN      your login file, if you use one",
       "",
-      "If the lock is lost, palisade ends the command and all processes that it started. Still"
-          + " pass the token with every write: a paused machine cannot end a process in time."
+      "Signals reach the command, and the lock is kept until it has finished. If the lock is lost,"
+          + " or palisade is killed or stopped, a watchdog ends the command and all processes that"
+          + " it started before the lock expires. Still pass the token with every write: a paused"
+          + " machine cannot end a process in time."
     },
     footer = {
       "",
@@ -85,8 +88,10 @@ public final class LockCommand implements Callable<Integer> {
       description = "Name of the holder, shown to other clients. Default: the process id.")
   private @Nullable String holder;
 
-  /** The command while it runs. */
-  private volatile @Nullable ChildGroup child;
+  @Option(
+      names = "--allow-detached",
+      description = "Let processes that the command detaches or leaves behind outlive the lock.")
+  private boolean allowDetached;
 
   /** With the options of all commands. */
   public LockCommand(GlobalOptions options) {
@@ -94,63 +99,63 @@ public final class LockCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    try (PalisadeClient client = Connection.open(options);
-        AtExit giveBack = new AtExit(() -> giveBack(client));
-        LockHandle held = client.locks().acquire(name, how())) {
-      return run(held);
+  public Integer call() throws InterruptedException {
+    Detached detached = allowDetached ? Detached.ALLOWED : Detached.ENDED;
+    try (GuardedCommand guarded = new GuardedCommand(options, ttl, detached)) {
+      long startNanos = System.nanoTime();
+      try (PalisadeClient client = Standby.connect(options, () -> waitsOn(startNanos));
+          AtExit giveBack = new AtExit(() -> giveBack(guarded, client));
+          LockHandle held = acquire(client, startNanos)) {
+        return guarded.run(command, variables(held), held);
+      }
     }
   }
 
   /** Ends the command before another client can get the lock. */
-  private void giveBack(PalisadeClient client) {
-    ChildGroup running = child;
-    if (running != null) {
-      running.end();
-    }
+  private static void giveBack(GuardedCommand guarded, PalisadeClient client) {
+    guarded.close();
     client.close();
   }
 
-  private AcquireOptions how() {
+  /** How much longer to wait; empty for no limit. */
+  private Optional<Duration> waitLeft(long startNanos) {
+    return Optional.ofNullable(noWait ? Duration.ZERO : wait)
+        .map(limit -> limit.minusNanos(System.nanoTime() - startNanos))
+        .map(left -> left.isNegative() ? Duration.ZERO : left);
+  }
+
+  private boolean waitsOn(long startNanos) {
+    return waitLeft(startNanos).map(Duration::isPositive).orElse(true);
+  }
+
+  private LockHandle acquire(PalisadeClient client, long startNanos) {
     AcquireOptions how = AcquireOptions.ttl(ttl);
-    if (noWait) {
-      how = how.wait(Duration.ZERO);
-    } else if (wait != null) {
-      how = how.wait(wait);
+    Optional<Duration> left = waitLeft(startNanos);
+    if (left.isPresent()) {
+      how = how.wait(left.get());
+    } else {
+      Standby.noteOutage(options, client, name);
     }
     if (holder != null) {
       how = how.holder(holder);
     }
-    return shared ? how.shared() : how;
+    return client.locks().acquire(name, shared ? how.shared() : how);
   }
 
-  private int run(LockHandle held) throws IOException, InterruptedException {
-    Map<String, String> variables =
-        Map.of(
-            "PALISADE_FENCE",
-            held.name() + ":" + held.token().token(),
-            "PALISADE_TOKEN",
-            Long.toString(held.token().token()),
-            "PALISADE_CLUSTER",
-            Long.toUnsignedString(held.token().cluster()),
-            "PALISADE_ENDPOINTS",
-            String.join(",", options.endpoints()));
-    ChildGroup started = ChildGroup.start(command, variables, options.environment());
-    child = started;
-    AtomicReference<@Nullable LossReason> lost = new AtomicReference<>();
-    held.onLost(
-        reason -> {
-          lost.set(reason);
-          started.end();
-        });
-    int exitCode = started.waitFor();
-    child = null;
-    LossReason reason = lost.get();
-    if (reason != null) {
-      started.end(); // The command itself has ended, but perhaps not all that it started.
-      throw new CommandFailed(
-          ExitCode.FENCED, "lock '" + name + "' was lost (" + reason + "); ended the command");
-    }
-    return exitCode;
+  private Map<String, String> variables(LockHandle held) {
+    Map<String, String> variables = new LinkedHashMap<>();
+    variables.put("PALISADE_FENCE", held.name() + ":" + held.token().token());
+    variables.put("PALISADE_TOKEN", Long.toString(held.token().token()));
+    variables.put("PALISADE_CLUSTER", Long.toUnsignedString(held.token().cluster()));
+    variables.put("PALISADE_ENDPOINTS", String.join(",", options.endpoints()));
+    Map.of("PALISADE_TLS", options.tls(), "PALISADE_LOGIN", options.loginFile())
+        .forEach(
+            (variable, path) -> {
+              // An empty option overrides the caller's variable, for the command too.
+              if (path.isPresent() || options.environment().variables().containsKey(variable)) {
+                variables.put(variable, path.map(Path::toString).orElse(""));
+              }
+            });
+    return variables;
   }
 }

@@ -142,22 +142,27 @@ public final class GlobalOptions {
     return loginLine().map(String::strip);
   }
 
-  /** The same with the spaces around it. */
-  Optional<String> loginLine() {
+  /** The file with the login, if there is one. */
+  public Optional<Path> loginFile() {
     String chosen = login != null ? login : environment.variables().get("PALISADE_LOGIN");
-    if (chosen == null || chosen.isEmpty()) {
+    return Optional.ofNullable(chosen).filter(file -> !file.isEmpty()).map(environment::path);
+  }
+
+  /** As {@link #login}, with the spaces around it. */
+  Optional<String> loginLine() {
+    Path file = loginFile().orElse(null);
+    if (file == null) {
       return Optional.empty();
     }
     String first;
     try {
-      first = SecretFile.lines(environment.path(chosen)).stream().findFirst().orElse("");
+      first = SecretFile.lines(file).stream().findFirst().orElse("");
     } catch (IOException e) {
       throw new CommandFailed(ExitCode.USAGE, "cannot read --login: " + Reasons.of(e));
     }
     if (first.isEmpty()) {
       throw new CommandFailed(
-          ExitCode.USAGE,
-          "--login " + environment.path(chosen) + " is empty; expected a token or NAME:PASSWORD");
+          ExitCode.USAGE, "--login " + file + " is empty; expected a token or NAME:PASSWORD");
     }
     return Optional.of(first);
   }
