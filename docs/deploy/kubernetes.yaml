@@ -1,4 +1,7 @@
-# Three nodes on Kubernetes. docs/install.md shows how to make the secret with their certificates.
+# Three nodes on Kubernetes. docs/install.md has the steps to install, upgrade and replace them.
+#
+# Each node has a ReplicaSet of one pod, with its own secret, claim and host name: all pods of a
+# StatefulSet would mount the same secret. Applying a changed file restarts no pod.
 apiVersion: v1
 kind: Service
 metadata:
@@ -20,34 +23,57 @@ metadata:
   name: palisade
 spec:
   # Two of three nodes are a majority.
-  maxUnavailable: 1
+  minAvailable: 2
   selector:
     matchLabels: {app.kubernetes.io/name: palisade}
 ---
-apiVersion: apps/v1
-kind: StatefulSet
+apiVersion: v1
+kind: ConfigMap
 metadata:
   name: palisade
   labels: {app.kubernetes.io/name: palisade}
+data:
+  PALISADE_CLUSTER_ID: "4711"
+  PALISADE_DATA: /data/node
+  # A node refuses an empty volume. Leave this as it is, also for the first start.
+  PALISADE_EXPECT_LOG: "true"
+  PALISADE_TLS: /tls
+  PALISADE_LISTEN_PEERS: 0.0.0.0:7001
+  PALISADE_LISTEN_CLIENTS: 0.0.0.0:7002
+  PALISADE_ADMIN_LISTEN: 0.0.0.0:7003
+  PALISADE_LOG_FORMAT: json
+---
+apiVersion: apps/v1
+kind: ReplicaSet
+metadata:
+  name: palisade-0
+  labels: {app.kubernetes.io/name: palisade, member: palisade-0}
 spec:
-  serviceName: palisade
-  replicas: 3
-  podManagementPolicy: Parallel
+  replicas: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: palisade}
+    matchLabels: {app.kubernetes.io/name: palisade, member: palisade-0}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: palisade}
-      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7003", prometheus.io/scheme: https}
+      labels: {app.kubernetes.io/name: palisade, member: palisade-0}
     spec:
+      hostname: palisade-0
+      subdomain: palisade
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
+      affinity:
+        # A new pod of this node waits until the old one is gone: all machines share this key.
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/os
+              labelSelector:
+                matchLabels: {member: palisade-0}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -62,24 +88,22 @@ spec:
       containers:
         - name: palisade
           image: palisade:0.1.0
-          # The pod palisade-0 has the first id of NODE_IDS, and so on.
-          command:
-            - /bin/sh
-            - -c
-            - |
-              node=$(set -- $NODE_IDS; shift "${HOSTNAME##*-}"; echo "$1")
-              exec /opt/palisade/bin/palisade server --node-id $node --tls /tls/node-$node
+          command: [/opt/palisade/bin/palisade, server]
+          envFrom:
+            - configMapRef: {name: palisade}
+            # Exists only during the first start of this node, and allows an empty volume.
+            - configMapRef: {name: palisade-node-1-new, optional: true}
           env:
-            # A pod that lost its volume needs a new id; see docs/install.md.
-            - {name: NODE_IDS, value: "1 2 3"}
-            - {name: PALISADE_CLUSTER_ID, value: "4711"}
-            - {name: PALISADE_DATA, value: /data/node}
+            - {name: PALISADE_NODE_ID, value: "1"}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: PALISADE_MEMBERS
-              value: "1=palisade-0.palisade:7001,palisade-0.palisade:7002;2=palisade-1.palisade:7001,palisade-1.palisade:7002;3=palisade-2.palisade:7001,palisade-2.palisade:7002"
-            - {name: PALISADE_LISTEN_PEERS, value: "0.0.0.0:7001"}
-            - {name: PALISADE_LISTEN_CLIENTS, value: "0.0.0.0:7002"}
-            - {name: PALISADE_ADMIN_LISTEN, value: "0.0.0.0:7003"}
-            - {name: PALISADE_LOG_FORMAT, value: json}
+              value: >-
+                1=palisade-0.palisade.$(NAMESPACE).svc:7001,palisade-0.palisade.$(NAMESPACE).svc:7002;
+                2=palisade-1.palisade.$(NAMESPACE).svc:7001,palisade-1.palisade.$(NAMESPACE).svc:7002;
+                3=palisade-2.palisade.$(NAMESPACE).svc:7001,palisade-2.palisade.$(NAMESPACE).svc:7002
+            # For commands that run in this pod.
+            - {name: PALISADE_ENDPOINTS, value: "palisade-0.palisade.$(NAMESPACE).svc:7002"}
           ports:
             - {name: peers, containerPort: 7001}
             - {name: clients, containerPort: 7002}
@@ -103,10 +127,7 @@ spec:
                 command:
                   - /bin/sh
                   - -c
-                  - |
-                    node=$(set -- $NODE_IDS; shift "${HOSTNAME##*-}"; echo "$1")
-                    exec /opt/palisade/bin/palisade member transfer --from $node --timeout 5s \
-                      --endpoints "$HOSTNAME.palisade:7002" --tls /tls/node-$node
+                  - exec /opt/palisade/bin/palisade member transfer --from "$PALISADE_NODE_ID" --timeout 20s
           resources:
             requests: {cpu: 500m, memory: 768Mi}
             limits: {memory: 768Mi}
@@ -119,26 +140,220 @@ spec:
             - {name: tls, mountPath: /tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: data
+          persistentVolumeClaim: {claimName: data-palisade-0}
+        # The whole secret, without items or subPath, so that a new ca.crl reaches the running pod.
+        - name: tls
+          secret: {secretName: palisade-node-1, defaultMode: 0440}
         - name: tmp
           emptyDir: {}
+---
+apiVersion: apps/v1
+kind: ReplicaSet
+metadata:
+  name: palisade-1
+  labels: {app.kubernetes.io/name: palisade, member: palisade-1}
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: palisade, member: palisade-1}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: palisade, member: palisade-1}
+    spec:
+      hostname: palisade-1
+      subdomain: palisade
+      terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        # A new pod of this node waits until the old one is gone: all machines share this key.
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/os
+              labelSelector:
+                matchLabels: {member: palisade-1}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: palisade}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: palisade}
+      containers:
+        - name: palisade
+          image: palisade:0.1.0
+          command: [/opt/palisade/bin/palisade, server]
+          envFrom:
+            - configMapRef: {name: palisade}
+            # Exists only during the first start of this node, and allows an empty volume.
+            - configMapRef: {name: palisade-node-2-new, optional: true}
+          env:
+            - {name: PALISADE_NODE_ID, value: "2"}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: PALISADE_MEMBERS
+              value: >-
+                1=palisade-0.palisade.$(NAMESPACE).svc:7001,palisade-0.palisade.$(NAMESPACE).svc:7002;
+                2=palisade-1.palisade.$(NAMESPACE).svc:7001,palisade-1.palisade.$(NAMESPACE).svc:7002;
+                3=palisade-2.palisade.$(NAMESPACE).svc:7001,palisade-2.palisade.$(NAMESPACE).svc:7002
+            # For commands that run in this pod.
+            - {name: PALISADE_ENDPOINTS, value: "palisade-1.palisade.$(NAMESPACE).svc:7002"}
+          ports:
+            - {name: peers, containerPort: 7001}
+            - {name: clients, containerPort: 7002}
+            - {name: admin, containerPort: 7003}
+          # A node that replays a long log is alive, and not ready yet.
+          startupProbe:
+            httpGet: {path: /livez, port: admin, scheme: HTTPS}
+            periodSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /livez, port: admin, scheme: HTTPS}
+            periodSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin, scheme: HTTPS}
+            periodSeconds: 2
+          lifecycle:
+            preStop:
+              exec:
+                # Hands leadership over, if this node leads, before clients are disconnected.
+                command:
+                  - /bin/sh
+                  - -c
+                  - exec /opt/palisade/bin/palisade member transfer --from "$PALISADE_NODE_ID" --timeout 20s
+          resources:
+            requests: {cpu: 500m, memory: 768Mi}
+            limits: {memory: 768Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tls, mountPath: /tls, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: data
+          persistentVolumeClaim: {claimName: data-palisade-1}
+        # The whole secret, without items or subPath, so that a new ca.crl reaches the running pod.
         - name: tls
-          secret:
-            secretName: palisade-tls
-            defaultMode: 0440
-            items:
-              - {key: node-1.crt, path: node-1/tls.crt}
-              - {key: node-1.key, path: node-1/tls.key}
-              - {key: ca.crt, path: node-1/ca.crt}
-              - {key: node-2.crt, path: node-2/tls.crt}
-              - {key: node-2.key, path: node-2/tls.key}
-              - {key: ca.crt, path: node-2/ca.crt}
-              - {key: node-3.crt, path: node-3/tls.crt}
-              - {key: node-3.key, path: node-3/tls.key}
-              - {key: ca.crt, path: node-3/ca.crt}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources:
-          requests: {storage: 20Gi}
+          secret: {secretName: palisade-node-2, defaultMode: 0440}
+        - name: tmp
+          emptyDir: {}
+---
+apiVersion: apps/v1
+kind: ReplicaSet
+metadata:
+  name: palisade-2
+  labels: {app.kubernetes.io/name: palisade, member: palisade-2}
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: palisade, member: palisade-2}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: palisade, member: palisade-2}
+    spec:
+      hostname: palisade-2
+      subdomain: palisade
+      terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        # A new pod of this node waits until the old one is gone: all machines share this key.
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/os
+              labelSelector:
+                matchLabels: {member: palisade-2}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: palisade}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: palisade}
+      containers:
+        - name: palisade
+          image: palisade:0.1.0
+          command: [/opt/palisade/bin/palisade, server]
+          envFrom:
+            - configMapRef: {name: palisade}
+            # Exists only during the first start of this node, and allows an empty volume.
+            - configMapRef: {name: palisade-node-3-new, optional: true}
+          env:
+            - {name: PALISADE_NODE_ID, value: "3"}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: PALISADE_MEMBERS
+              value: >-
+                1=palisade-0.palisade.$(NAMESPACE).svc:7001,palisade-0.palisade.$(NAMESPACE).svc:7002;
+                2=palisade-1.palisade.$(NAMESPACE).svc:7001,palisade-1.palisade.$(NAMESPACE).svc:7002;
+                3=palisade-2.palisade.$(NAMESPACE).svc:7001,palisade-2.palisade.$(NAMESPACE).svc:7002
+            # For commands that run in this pod.
+            - {name: PALISADE_ENDPOINTS, value: "palisade-2.palisade.$(NAMESPACE).svc:7002"}
+          ports:
+            - {name: peers, containerPort: 7001}
+            - {name: clients, containerPort: 7002}
+            - {name: admin, containerPort: 7003}
+          # A node that replays a long log is alive, and not ready yet.
+          startupProbe:
+            httpGet: {path: /livez, port: admin, scheme: HTTPS}
+            periodSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /livez, port: admin, scheme: HTTPS}
+            periodSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin, scheme: HTTPS}
+            periodSeconds: 2
+          lifecycle:
+            preStop:
+              exec:
+                # Hands leadership over, if this node leads, before clients are disconnected.
+                command:
+                  - /bin/sh
+                  - -c
+                  - exec /opt/palisade/bin/palisade member transfer --from "$PALISADE_NODE_ID" --timeout 20s
+          resources:
+            requests: {cpu: 500m, memory: 768Mi}
+            limits: {memory: 768Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tls, mountPath: /tls, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: data
+          persistentVolumeClaim: {claimName: data-palisade-2}
+        # The whole secret, without items or subPath, so that a new ca.crl reaches the running pod.
+        - name: tls
+          secret: {secretName: palisade-node-3, defaultMode: 0440}
+        - name: tmp
+          emptyDir: {}

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.kv.server.ConfigKey;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -28,27 +31,25 @@ class DeployTest {
   private static final Path DEPLOY = Repository.root().resolve("docs/deploy");
   private static final Pattern VARIABLE = Pattern.compile("PALISADE_[A-Z_]+");
 
-  /** The parts of the document, each as its type; they refuse values of the wrong kind. */
-  private static <T> T part(Class<T> type) throws IOException {
+  /** The parts of this type in the manifest; the types refuse values of the wrong kind. */
+  private static <T> List<T> parts(Class<T> type) throws IOException {
     YAMLMapper yaml = new YAMLMapper();
-    List<JsonNode> parts =
-        yaml.readerFor(JsonNode.class)
-            .<JsonNode>readValues(Files.readString(DEPLOY.resolve("kubernetes.yaml")))
-            .readAll();
-    JsonNode wanted =
-        parts.stream()
-            .filter(part -> part.get("kind").asString().equals(type.getSimpleName()))
-            .findFirst()
-            .orElseThrow();
-    return yaml.treeToValue(wanted, type);
+    return yaml
+        .readerFor(JsonNode.class)
+        .<JsonNode>readValues(Files.readString(DEPLOY.resolve("kubernetes.yaml")))
+        .readAll()
+        .stream()
+        .filter(part -> part.get("kind").asString().equals(type.getSimpleName()))
+        .map(part -> yaml.treeToValue(part, type))
+        .toList();
   }
 
   @Test
   void kubernetesKnowsEveryField() throws IOException {
-    StatefulSet nodes = part(StatefulSet.class);
-    PodSpec pod = nodes.getSpec().getTemplate().getSpec();
+    ReplicaSet node = parts(ReplicaSet.class).getFirst();
+    PodSpec pod = node.getSpec().getTemplate().getSpec();
     Container container = pod.getContainers().getFirst();
-    assertThat(nodes.getSpec().getAdditionalProperties()).isEmpty();
+    assertThat(node.getSpec().getAdditionalProperties()).isEmpty();
     assertThat(pod.getAdditionalProperties()).isEmpty();
     assertThat(pod.getSecurityContext().getAdditionalProperties()).isEmpty();
     assertThat(container.getAdditionalProperties()).isEmpty();
@@ -63,10 +64,44 @@ class DeployTest {
             .map(EnvVar::getValue)
             .findFirst()
             .orElseThrow();
-    assertThat(members.split(";", -1)).hasSize(nodes.getSpec().getReplicas());
-    assertThat(part(Service.class).getSpec().getClusterIP()).isEqualTo("None");
-    assertThat(part(PodDisruptionBudget.class).getSpec().getMaxUnavailable().getIntVal())
-        .isEqualTo(1);
+    assertThat(members.split(";", -1)).hasSameSizeAs(parts(ReplicaSet.class));
+    assertThat(members.split("[;,]", -1))
+        .allMatch(address -> address.contains(".palisade.$(NAMESPACE).svc:"));
+    assertThat(parts(Service.class).getFirst().getSpec().getClusterIP()).isEqualTo("None");
+    assertThat(parts(PodDisruptionBudget.class).getFirst().getSpec().getMinAvailable().getIntVal())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void aPodFollowsItsOwnSecretAndRefusesAnEmptyVolume() throws IOException {
+    PodSpec pod = parts(ReplicaSet.class).getFirst().getSpec().getTemplate().getSpec();
+    assertThat(pod.getVolumes().stream().map(Volume::getSecret).filter(Objects::nonNull))
+        .singleElement()
+        .matches(secret -> secret.getSecretName().equals("palisade-node-1"))
+        .matches(secret -> secret.getItems().isEmpty());
+    assertThat(pod.getContainers().getFirst().getVolumeMounts())
+        .allMatch(mount -> mount.getSubPath() == null && mount.getSubPathExpr() == null);
+    assertThat(parts(ConfigMap.class))
+        .singleElement()
+        .matches(settings -> "true".equals(settings.getData().get("PALISADE_EXPECT_LOG")));
+  }
+
+  @Test
+  void thePodsDifferOnlyInTheirNumbers() throws IOException {
+    List<String> nodes =
+        Arrays.stream(Files.readString(DEPLOY.resolve("kubernetes.yaml")).split("---\n", -1))
+            .filter(part -> part.contains("kind: ReplicaSet"))
+            .toList();
+    assertThat(nodes).hasSize(3);
+    for (int i = 1; i < nodes.size(); i++) {
+      assertThat(nodes.get(i))
+          .isEqualTo(
+              nodes
+                  .getFirst()
+                  .replaceAll("(?<![=,])palisade-0", "palisade-" + i)
+                  .replace("node-1", "node-" + (i + 1))
+                  .replace("NODE_ID, value: \"1", "NODE_ID, value: \"" + (i + 1)));
+    }
   }
 
   @Test
@@ -78,6 +113,7 @@ class DeployTest {
     for (String file : List.of("kubernetes.yaml", "compose.yaml")) {
       assertThat(VARIABLE.matcher(Files.readString(DEPLOY.resolve(file))).results())
           .extracting(MatchResult::group)
+          .filteredOn(name -> !name.equals("PALISADE_ENDPOINTS")) // Of commands, not of the server.
           .isNotEmpty()
           .allSatisfy(name -> assertThat(known).as(file).contains(name));
     }

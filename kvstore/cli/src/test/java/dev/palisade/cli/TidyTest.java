@@ -32,7 +32,6 @@ class TidyTest {
           "ConsumerRecord",
           "DynamicPropertyRegistry",
           "DynamicPropertySource",
-          "OnDelete",
           "ExecutorService",
           "IllegalStateException",
           "LockRegistry",
