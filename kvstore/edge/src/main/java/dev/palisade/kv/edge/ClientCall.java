@@ -18,6 +18,7 @@ public final class ClientCall implements Reply {
   private final AnswerDelivery answering;
   private long heldBytes;
   private boolean isOver;
+  private volatile boolean isTraffic = true;
 
   ClientCall(
       Connection connection,
@@ -36,6 +37,15 @@ public final class ClientCall implements Reply {
   public void run(Operation operation) {
     operations.submit(List.of(operation), this);
     answering.turns().run();
+  }
+
+  /**
+   * Like {@link #run}, for a call with which the cluster looks at itself. It takes the same path,
+   * but is not counted, traced or remembered as slow.
+   */
+  public void runUncounted(Operation operation) {
+    isTraffic = false;
+    run(operation);
   }
 
   /** The caller has received the result or has disconnected. */
@@ -58,6 +68,11 @@ public final class ClientCall implements Reply {
   @Override
   public Proof proof() {
     return proof;
+  }
+
+  @Override
+  public boolean isTraffic() {
+    return isTraffic;
   }
 
   @Override

@@ -52,6 +52,7 @@ public final class Edge {
             new AnswerMemory(settings.maxAnswerBytes(), ports.connections()),
             new SessionExpiry(),
             new OperationCounts(),
+            new OperationCounts(),
             new LeaseClock(),
             new LongPolls(settings.waiting()),
             new NotableCalls(),

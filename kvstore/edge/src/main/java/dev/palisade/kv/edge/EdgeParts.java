@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * The objects that all operations of a node share.
  *
  * @param state the current state machine, which a snapshot may replace
+ * @param unshownCounts take the operations that are no traffic; nobody reads them
  */
 record EdgeParts(
     Replica<Outcome> replica,
@@ -27,6 +28,7 @@ record EdgeParts(
     AnswerMemory answers,
     SessionExpiry sessions,
     OperationCounts counts,
+    OperationCounts unshownCounts,
     LeaseClock leases,
     LongPolls held,
     NotableCalls notable,
@@ -46,6 +48,11 @@ record EdgeParts(
   /** The room for operations of this class. */
   Admission admission(WorkClass kind) {
     return kind == WorkClass.RENEW ? renewals : admission;
+  }
+
+  /** Where the operations of this caller are counted. */
+  OperationCounts countsOf(Reply reply) {
+    return reply.isTraffic() ? counts : unshownCounts;
   }
 
   /** The leases and locks of the current state. */

@@ -66,7 +66,7 @@ abstract class InFlight {
     if (parts.ports().audit().wants(AuditedAction.Kind.REFUSAL)) {
       audited = AuditedOperation.of(operation);
     }
-    String span = parts.ports().calls().begin(operation.getTraceParent());
+    String span = reply.isTraffic() ? parts.ports().calls().begin(operation.getTraceParent()) : "";
     times = new CallTimes(operation, span, arrivedAtNanos);
   }
 
@@ -93,7 +93,7 @@ abstract class InFlight {
     isInPipeline = true;
     parts.inFlight().add(this);
     times.begun(begunNanos);
-    parts.counts().admitted(begunNanos - times.arrivedNanos);
+    counts().admitted(begunNanos - times.arrivedNanos);
     start(proposals);
   }
 
@@ -114,6 +114,11 @@ abstract class InFlight {
   /** Where the times of its stages are recorded. */
   final CallTimes times() {
     return times;
+  }
+
+  /** Where it is counted. */
+  final OperationCounts counts() {
+    return parts.countsOf(reply);
   }
 
   /** How long ago it arrived. */
@@ -243,9 +248,10 @@ abstract class InFlight {
   private void tellObservers(Result.Builder result) {
     long now = parts.nowNanos();
     long took = now - times.arrivedNanos;
-    parts.counts().ended(times.kind, result, took);
-    times.answered(parts.counts(), now);
-    boolean isNotable = parts.notable().isNotable(times.kind, result, now, took);
+    counts().ended(times.kind, result, took);
+    times.answered(counts(), now);
+    boolean isNotable =
+        reply.isTraffic() && parts.notable().isNotable(times.kind, result, now, took);
     boolean isObserved = isNotable || !times.span.isEmpty();
     if (!isObserved && !times.isExplained) {
       return;

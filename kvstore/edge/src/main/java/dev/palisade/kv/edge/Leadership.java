@@ -7,6 +7,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleChanged;
 import dev.palisade.raft.core.Effect.RoleName;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The leader as this node knows it, and the error for clients that asked the wrong node. */
@@ -62,6 +63,12 @@ public final class Leadership {
   /** Whether this node leads. */
   public boolean isHere() {
     return view.role() == RoleName.LEADER;
+  }
+
+  /** When this node began to lead its term, in monotonic nanoseconds; empty if it does not lead. */
+  public OptionalLong leadsSinceNanos() {
+    View now = view;
+    return now.role() == RoleName.LEADER ? OptionalLong.of(now.sinceNanos()) : OptionalLong.empty();
   }
 
   /** The term in which this node leads; 0 if it does not. */

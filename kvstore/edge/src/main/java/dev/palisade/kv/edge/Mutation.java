@@ -113,7 +113,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     payload = TAKEN; // One copy in memory is enough.
     times().proposed(stages);
     ledIn(term);
-    parts().counts().proposed(stages.proposedNanos() - arrivedNanos());
+    counts().proposed(stages.proposedNanos() - arrivedNanos());
   }
 
   @Override

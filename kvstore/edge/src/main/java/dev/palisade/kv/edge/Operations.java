@@ -38,7 +38,7 @@ final class Operations {
     long now = parts.nowNanos();
     Batch batch = new Batch(now, reply, new ArrayList<>(operations.size()));
     for (Operation operation : operations) {
-      parts.counts().arrived(operation.getRequestCase());
+      parts.countsOf(reply).arrived(operation.getRequestCase());
       try {
         take(EarlyRequests.translate(operation), batch);
       } catch (IllegalArgumentException e) {
@@ -257,7 +257,7 @@ final class Operations {
   }
 
   private void refuse(Operation operation, Error error, Reply reply) {
-    parts.counts().refused(operation.getRequestCase(), error.getCode());
+    parts.countsOf(reply).refused(operation.getRequestCase(), error.getCode());
     Result.Builder result = Result.newBuilder().setId(operation.getId()).setError(error);
     if (parts.ports().audit().wants(AuditedAction.Kind.REFUSAL)) {
       AuditedOperation.of(operation).ended(result, reply, parts);

@@ -56,7 +56,7 @@ abstract class Reading extends InFlight implements PendingRead {
   @Override
   public void confirmed(long term) {
     ledIn(term);
-    parts().counts().confirmed(ageNanos());
+    counts().confirmed(ageNanos());
     times().confirmed(parts().nowNanos());
   }
 

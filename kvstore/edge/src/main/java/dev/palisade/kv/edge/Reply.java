@@ -19,6 +19,11 @@ interface Reply {
   /** What the caller has shown to prove who it is. */
   Proof proof();
 
+  /** Whether observers count its operations; not those with which the cluster looks at itself. */
+  default boolean isTraffic() {
+    return true;
+  }
+
   /** Whether the caller has gone: nobody gets further results. */
   boolean isOver();
 

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.gson.JsonObject;
+import dev.palisade.kv.admin.RecentFigures;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.FollowRequest;
 import dev.palisade.proto.kv.FollowResponse;
@@ -32,8 +33,10 @@ final class ClusterFeed {
 
   /** A member, as it was last seen. */
   private static final class Seen {
+    private final RecentFigures figures = new RecentFigures();
     private boolean isAsked;
     private boolean isFollowed;
+    private boolean isDenied;
     private int misses;
     private long lastEvent;
   }
@@ -57,8 +60,21 @@ final class ClusterFeed {
   /** Somebody looks at the console: starts to ask, unless it does already. */
   synchronized void wake() {
     if (asking == null) {
+      feed.resume();
+      members.values().forEach(seen -> seen.isDenied = false);
       asking = Thread.ofVirtual().name("console").start(this::run);
     }
+  }
+
+  /** A page has opened, and needs the last minutes for its charts. */
+  synchronized void repeatEarlierFigures() {
+    members.forEach(this::sendEarlierFigures);
+  }
+
+  private void sendEarlierFigures(String endpoint, Seen seen) {
+    FollowResponse all =
+        FollowResponse.newBuilder().addAllEarlierFigures(seen.figures.all()).build();
+    feed.state("earlier", endpoint, withMessage(about(endpoint), "news", Wire.json(all)));
   }
 
   synchronized void stop() {
@@ -97,7 +113,7 @@ final class ClusterFeed {
             seen.isAsked = true;
             ask(endpoint, seen);
           }
-          if (!seen.isFollowed) {
+          if (!seen.isFollowed && !seen.isDenied) {
             seen.isFollowed = true;
             follow(endpoint, seen);
           }
@@ -169,7 +185,7 @@ final class ClusterFeed {
   private void follow(String endpoint, Seen seen) {
     DiagnosticsGrpc.newStub(channels.to(endpoint))
         .follow(
-            FollowRequest.newBuilder().setAfter(seen.lastEvent).build(),
+            FollowRequest.newBuilder().setAfter(seen.lastEvent).setWithEarlierFigures(true).build(),
             new StreamObserver<>() {
               @Override
               public void onNext(FollowResponse news) {
@@ -181,9 +197,11 @@ final class ClusterFeed {
                 // Who may not see events may not see them when asking again either.
                 if (Wire.isDenied(error)) {
                   feed.state("denied", "events", Wire.denied("events", error));
-                } else {
-                  ended();
+                  synchronized (ClusterFeed.this) {
+                    seen.isDenied = true;
+                  }
                 }
+                ended();
               }
 
               @Override
@@ -206,10 +224,16 @@ final class ClusterFeed {
       of.addProperty("endpoint", endpoint);
       feed.event("happened", withMessage(of, "event", Wire.json(event)));
     }
+    if (news.getEarlierFiguresCount() > 0) {
+      news.getEarlierFiguresList().forEach(seen.figures::add);
+      sendEarlierFigures(endpoint, seen);
+    }
     if (news.hasFigures()) {
-      JsonObject of = new JsonObject();
-      of.addProperty("endpoint", endpoint);
-      feed.state("figures", endpoint, withMessage(of, "figures", Wire.json(news.getFigures())));
+      seen.figures.add(news.getFigures());
+      feed.state(
+          "figures",
+          endpoint,
+          withMessage(about(endpoint), "figures", Wire.json(news.getFigures())));
     }
   }
 

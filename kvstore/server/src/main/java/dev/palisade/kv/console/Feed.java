@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +58,10 @@ final class Feed {
       }
     }
 
+    void forgetAll() {
+      List.copyOf(byName.keySet()).forEach(this::forget);
+    }
+
     private void forget(K name) {
       Message old = byName.remove(name);
       if (old != null) {
@@ -75,6 +80,12 @@ final class Feed {
   synchronized void event(String type, String json) {
     events.put(last + 1, new Message(++last, type, json));
     notifyAll();
+  }
+
+  /** A browser is about to read after a time without any: the states of back then are not true. */
+  synchronized void resume() {
+    states.forgetAll();
+    lastReadNanos = System.nanoTime();
   }
 
   /** Whether a browser reads now, or did so a moment ago. */

@@ -36,6 +36,8 @@ final class Queries {
     KvGrpc.KvBlockingStub leader =
         KvGrpc.newBlockingStub(channels.toLeader())
             .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    // What both ends of a range begin with: two long keys would not fit into a request.
+    ByteString common = bytes(given, "common");
     return switch (what) {
       case "get" ->
           leader.get(
@@ -47,8 +49,9 @@ final class Queries {
       case "range" ->
           leader.range(
               RangeRequest.newBuilder()
-                  .setKey(bytes(given, "from"))
-                  .setRangeEnd(bytes(given, "to"))
+                  .setKey(common.concat(bytes(given, "from")))
+                  .setRangeEnd(common.concat(bytes(given, "to")))
+                  .setDescending(given.containsKey("descending"))
                   .setLimit(MOST_KEYS)
                   .setAtRevision(number(given, "revision"))
                   .setAtHlc(number(given, "millis") << 16)

@@ -32,6 +32,9 @@ final class View implements AutoCloseable {
   /** See {@link Feed#write}. */
   void write(OutputStream to, long after, long nanos) throws IOException, InterruptedException {
     cluster.wake();
+    if (after == 0) {
+      cluster.repeatEarlierFigures();
+    }
     feed.write(to, after, nanos);
   }
 

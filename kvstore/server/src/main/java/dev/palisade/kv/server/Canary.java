@@ -140,7 +140,8 @@ final class Canary {
         edge.call(new ClientConnection(null, System.nanoTime()), Proof.WITHIN, answer::complete);
     try {
       Operation built = operation.setTimeoutMillis(TIMEOUT_MILLIS).build();
-      clients.run(() -> call.run(built)); // Only this thread may use the queues of the edge.
+      // Only this thread may use the queues of the edge.
+      clients.run(() -> call.runUncounted(built));
       return answer.get(TIMEOUT_MILLIS + 500, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

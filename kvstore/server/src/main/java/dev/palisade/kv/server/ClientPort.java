@@ -157,6 +157,6 @@ final class ClientPort {
     ServerServiceDefinition bytes =
         ServerInterceptors.useInputStreamMessages(service.bindService());
     return ServerInterceptors.intercept(
-        bytes, new OnceHeader(), new ClusterHeader(), access, guard);
+        bytes, new OnceHeader(), new ClusterHeader(), new ConsoleHeader(), access, guard);
   }
 }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.admin.RecentFigures;
 import dev.palisade.kv.flight.FlightRecording;
 
 /**
@@ -8,7 +9,8 @@ import dev.palisade.kv.flight.FlightRecording;
  * @param keys to the console
  * @param report what this node adds to a debug bundle
  */
-record Diagnostics(RecentEvents events, ConsoleKeys keys, DebugReport report) {
+record Diagnostics(
+    RecentEvents events, RecentFigures figures, ConsoleKeys keys, DebugReport report) {
   /** Creates them for a node with these settings; they are still empty. */
   static Diagnostics of(ServerConfig config) {
     FlightRecording flight =
@@ -16,6 +18,7 @@ record Diagnostics(RecentEvents events, ConsoleKeys keys, DebugReport report) {
     RecentEvents events = new RecentEvents(flight::add);
     return new Diagnostics(
         events,
+        new RecentFigures(),
         new ConsoleKeys(config.security().tls().isPresent()),
         new DebugReport(config.shown(), events, flight));
   }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.admin.RecentFigures;
 import dev.palisade.kv.edge.WireErrors;
 import dev.palisade.proto.kv.CollectRequest;
 import dev.palisade.proto.kv.CollectResponse;
@@ -27,6 +28,7 @@ final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
 
   private final RecentEvents events;
   private final ServerFigures figures;
+  private final RecentFigures earlier;
   private final ConsoleKeys keys;
   private final ScheduledExecutorService timer;
   private final ClientLoop clients;
@@ -42,6 +44,7 @@ final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
       ScheduledExecutorService timer,
       ClientLoop clients) {
     this.events = memory.events();
+    this.earlier = memory.figures();
     this.keys = memory.keys();
     this.figures = figures;
     this.timer = timer;
@@ -65,7 +68,7 @@ final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
                       .formatted(followers.taken(), MOST_FOLLOWERS))));
       return;
     }
-    new Follower((ServerCallStreamObserver<FollowResponse>) caller, request.getAfter())
+    new Follower((ServerCallStreamObserver<FollowResponse>) caller, request)
         .start(() -> followers.giveBack(network, 1));
   }
 
@@ -83,11 +86,13 @@ final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
   private final class Follower {
     private final ServerCallStreamObserver<FollowResponse> caller;
     private long sent;
+    private boolean lacksEarlier;
     private long figuresNanos = System.nanoTime() - FIGURES_NANOS;
 
-    Follower(ServerCallStreamObserver<FollowResponse> caller, long after) {
+    Follower(ServerCallStreamObserver<FollowResponse> caller, FollowRequest request) {
       this.caller = caller;
-      this.sent = after;
+      this.sent = request.getAfter();
+      this.lacksEarlier = request.getWithEarlierFigures();
     }
 
     void start(Runnable ended) {
@@ -115,6 +120,10 @@ final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
       long now = System.nanoTime();
       if (now - figuresNanos >= FIGURES_NANOS) {
         figuresNanos = now;
+        if (lacksEarlier) {
+          lacksEarlier = false;
+          response.addAllEarlierFigures(earlier.all());
+        }
         response.setFigures(
             WireFigures.of(figures.readings()).toBuilder()
                 .addAllOpenWatches(figures.openWatches(MOST_WATCHES)));

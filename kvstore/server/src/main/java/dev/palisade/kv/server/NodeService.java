@@ -364,6 +364,9 @@ final class NodeService extends NodeGrpc.NodeImplBase {
                                 .setDetail(check.detail())
                                 .build())
                     .toList());
+    leadership
+        .leadsSinceNanos()
+        .ifPresent(since -> response.setLeadingMillis((System.nanoTime() - since) / 1_000_000));
     StateComparison compared = replica.lastComparison();
     if (compared != null && status.role() == RoleName.LEADER) {
       response.setCompared(wire(compared));

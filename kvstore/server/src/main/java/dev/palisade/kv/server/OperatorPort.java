@@ -98,7 +98,8 @@ final class OperatorPort implements AutoCloseable {
   private ManagedChannel connect(String endpoint) {
     InetSocketAddress address = MemberEndpoints.endpoint(endpoint);
     NettyChannelBuilder channel =
-        NettyChannelBuilder.forAddress(address.getHostString(), address.getPort());
+        NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
+            .intercept(ConsoleHeader.attached());
     return tls == null
         ? channel.negotiationType(NegotiationType.PLAINTEXT).build()
         : channel.sslContext(tls.toServers()).build();

@@ -210,7 +210,7 @@ public final class PalisadeServer implements AutoCloseable {
     Exposure.check(config);
     PalisadeServer started = new PalisadeServer(config, state, halt, diagnostics);
     try {
-      started.serve();
+      started.serve(diagnostics);
     } catch (IOException e) {
       started.close();
       throw e;
@@ -366,7 +366,7 @@ public final class PalisadeServer implements AutoCloseable {
     }
   }
 
-  private void serve() throws IOException {
+  private void serve(Diagnostics diagnostics) throws IOException {
     if (tls != null) {
       tls.watch();
       CertificateWatch certificate = new CertificateWatch(tls, figures);
@@ -377,6 +377,7 @@ public final class PalisadeServer implements AutoCloseable {
     timer.start(edge, connections, leadership, port);
     evictions.start();
     timer.every(HEALTH_MILLIS, () -> port.says(figures.readings()));
+    timer.every(HEALTH_MILLIS, () -> diagnostics.figures().add(WireFigures.of(figures.readings())));
     timer.every(SUSPICION_MILLIS, () -> leadership.suspected(node.monitor().health().mayLag()));
     if (config.failures().canarySeconds() > 0) {
       canaryTimer.every(

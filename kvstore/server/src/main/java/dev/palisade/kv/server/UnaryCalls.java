@@ -36,7 +36,12 @@ final class UnaryCalls {
     caller.setOnCloseHandler(call::over);
     OnceHeader.copyTo(operation);
     ClusterHeader.copyTo(operation);
-    call.run(operation.setTimeoutMillis(remainingMillis()).build());
+    Operation complete = operation.setTimeoutMillis(remainingMillis()).build();
+    if (ConsoleHeader.marks(complete)) {
+      call.runUncounted(complete);
+    } else {
+      call.run(complete);
+    }
   }
 
   private static <T> void answer(

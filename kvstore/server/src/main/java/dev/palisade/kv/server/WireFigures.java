@@ -41,7 +41,7 @@ final class WireFigures {
       operations += counts.arrivedOf(kind);
       overloaded += counts.failedOf(kind, ErrorCode.OVERLOADED);
       for (ErrorCode error : OperationCounts.ERRORS) {
-        failures += counts.failedOf(kind, error);
+        failures += error == ErrorCode.NOT_LEADER ? 0 : counts.failedOf(kind, error);
       }
     }
     return figures

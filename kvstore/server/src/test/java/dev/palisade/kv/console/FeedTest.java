@@ -43,6 +43,17 @@ class FeedTest {
   }
 
   @Test
+  void aBrowserThatComesAfterAPauseGetsTheEventsButNoOldState() throws Exception {
+    Feed feed = new Feed();
+    feed.state("status", "n1", "down");
+    feed.event("happened", "elected");
+    feed.resume();
+    ByteArrayOutputStream browser = new ByteArrayOutputStream();
+    feed.write(browser, 0, 0);
+    assertThat(browser.toString(StandardCharsets.UTF_8)).contains("elected").doesNotContain("down");
+  }
+
+  @Test
   void aBrowserThatReturnsGetsOnlyWhatIsNew() throws IOException, InterruptedException {
     Feed feed = new Feed();
     feed.event("happened", "1");

@@ -1,0 +1,96 @@
+package dev.palisade.kv.server;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.palisade.proto.kv.DiagnosticsGrpc;
+import dev.palisade.proto.kv.FollowRequest;
+import dev.palisade.proto.kv.FollowResponse;
+import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.NodeFigures;
+import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.StatusRequest;
+import dev.palisade.raft.NodeId;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The figures that metrics, the console and {@code palisade top} are made of. */
+@Tag("slow")
+class TrafficFiguresTest {
+  private static final GetRequest GET = GetRequest.newBuilder().setKey(copyFromUtf8("k")).build();
+  private static final PutRequest PUT = PutRequest.newBuilder().setKey(copyFromUtf8("k")).build();
+
+  @TempDir private Path folder = Path.of("");
+
+  @Test
+  void canariesAndTheReadsOfTheConsoleAreNoTraffic() throws Exception {
+    try (ServerCluster cluster = ServerCluster.of(folder)) {
+      NodeId leader = cluster.leader();
+      KvGrpc.KvBlockingStub console = cluster.kv(leader).withInterceptors(ConsoleHeader.attached());
+      console.get(GET);
+      for (NodeId node : cluster.running()) {
+        await("a canary").until(() -> cluster.server(node).canary().check().passed());
+        NodeFigures idle = figures(cluster, node);
+        assertThat(idle.getOperations()).isZero();
+        assertThat(idle.getFailures()).isZero();
+        assertThat(idle.getWrites().getCountsList()).isEmpty();
+        assertThat(idle.getReads().getCountsList()).isEmpty();
+        assertThat(follow(cluster, node).getEventsList()).noneMatch(event -> event.hasCall());
+      }
+
+      cluster.kv(leader).get(GET);
+      console.put(PUT); // The mark hides no write.
+      assertThat(figures(cluster, leader).getGets()).isOne();
+      assertThat(figures(cluster, leader).getPuts()).isOne();
+
+      NodeId follower = cluster.follower();
+      assertThatThrownBy(() -> cluster.kv(follower).put(PUT))
+          .isInstanceOf(StatusRuntimeException.class);
+      assertThat(figures(cluster, follower).getFailures()).as("sent on to the leader").isZero();
+    }
+  }
+
+  @Test
+  void aNodeKnowsWhatHappenedBeforeAnybodyLooked() throws Exception {
+    try (ServerCluster cluster = ServerCluster.of(folder)) {
+      NodeId leader = cluster.leader();
+      cluster.kv(leader).put(PUT);
+      long written = System.nanoTime();
+      await("a reading with the put")
+          .atMost(Duration.ofSeconds(30))
+          .pollInterval(Duration.ofMillis(500))
+          .until(
+              () ->
+                  follow(cluster, leader).getEarlierFiguresList().stream()
+                      .anyMatch(reading -> reading.getPuts() == 1));
+
+      long sinceWrite = Duration.ofNanos(System.nanoTime() - written).toMillis();
+      StatusRequest status = StatusRequest.getDefaultInstance();
+      assertThat(cluster.node(leader).status(status).getLeadingMillis())
+          .isGreaterThanOrEqualTo(sinceWrite);
+      assertThat(cluster.node(cluster.follower()).status(status).hasLeadingMillis()).isFalse();
+    }
+  }
+
+  private static NodeFigures figures(ServerCluster cluster, NodeId node) {
+    return WireFigures.of(cluster.server(node).figures().readings());
+  }
+
+  private static FollowResponse follow(ServerCluster cluster, NodeId node) throws Exception {
+    try (Context.CancellableContext call = Context.current().withCancellation()) {
+      return call.call(
+          () ->
+              DiagnosticsGrpc.newBlockingStub(cluster.channel(node))
+                  .follow(FollowRequest.newBuilder().setWithEarlierFigures(true).build())
+                  .next());
+    }
+  }
+}
