@@ -145,7 +145,7 @@ class ConsoleIT {
     browser.evaluate("location.hash = 'keys'");
     browser.await("[aria-label=Keys]", "spring");
     browser.evaluate(
-        "[...document.querySelectorAll('td button')].find(it => it.innerText == 'season').click()");
+        "[...document.querySelectorAll('td a')].find(it => it.innerText == 'season').click()");
     browser.await("#history", "winter");
     browser.type("#keys-as-of", Long.toString(before));
     browser.await("[aria-label=Keys]", "winter");

@@ -1,6 +1,7 @@
 // The frame of the page. Everything is drawn again when something changes, a few times a second.
 
 import { h, render } from "./lib/preact.js";
+import { page as givenPage } from "./address.js";
 import { connect, disconnect, isLost } from "./feed.js";
 import { health } from "./health.js";
 import { Events } from "./events.js";
@@ -26,7 +27,7 @@ let theme = localStorage.getItem("theme") ?? "auto";
 let drawnAt = 0;
 let waits = false;
 
-const current = () => PAGES.find(([id]) => `#${id}` === location.hash) ?? PAGES[0];
+const current = () => PAGES.find(([id]) => id === givenPage()) ?? PAGES[0];
 
 function App() {
   const [id, title, Page] = current();
@@ -106,9 +107,9 @@ function draw() {
   render(h(App), document.getElementById("app"));
 }
 
-addEventListener("hashchange", () => {
+addEventListener("hashchange", ({ oldURL }) => {
   draw();
-  scrollTo(0, 0);
+  if (new URL(oldURL).hash.slice(1).split("?")[0] !== givenPage()) scrollTo(0, 0);
 });
 addEventListener("keydown", (event) => {
   const isTyping = /^(INPUT|SELECT|TEXTAREA)$/.test(document.activeElement?.tagName);
@@ -117,7 +118,6 @@ addEventListener("keydown", (event) => {
     location.hash = page[0];
   }
 });
-addEventListener("palisade", changed);
 applyTheme();
 draw();
 renew(reconnect);

@@ -3,7 +3,8 @@
 import uPlot from "./lib/uplot.js";
 import { Component, createRef } from "./lib/preact.js";
 import { clock, duration, rate } from "./format.js";
-import { now, quantile, recentTimes, store, total } from "./state.js";
+import { quantile, total } from "./load.js";
+import { lastSecond, perSecond, recentTimes, seconds as knownSeconds, store } from "./state.js";
 import { Panel, h } from "./view.js";
 
 const SPAN_SECONDS = 120;
@@ -73,8 +74,8 @@ class Chart extends Component {
 
 /** The seconds that are over, without gaps. */
 function seconds() {
-  const last = Math.floor(now() / 1000) - 2;
-  const known = new Map(store.seconds.map((each) => [each.second, each]));
+  const last = lastSecond();
+  const known = new Map(knownSeconds().map((each) => [each.second, each]));
   return Array.from({ length: SPAN_SECONDS }, (_, i) => last - SPAN_SECONDS + 1 + i)
     .map((second) => ({ second, of: known.get(second) }));
 }
@@ -82,21 +83,23 @@ function seconds() {
 const series = (name) => seconds().map(({ of }) => (of ? of[name] : null));
 
 export function Throughput() {
-  const last = store.seconds.at(-2);
+  const [writes, reads, failures] = ["writes", "reads", "failures"].map(perSecond);
   return h(Panel, {
     title: "Operations",
-    aside: last && h("span", { class: "small muted" },
-      `${rate(last.writes)} writes, ${rate(last.reads)} reads, ${rate(last.failures)} failed each second`),
+    aside: h("span", { class: "small muted" }, writes === null
+      ? "not known"
+      : `${rate(writes)} writes, ${rate(reads)} reads, ${rate(failures)} failed each second`),
   },
   h(Chart, {
-    label: "Operations per second in the last two minutes; the line above says the newest figures",
+    label: `Operations per second in the last two minutes, with at most ${rate(Math.max(0, ...series("writes")))} `
+      + "writes; the line above says the newest figures",
     colours: ["--node-1", "--node-2", "--bad"],
     scales: { y: { range: (_, least, most) => [0, Math.max(10, most * 1.1)] } },
     axis: { values: (_, splits) => splits.map(rate) },
     data: () => [seconds().map((each) => each.second), series("writes"), series("reads"),
       series("failures")],
-    options: ([writes, reads, failures]) => ({
-      series: [{}, ...[writes, reads, failures].map((stroke) =>
+    options: (strokes) => ({
+      series: [{}, ...strokes.map((stroke) =>
         ({ stroke, width: 1.5, points: { show: false } }))],
     }),
   }),
@@ -112,7 +115,7 @@ export function Latency() {
     title: "Duration of writes",
     aside: h("span", { class: "small muted" }, some
       ? `median ${duration(quantile(times, 0.5))}, slowest 1 % ${duration(quantile(times, 0.99))}`
-      : "no writes in the last seconds"),
+      : perSecond("writes") === null ? "not known" : "no writes in the last seconds"),
   },
   h(Chart, {
     label: "How long writes took in the last two minutes; the line above says the newest figures",
@@ -137,7 +140,7 @@ export function Latency() {
 function bounds() {
   let least = 1e-3;
   let most = 0.1;
-  for (const each of store.seconds) {
+  for (const each of knownSeconds()) {
     for (const bucket of each.times.keys()) {
       least = Math.min(least, 2 ** ((bucket - 1) / 4));
       most = Math.max(most, 2 ** (bucket / 4));

@@ -1,12 +1,11 @@
 // Slow calls with their stages, and what the nodes logged.
 
-import { clock, count, duration, text } from "./format.js";
+import { address, given } from "./address.js";
+import { clock, count, duration, text, when } from "./format.js";
 import { logLines, nodeAt, slowCalls } from "./state.js";
 import { Denied, Node, Panel, colour, h } from "./view.js";
 
 const LEVELS = ["All", "Warnings"];
-
-let level = 0;
 
 export const Events = () => h("div", { class: "pair" }, h(Slow), h(Log));
 
@@ -36,7 +35,7 @@ function Call({ each }) {
   const whole = Number(each.call.tookNanos) / 1e9;
   const longest = all.reduce((most, part) => (part.took > most.took ? part : most), all[0]);
   return h("li", null,
-    h("time", null, clock(each.at)),
+    h("time", null, when(each.at)),
     h("div", null,
       h("strong", null, duration(whole)), ` ${each.call.operation} `,
       h("code", null, text(each.call.subject)),
@@ -54,6 +53,7 @@ function Call({ each }) {
 }
 
 function Log() {
+  const level = given("only") === "warnings" ? 1 : 0;
   const all = logLines().filter((each) => level === 0 || each.log.level !== "INFO");
   return h(Panel, {
     title: "Logs of all nodes", id: "log",
@@ -64,7 +64,7 @@ function Log() {
   }, all.length === 0
     ? h(Denied, { what: "events" }, "Nothing yet.")
     : h("ol", { class: "news" }, all.slice(0, 60).map((each) => h("li", { key: each.key },
-      h("time", { title: clock(each.at, true) }, clock(each.at)),
+      h("time", { title: clock(each.at, true) }, when(each.at)),
       h("div", null, h(Node, { id: nodeAt(each.endpoint) }), " ",
         each.log.level !== "INFO" &&
           h("strong", { class: each.log.level === "ERROR" ? "bad" : "warn" }, each.log.level, " "),
@@ -73,6 +73,5 @@ function Log() {
 }
 
 function choose(i) {
-  level = i;
-  dispatchEvent(new Event("palisade"));
+  location.hash = address("events", { only: i > 0 ? "warnings" : "" });
 }

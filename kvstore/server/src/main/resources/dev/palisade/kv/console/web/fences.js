@@ -1,20 +1,23 @@
 // Fences and locks: who holds what, who waits, and what was refused.
 
-import { clock, count, duration, hlcMillis, text } from "./format.js";
+import { address, given } from "./address.js";
+import { bytes, count, duration, hlcMillis, text, when } from "./format.js";
 import { Refusals } from "./overview.js";
 import { now, store } from "./state.js";
 import { Denied, Empty, Panel, Table, colour, h } from "./view.js";
 
 const STEP = 30;
-
-let chosen = null;
+const MOST_ROWS = 50;
 
 export function Fences() {
   const all = [...(store.fences?.fences ?? [])]
     .sort((a, b) => Number(b.currentToken) - Number(a.currentToken));
-  const shown = all.find((each) => each.fence === chosen) ?? all[0];
+  const chosen = given("name");
+  const shown = chosen ? all.find((each) => each.fence === chosen) : all[0];
   return h("div", { class: "columns" },
-    h("div", { class: "stack" }, h(List, { all, shown }), shown && h(Staircase, { fence: shown }),
+    h("div", { class: "stack" }, h(List, { all, shown }),
+      chosen && !shown && store.fences && h(Empty, null, `No fence in this list is named ${chosen}.`),
+      shown && h(Staircase, { fence: shown }),
       h(Leases)),
     h("div", { class: "stack" }, h(Refusals, { most: 12 }), shown && h(Queue, { fence: shown }),
       h(Protections)));
@@ -26,29 +29,32 @@ function holderOf(fence) {
   return fence.holder || h("span", { class: "muted" }, "unnamed");
 }
 
+const isHeld = (fence) => fence.kind !== "EXTERNAL" && !fence.released && fence.currentToken !== "0";
+
+/** Says so if a table leaves rows out. */
+const part = (all, more) => (more || all.length > MOST_ROWS) && h("span", { class: "small muted" },
+  `${Math.min(MOST_ROWS, all.length)} of ${more ? "more than " : ""}${all.length}`);
+
 function List({ all, shown }) {
   return h(Panel, {
     title: "Fences and locks",
-    aside: store.fences?.more && h("span", { class: "small muted" }, `the first ${all.length}`),
+    aside: part(all, store.fences?.more),
   }, all.length === 0
     ? h(Denied, { what: "fences" }, "There are no fences yet. A fence gives each holder a higher token than the one",
       " before, and the store refuses writes with a lower one. Try ",
       h("code", null, "palisade lock NAME -- sleep 60"), ".")
     : h(Table, {
       label: "Fences and locks",
-      heads: [["Name"], ["Holder"], ["Token", "number"], ["Waiting", "number"], ["Since", "number wide"]],
-    }, all.slice(0, 50).map((fence) =>
+      heads: [["Name"], ["Holder"], ["Token", "number"], ["Waiting", "number"], ["Held for", "number wide"]],
+    }, all.slice(0, MOST_ROWS).map((fence) =>
       h("tr", { key: fence.fence, "aria-selected": String(fence === shown) },
-        h("td", null, h("button", { class: "link", onClick: () => choose(fence.fence) }, fence.fence)),
+        h("td", null, h("a", { class: "name", href: address("fences", { name: fence.fence }) }, fence.fence)),
         h("td", null, holderOf(fence)),
         h("td", { class: "number" }, count(fence.currentToken)),
-        h("td", { class: "number" }, count(store.places.get(fence.fence)?.waiting ?? 0)),
-        h("td", { class: "number wide" }, clock(hlcMillis(fence.sinceHlc)))))));
-}
-
-function choose(fence) {
-  chosen = fence;
-  dispatchEvent(new Event("palisade"));
+        h("td", { class: "number" }, store.places.has(fence.fence)
+          ? count(store.places.get(fence.fence).waiting) : "–"),
+        h("td", { class: "number wide" }, isHeld(fence)
+          ? duration(Math.max(1, (now() - hlcMillis(fence.sinceHlc)) / 1000)) : "–")))));
 }
 
 /** Each grant is a step up. A refused write shows at the step of its token, after a later one. */
@@ -68,7 +74,7 @@ function Staircase({ fence }) {
       "aria-label": `${steps.length} grants and ${refused.length} refused writes; the text below says the same`,
     },
     steps.map((step, i) => {
-      const end = steps[i + 1]?.at ?? to;
+      const end = step.until || (steps[i + 1]?.at ?? to);
       return h("g", { key: step.token },
         h("rect", {
           x: `${x(step.at)}%`, width: `${Math.max(0.3, x(end) - x(step.at))}%`, y: y(i), height: 4,
@@ -85,7 +91,7 @@ function Staircase({ fence }) {
         h("title", null, `token ${count(each.token)}, refused ${each.times} times`));
     })),
     h("p", { class: "small muted" },
-      `Token ${count(steps.at(-1).token)} was granted at ${clock(steps.at(-1).at)}. `,
+      `Token ${count(steps.at(-1).token)} was granted at ${when(steps.at(-1).at)}. `,
       refused.length > 0
         ? h("span", { class: "bad" }, `Refused writes (crosses): ${count(refused.reduce((sum, each) => sum + each.times, 0))}.`)
         : "No write was refused."));
@@ -94,7 +100,8 @@ function Staircase({ fence }) {
 function Queue({ fence }) {
   const places = store.places.get(fence.fence)?.places ?? [];
   return h(Panel, { title: `Queue of ${fence.fence}` }, places.length === 0
-    ? h(Empty, null, "Nobody waits.")
+    ? h(Empty, null, store.places.has(fence.fence) || !isHeld(fence)
+      ? "Nobody waits." : "The console reads only the queues of the newest locks.")
     : h(Table, { label: "Queue", heads: [["Place"], ["Who"], ["Lease", "number"]] },
       places.map((place) => h("tr", { key: place.ticket },
         h("td", null, place.token === "0" ? place.position : "holds"),
@@ -104,13 +111,13 @@ function Queue({ fence }) {
 
 function Leases() {
   const { leases = [], at, more } = store.leases ?? {};
-  return h(Panel, { title: "Leases", aside: more && h("span", { class: "small muted" }, "the first 200") },
+  return h(Panel, { title: "Leases", aside: part(leases, more) },
     leases.length === 0
       ? h(Denied, { what: "leases" }, "There are no leases. Keys and locks that are attached to a lease go with it.")
       : h(Table, {
         label: "Leases",
         heads: [["Lease"], ["Time left"], ["", "number"], ["Keys", "number"], ["Locks", "number"]],
-      }, leases.slice(0, 50).map((lease) => {
+      }, leases.slice(0, MOST_ROWS).map((lease) => {
         const left = Math.max(0, Number(lease.remainingMillis) - (now() - at));
         return h("tr", { key: lease.lease },
           h("td", null, lease.lease),
@@ -128,5 +135,7 @@ function Protections() {
     ? h(Empty, null, "None. Below a protected prefix, every write needs a token.")
     : h(Table, { label: "Protected prefixes", heads: [["Keys below"], ["Need a token of"]] },
       all.slice(0, 50).map((each) => h("tr", { key: each.prefix },
-        h("td", null, h("code", null, text(each.prefix))), h("td", null, each.fence)))));
+        h("td", null, h("a", { class: "mono", href: address("keys", { prefix: bytes(each.prefix) }) },
+          text(each.prefix))),
+        h("td", null, each.fence)))));
 }

@@ -1,11 +1,12 @@
 // Numbers, times and bytes as people read them. Numbers of 64 bits arrive as text.
 
 const WHOLE = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
-const decoder = new TextDecoder("utf-8", { fatal: true });
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export const count = (value) => WHOLE.format(Number(value));
 
 export function rate(perSecond) {
+  if (perSecond === null) return "–";
   return perSecond > 0 && perSecond < 10 ? perSecond.toFixed(1) : count(perSecond);
 }
 
@@ -28,6 +29,14 @@ export function clock(millis, withMillis = false) {
   return withMillis ? `${text}.${String(date.getMilliseconds()).padStart(3, "0")}` : text;
 }
 
+/** The time of day, with the date unless that is today. */
+export function when(millis) {
+  const date = new Date(Number(millis));
+  return date.toDateString() === new Date().toDateString()
+    ? clock(millis)
+    : `${date.toLocaleDateString("sv-SE")} ${clock(millis)}`;
+}
+
 /** The milliseconds in a hybrid logical timestamp. */
 export const hlcMillis = (hlc) => Math.floor(Number(hlc) / 65536);
 
@@ -35,9 +44,10 @@ export function bytes(base64) {
   return Uint8Array.from(atob(base64 || ""), (character) => character.charCodeAt(0));
 }
 
+export const text = (base64) => readable(bytes(base64));
+
 /** Bytes as text, if they are; otherwise in hexadecimal. */
-export function text(base64) {
-  const raw = bytes(base64);
+export function readable(raw) {
   try {
     const found = decoder.decode(raw);
     if (!/[\u0000-\u0008\u000b-\u001f\u007f]/.test(found)) return found;
@@ -65,6 +75,5 @@ export function range(key, end) {
 
 /** For a parameter of a request. */
 export function parameter(raw) {
-  const all = typeof raw === "string" ? new TextEncoder().encode(raw) : raw;
-  return btoa(String.fromCharCode(...all)).replaceAll("+", "-").replaceAll("/", "_");
+  return btoa(String.fromCharCode(...raw)).replaceAll("+", "-").replaceAll("/", "_");
 }

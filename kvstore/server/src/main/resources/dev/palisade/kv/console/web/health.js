@@ -1,7 +1,8 @@
 // One sentence that says whether all is well, and one that says what to do.
 
 import { duration } from "./format.js";
-import { failures, leader, nodes, now, quantile, leaderships, store, total } from "./state.js";
+import { quantile, total } from "./load.js";
+import { failures, leader, leaderships, nodes, now, perSecond, store } from "./state.js";
 
 const SLOW_DISK_SECONDS = 0.2;
 const RECENT_MILLIS = 60_000;
@@ -35,10 +36,9 @@ export function health(isLost) {
   const spare = voters.length - silent.filter((each) => voters.includes(each.id)).length -
     majority(voters.length);
   if (silent.length > 0) {
-    const since = duration((now() - Math.min(...silent.map((each) => each.silentSince))) / 1000);
     return warn(
       `${capital(names(silent))} ${silent.length > 1 ? "do" : "does"} not answer`,
-      `For ${since}. The cluster still works; ${spare > 0
+      `${howLong(silent)} The cluster still works; ${spare > 0
         ? `it can lose ${spare} more.` : "if one more node fails, it accepts no writes."} ` +
         (silent.every(isLate)
           ? "It accepts connections, so its process is frozen, or the network loses its answers. " +
@@ -63,7 +63,7 @@ export function health(isLost) {
       `A hundredth of its syncs takes ${duration(slow.seconds)} or longer. Check the disk, and what ` +
         "else uses it.");
   }
-  const leadership = leaderships().at(-1);
+  const leadership = leaderships().find((each) => each.term === Number(leads.status.term));
   return {
     level: "good",
     title: "All is well",
@@ -75,7 +75,11 @@ export function health(isLost) {
 
 const isLate = (node) => node.problem === "no answer in time";
 
-const perSecond = (name) => store.seconds.slice(-4, -1).reduce((sum, each) => sum + each[name], 0) / 3;
+/** For how long all of these nodes have not answered. */
+function howLong(silent) {
+  const { since, isExact } = silent.map((each) => each.silence).sort((a, b) => b.since - a.since)[0];
+  return `For ${isExact ? "" : "at least "}${duration(Math.max(1, (now() - since) / 1000))}.`;
+}
 
 const overloaded = () => perSecond("overloaded");
 
@@ -85,11 +89,12 @@ function failing() {
 }
 
 /** The nodes say "n2 has a slow disk: what they saw; what to do". */
-function observed({ kind, node, sentence }, all) {
+function observed({ kind, node, sentence, ageMillis }, all) {
   const [what, ...why] = sentence.replace(/\bn(\d+)\b/g, "node $1").split(": ");
   const answers = kind === "down" && all.some((each) => each.id === node && each.answers);
   return warn(capital(what), `${capital(why.join(": "))}. ` +
     (answers ? `Node ${node} answers clients: check the network between the nodes. ` : "") +
+    (kind === "down" ? "" : `The nodes have observed this for ${duration(Math.max(1, ageMillis / 1000))}. `) +
     "The cluster still works.");
 }
 
@@ -101,7 +106,7 @@ function withoutLeader(voters, silent) {
   const missing = silent.filter((each) => voters.includes(each.id) || !each.id);
   if (voters.length - missing.length < majority(voters.length)) {
     return bad("No leader: the cluster accepts no writes",
-      `${capital(names(missing))} ${missing.length > 1 ? "do" : "does"} not answer, and ` +
+      `${howLong(missing)} ${capital(names(missing))} ${missing.length > 1 ? "do" : "does"} not answer, and ` +
         `${majority(voters.length)} of ${voters.length} voters are needed. ` +
         (missing.every(isLate)
           ? "They accept connections, so they are overloaded or frozen, or the network loses their " +

@@ -1,142 +1,184 @@
-// Keys and their earlier versions, now or as of a moment.
+// Keys, a page at a time, now or as of a moment. The address says which.
 
 import { Component } from "./lib/preact.js";
-import { bytes, clock, count, hlcMillis, parameter, text } from "./format.js";
-import { login } from "./login.js";
+import { address, given, givenBytes } from "./address.js";
+import { bytes, count, hlcMillis, parameter, readable, text, when } from "./format.js";
+import { History } from "./history.js";
+import { after, moment, pageFrom, startBefore, startsWith } from "./queries.js";
+import { leader } from "./state.js";
 import { Empty, Panel, Table, h } from "./view.js";
 
 const REFRESH_MILLIS = 2000;
-const MOST_VERSIONS = 20;
 
-async function ask(what, parameters) {
-  const response = await fetch(`api/${what}?${new URLSearchParams(parameters)}`,
-    { headers: login() });
-  if (!response.ok) throw new Error(await response.text());
-  const answer = await response.json();
-  if (answer.error) throw new Error(answer.error);
-  return answer;
+/** There is no room for a second column, as in style.css. */
+const narrow = matchMedia("(max-width: 1000px)");
+
+/** What the address asks for; `from` is empty on the first page. */
+function wanted() {
+  const prefix = givenBytes("prefix");
+  const from = givenBytes("from");
+  return {
+    prefix, from: from.length > prefix.length && startsWith(from, prefix) ? from : "",
+    "as-of": given("as-of"), key: givenBytes("key"),
+  };
 }
 
-/** The first key that does not begin with this prefix; a zero byte for the end of all keys. */
-function afterPrefix(prefix) {
-  const raw = [...new TextEncoder().encode(prefix)];
-  while (raw.at(-1) === 255) raw.pop();
-  if (raw.length === 0) return Uint8Array.of(0);
-  raw[raw.length - 1]++;
-  return Uint8Array.from(raw);
-}
+const link = (changes) => address("keys", { ...wanted(), ...changes });
 
-/** A revision, or a time of today; nothing for now. */
-function moment(given) {
-  const trimmed = given.trim();
-  if (trimmed === "") return {};
-  if (/^\d+$/.test(trimmed)) return { revision: trimmed };
-  const at = /^\d{1,2}:\d\d(:\d\d)?$/.test(trimmed)
-    ? new Date(`${new Date().toDateString()} ${trimmed}`)
-    : new Date(trimmed);
-  if (Number.isNaN(at.getTime())) {
-    throw new Error(`'${trimmed}' is neither a revision nor a time such as 14:30:05`);
+/** The address of the list alone, whichever key is open. */
+const listed = () => link({ key: "" });
+
+/** A time as it means the same on another day and in another time zone. */
+function lasting(asOf) {
+  try {
+    const { millis } = moment(asOf);
+    return millis ? new Date(millis).toISOString() : asOf;
+  } catch {
+    return asOf; // The list says what is wrong with it.
   }
-  return { millis: at.getTime() };
 }
 
 export class Keys extends Component {
-  state = { prefix: "", asOf: "", answer: null, error: "", chosen: null, versions: [] };
+  state = { of: "", answer: null, error: "", round: 0, typed: null };
 
   componentDidMount() {
-    this.load();
-    this.timer = setInterval(() => this.state.asOf === "" && !document.hidden && this.load(),
-      REFRESH_MILLIS);
+    this.componentDidUpdate();
+    this.timer = setInterval(() => {
+      if ((!given("as-of") || this.state.error) && !document.hidden) this.load();
+    }, REFRESH_MILLIS);
   }
 
   componentWillUnmount() {
     clearInterval(this.timer);
   }
 
+  componentDidUpdate() {
+    const asked = `${leader()?.id} ${listed()}`;
+    if (asked !== this.asked) {
+      this.asked = asked;
+      this.load();
+    }
+    if (this.state.of === listed() && this.placed !== location.hash) {
+      this.placed = location.hash;
+      this.place();
+    }
+  }
+
+  /** Keeps a key under the finger when a history above it closes; otherwise brings it into view. */
+  place() {
+    const chosen = document.querySelector("#keys [aria-current]");
+    if (this.tapped?.link.isConnected) {
+      scrollBy(0, this.tapped.link.getBoundingClientRect().top - this.tapped.top);
+    }
+    if (chosen && (narrow.matches || !this.tapped)) chosen.scrollIntoView({ block: "nearest" });
+    const panel = document.getElementById("keys");
+    const isTurned = this.placedList !== listed() && this.state.typed?.to !== location.hash;
+    if (!chosen && isTurned && panel.getBoundingClientRect().top < 0) panel.scrollIntoView();
+    this.tapped = null;
+    this.placedList = listed();
+  }
+
   async load() {
-    const { prefix, asOf } = this.state;
+    const { prefix, from, "as-of": asOf } = wanted();
+    const of = listed();
+    const found = await pageFrom(prefix, from || prefix, asOf).then(
+      (answer) => ({ answer, error: "" }), (problem) => ({ answer: null, error: problem.message }));
+    if (of === listed()) this.setState({ of, ...found, round: this.state.round + 1 });
+  }
+
+  /** All that is typed into a field at one go is a single step for the browser's Back. */
+  type(name, value) {
+    const to = link({ [name]: name === "as-of" ? lasting(value) : value, from: "",
+      ...(name === "prefix" && { key: "" }) });
+    const isFurther = this.state.typed?.name === name && this.state.typed.to === location.hash;
+    history[isFurther ? "replaceState" : "pushState"](null, "", to);
+    this.setState({ typed: { name, value, to } });
+  }
+
+  async turnBack(event) {
+    event.preventDefault();
+    const { prefix, from, "as-of": asOf } = wanted();
     try {
-      const answer = await ask("range",
-        { from: parameter(prefix), to: parameter(afterPrefix(prefix)), ...moment(asOf) });
-      if (prefix === this.state.prefix && asOf === this.state.asOf) {
-        this.setState({ answer, error: "" });
-      }
+      location.hash = link({ from: await startBefore(prefix, from, asOf), key: "" });
     } catch (problem) {
       this.setState({ error: problem.message });
     }
   }
 
-  change(name, event) {
-    this.setState({ [name]: event.target.value }, () => this.load());
-  }
-
-  /** Goes back from version to version, as far as history is kept. */
-  async choose(kv) {
-    this.setState({ chosen: kv, versions: [kv], end: "" });
-    let last = kv;
-    for (let i = 1; i < MOST_VERSIONS && Number(last.version) > 1; i++) {
-      try {
-        const earlier = await ask("get",
-          { key: parameter(bytes(kv.key)), revision: Number(last.modRevision) - 1 });
-        if (!earlier.kv || this.state.chosen !== kv) break;
-        last = earlier.kv;
-        this.setState({ versions: [...this.state.versions, last] });
-      } catch (problem) {
-        this.setState({ end: problem.message });
-        break;
-      }
-    }
-  }
-
-  render(_, { prefix, asOf, answer, error, chosen }) {
+  render(_, { answer, error, round }) {
+    const { prefix, key, "as-of": asOf } = wanted();
+    const history = key.length > 0 && (answer || error) &&
+      h(History, { key: link({ prefix: "", from: "" }), name: key, asOf, round });
+    const chosen = answer?.kvs.find((kv) => parameter(bytes(kv.key)) === parameter(key));
+    const isInList = narrow.matches && chosen && !error;
     return h("div", { class: "columns" },
       h(Panel, {
-        title: "Keys",
+        title: "Keys", id: "keys",
         aside: answer && h("span", { class: "small muted" }, `at revision ${count(answer.revision)}`),
       },
       h("div", { class: "form" },
-        h("label", null, "Begin with",
-          h("input", { id: "keys-begin", value: prefix, placeholder: "all keys", spellcheck: false,
-            onInput: (event) => this.change("prefix", event) })),
-        h("label", null, "As of a revision or a time",
-          h("input", { id: "keys-as-of", value: asOf, placeholder: "now", spellcheck: false,
-            onInput: (event) => this.change("asOf", event) }))),
-      error ? h("p", { class: "empty bad", role: "alert" }, error) : this.list(answer, chosen)),
-      chosen && this.detail());
+        h("label", null, "Begin with", this.input("prefix", "keys-begin", readable(prefix), "all keys")),
+        h("label", null, "As of a revision or a time", this.input("as-of", "keys-as-of", asOf, "now"))),
+      error
+        ? h("p", { class: "empty bad", role: "alert" }, error)
+        : this.list(answer, chosen, isInList && history)),
+      history && !isInList && h(Panel, { title: "History of a key", id: "history", tabindex: 0 }, history));
   }
 
-  list(answer, chosen) {
+  input(name, id, shown, placeholder) {
+    const { typed } = this.state;
+    return h("input", {
+      id, placeholder, spellcheck: false, autocapitalize: "off", autocomplete: "off",
+      value: typed?.name === name && typed.to === location.hash ? typed.value : shown,
+      onInput: (event) => this.type(name, event.target.value),
+    });
+  }
+
+  list(answer, chosen, history) {
     if (!answer) return h(Empty, null, "Reading …");
     if (answer.kvs.length === 0) {
-      return h(Empty, null, "No keys here. ", h("code", null, "palisade put greeting hello"),
-        " writes one.");
+      return [listed() === "#keys"
+        ? h(Empty, null, "No keys here. ", h("code", null, "palisade put greeting hello"), " writes one.")
+        : h(Empty, null, "No keys here."), this.pages(answer)];
     }
     return [
+      this.pages(answer),
       h(Table, {
         label: "Keys",
         heads: [["Key"], ["Value"], ["Revision", "number"], ["Version", "number wide"],
           ["Written", "number wide"]],
-      }, answer.kvs.map((kv) => h("tr", { key: kv.key, "aria-selected": String(kv.key === chosen?.key) },
-        h("td", { class: "short" }, h("button", { class: "link mono", onClick: () => this.choose(kv) }, text(kv.key))),
-        h("td", { class: "mono cut" }, shortened(text(kv.value))),
-        h("td", { class: "number" }, count(kv.modRevision)),
-        h("td", { class: "number wide" }, count(kv.version)),
-        h("td", { class: "number wide" }, clock(hlcMillis(kv.hlc)))))),
-      answer.more && h("p", { class: "small muted" }, "There are more. Type more of the key."),
+      }, answer.kvs.flatMap((kv) => [
+        this.row(kv, kv === chosen),
+        ...(kv === chosen && history
+          ? [h("tr", { key: " ", class: "opened" }, h("td", { id: "history", colspan: 5 }, history))]
+          : []),
+      ])),
+      this.pages(answer),
     ];
   }
 
-  detail() {
-    const { chosen, versions, end } = this.state;
-    return h(Panel, { title: "History of a key", id: "history" },
-      h("p", null, h("code", null, text(chosen.key))),
-      h("ol", { class: "news" }, versions.map((kv) =>
-        h("li", { key: kv.modRevision },
-          h("time", null, clock(hlcMillis(kv.hlc))),
-          h("div", null, h("div", { class: "value mono" }, text(kv.value) || " "),
-            h("span", { class: "evidence" }, `version ${count(kv.version)}, revision ${count(kv.modRevision)}`,
-              kv.lease !== "0" && `, lease ${kv.lease}`))))),
-      end && h("p", { class: "small muted" }, end));
+  row(kv, isChosen) {
+    const tap = ({ currentTarget: link }) => {
+      this.tapped = { link, top: link.getBoundingClientRect().top };
+    };
+    return h("tr", { key: kv.key, "aria-selected": String(isChosen) },
+      h("td", { class: "key" }, h("a", {
+        class: "mono name", "aria-current": isChosen ? "true" : undefined, onClick: tap,
+        href: link({ key: isChosen && narrow.matches ? "" : bytes(kv.key) }),
+      }, shortened(text(kv.key)))),
+      h("td", { class: "mono cut" }, shortened(text(kv.value))),
+      h("td", { class: "number" }, count(kv.modRevision)),
+      h("td", { class: "number wide" }, count(kv.version)),
+      h("td", { class: "number wide" }, when(hlcMillis(kv.hlc))));
+  }
+
+  pages({ kvs, more }) {
+    const isLater = wanted().from.length > 0;
+    const first = link({ from: "", key: "" });
+    return (isLater || more) && h("p", { class: "pages" },
+      isLater && h("a", { href: first }, "First page"),
+      isLater && h("a", { href: first, rel: "prev", onClick: (event) => this.turnBack(event) }, "Previous page"),
+      more && h("a", { href: link({ from: after(bytes(kvs.at(-1).key)), key: "" }), rel: "next" }, "Next page"));
   }
 }
 

@@ -47,10 +47,15 @@ function become({ principal = "", enforced = false, closed = "" }, changed) {
   changed();
 }
 
-/** A password comes with a name, as in the files for --login; a token has no colon. */
+/**
+ * A password comes with a name, as in the files for --login, and every character of it counts. A
+ * token has no colon and no spaces.
+ */
 function headerOf(given) {
   const bytes = new TextEncoder().encode(given);
-  return given.includes(":") ? `Basic ${btoa(String.fromCharCode(...bytes))}` : `Bearer ${given}`;
+  return given.includes(":")
+    ? `Basic ${btoa(String.fromCharCode(...bytes))}`
+    : `Bearer ${given.trim()}`;
 }
 
 export class SignIn extends Component {
@@ -58,7 +63,11 @@ export class SignIn extends Component {
 
   async submit(event) {
     event.preventDefault();
-    const asked = headerOf(this.state.given.trim());
+    const asked = headerOf(this.state.given);
+    if (!/^\w+ [!-~]+$/.test(asked)) {
+      this.setState({ problem: "this is no token; with a password, type name:password" });
+      return;
+    }
     this.setState({ isAsked: true, problem: "" });
     try {
       const answer = await who(asked);

@@ -2,8 +2,9 @@
 
 import { Latency, Throughput } from "./charts.js";
 import { count, duration, rate } from "./format.js";
+import { quantile } from "./load.js";
 import { Replication } from "./replication.js";
-import { explain, failures, leader, nodes, quantile, recentTimes, refusals, store } from "./state.js";
+import { explain, failures, leader, nodes, perSecond, recentTimes, refusals, store } from "./state.js";
 import { Terms } from "./terms.js";
 import { Denied, News, Node, Panel, Table, h } from "./view.js";
 
@@ -15,14 +16,12 @@ export const Overview = () =>
     h("div", { class: "stack" }, h(Refusals), h(Nodes)));
 
 function Figures() {
-  const last = store.seconds.slice(-4, -1);
-  const mean = (name) => last.reduce((sum, each) => sum + each[name], 0) / Math.max(1, last.length);
   const times = recentTimes();
   const figures = [
-    ["Writes", rate(mean("writes")), "/s"],
-    ["Reads", rate(mean("reads")), "/s"],
+    ["Writes", rate(perSecond("writes")), "/s"],
+    ["Reads", rate(perSecond("reads")), "/s"],
     ["Slowest 1 % of writes", duration(quantile(times, 0.99)), ""],
-    ["Revision", count(leader()?.status.revision ?? 0), ""],
+    ["Revision", leader() ? count(leader().status.revision) : "–", ""],
   ];
   return h("dl", { class: "panel figures" }, figures.map(([name, value, unit]) =>
     h("div", null, h("dt", null, name), h("dd", null, value, h("small", null, unit)))));

@@ -27,6 +27,7 @@ function positions() {
       const durable = node.id === leads?.id ? own : Math.max(match, Math.min(own, last));
       return {
         id: node.id, answers: node.answers, durable, behind: Math.max(0, last - durable),
+        isKnown: node.answers || durable > 0, // A new leader has not heard of a stopped node.
         applied: node.answers ? Number(node.status.appliedIndex) : 0,
         state: node.id === leads?.id ? "leads" : (known.get(node.id)?.state ?? "unknown"),
       };
@@ -160,7 +161,7 @@ export function Replication() {
     h("tr", { key: each.id },
       h("td", null, h(Node, { id: each.id })),
       h("td", null, each.answers ? STATES[each.state] ?? each.state : h("span", { class: "bad" }, "does not answer")),
-      h("td", { class: "number" }, count(each.durable)),
-      h("td", { class: "number" }, last ? count(each.behind) : "–"),
+      h("td", { class: "number" }, each.isKnown ? count(each.durable) : "–"),
+      h("td", { class: "number" }, last && each.isKnown ? count(each.behind) : "–"),
       h("td", { class: "number wide" }, each.answers ? count(each.applied) : "–")))));
 }

@@ -1,14 +1,17 @@
 // Everything that the page knows, and what follows from it.
 
 import { hlcMillis, text } from "./format.js";
+import { Readings, difference, merged, quantile, secondsUpTo, total } from "./load.js";
 
-const MOST_SECONDS = 180;
 const MOST_EVENTS = 1000;
+const SILENT_MILLIS = 1000; // Nodes hear each other ten times as often.
+const START_MILLIS = 3000;
 
 export const store = {
   members: new Map(), // By endpoint: what each node said last.
   figures: new Map(), // By endpoint: the last figures, and the rates since those before.
-  seconds: [], // What all nodes did in each second.
+  readings: new Map(), // By endpoint: its counters in the last minutes.
+  summed: null, // What all nodes did in each second; see seconds().
   events: [], // Newest first.
   known: new Set(),
   fences: null,
@@ -17,7 +20,7 @@ export const store = {
   steps: new Map(), // By fence: its newest tokens.
   past: new Map(), // By fence: the writes that it refused, as the store remembers them.
   denied: new Map(), // What the user may not see, and why.
-  outages: [], // When nodes did not answer.
+  outages: [], // When nodes did not answer, as this page saw it; only those that are over.
   skew: 0,
   lostSince: 0,
 };
@@ -25,8 +28,8 @@ export const store = {
 /** Another user may see other things. */
 export function forget() {
   for (const each of [store.members, store.figures, store.known, store.places, store.steps,
-    store.past, store.denied]) each.clear();
-  Object.assign(store, { seconds: [], events: [], fences: null, leases: null, outages: [], lostSince: 0 });
+    store.past, store.denied, store.readings]) each.clear();
+  Object.assign(store, { summed: null, events: [], fences: null, leases: null, outages: [], lostSince: 0 });
 }
 
 export const now = () => Date.now() + store.skew;
@@ -37,7 +40,9 @@ export function receive(type, data) {
     return;
   }
   store.denied.delete(type === "figures" ? "events" : type);
+  if (type === "earlier" || type === "figures") store.summed = null;
   if (type === "status") status(data);
+  else if (type === "earlier") earlier(data);
   else if (type === "figures") figures(data);
   else if (type === "happened") happened(data);
   else if (type === "fences") fences(data);
@@ -50,104 +55,81 @@ function status(data) {
   store.skew = data.atMillis - Date.now();
   const before = store.members.get(data.endpoint);
   const answers = Boolean(data.status);
-  const outage = store.outages.findLast((each) => each.endpoint === data.endpoint);
-  if (!answers && (!outage || outage.to)) {
-    store.outages.push({ endpoint: data.endpoint, from: data.atMillis, to: 0 });
-  } else if (answers && outage && !outage.to) {
-    outage.to = data.atMillis;
+  if (answers && before && !before.answers) {
+    store.outages.push({ node: data.status.node, from: before.silentSince, to: data.atMillis });
   }
   store.members.set(data.endpoint, {
     endpoint: data.endpoint,
     isSelf: data.self,
     status: data.status ?? before?.status,
+    at: data.atMillis,
     answers,
     problem: data.problem,
     silentSince: answers ? 0 : (before?.silentSince || data.atMillis),
   });
 }
 
-function figures({ endpoint, figures: next }) {
-  const before = store.figures.get(endpoint)?.last;
-  const rates = before ? difference(before, next) : null;
-  const syncs = rates && total(rates.syncTimes) > 0
-    ? quantile(rates.syncTimes, 0.99)
-    : store.figures.get(endpoint)?.syncs;
+function figures({ endpoint, atMillis, figures: next }) {
+  const before = store.figures.get(endpoint);
+  const rates = before ? difference(before.last, next) : null;
+  const syncs = rates && total(rates.syncTimes) > 0 ? quantile(rates.syncTimes, 0.99) : before?.syncs;
   store.figures.set(endpoint, { last: next, rates, syncs });
-  if (!rates) return;
-  const second = Math.floor(now() / 1000);
-  let all = store.seconds.at(-1);
-  if (!all || all.second < second) {
-    all = { second, writes: 0, reads: 0, failures: 0, overloaded: 0, times: new Map() };
-    store.seconds.push(all);
-    if (store.seconds.length > MOST_SECONDS) store.seconds.shift();
-  }
-  all.writes += rates.writes;
-  all.reads += rates.reads;
-  all.failures += rates.failures;
-  all.overloaded += rates.overloaded;
-  rates.writeTimes.forEach((times, bucket) =>
-    all.times.set(bucket, (all.times.get(bucket) ?? 0) + times));
+  const behind = atMillis - Number(next.atMillis);
+  readingsOf(endpoint).behindMillis = Math.abs(behind) > 1000 ? behind : 0;
+  readingsOf(endpoint).add(next);
 }
 
-/** What happened between two readings of the same counters. A restarted node begins again. */
-function difference(before, next) {
-  const seconds = Math.max(0.1, (next.atMillis - before.atMillis) / 1000);
-  const restarted = Number(next.operations) < Number(before.operations);
-  const since = (name) => (Number(next[name]) - (restarted ? 0 : Number(before[name]))) / seconds;
-  const times = (name) => {
-    const found = buckets(next[name]);
-    if (!restarted) {
-      buckets(before[name]).forEach((had, bucket) => found.set(bucket, found.get(bucket) - had));
-    }
-    found.forEach((had, bucket) => had <= 0 && found.delete(bucket));
-    return found;
-  };
-  const writeTimes = times("writes");
-  const readTimes = times("reads");
-  return {
-    writes: total(writeTimes) / seconds,
-    reads: total(readTimes) / seconds,
-    failures: since("failures"),
-    overloaded: since("overloaded"),
-    writeTimes,
-    readTimes,
-    syncTimes: times("logSyncs"),
-  };
+function earlier({ endpoint, news }) {
+  news.earlierFigures.forEach((each) => readingsOf(endpoint).add(each));
 }
 
-const buckets = (durations) =>
-  new Map((durations?.counts ?? []).map((each, i) => [durations.first + i, Number(each)]));
+function readingsOf(endpoint) {
+  if (!store.readings.has(endpoint)) store.readings.set(endpoint, new Readings());
+  return store.readings.get(endpoint);
+}
 
-export const total = (times) => [...times.values()].reduce((sum, each) => sum + each, 0);
+/** The newest second for which all nodes have had the time to report. */
+export const lastSecond = () => Math.floor(now() / 1000) - 2;
 
-/** The duration in seconds that this share of the counted ones does not exceed; null for none. */
-export function quantile(times, share) {
-  let left = total(times) * share;
-  if (left <= 0) return null;
-  for (const bucket of [...times.keys()].sort((a, b) => a - b)) {
-    left -= times.get(bucket);
-    if (left <= 1e-9) return 2 ** (bucket / 4);
+/** What all nodes did in each second of the last minutes, as far as that is known. */
+export function seconds() {
+  if (store.summed?.last !== lastSecond()) {
+    const all = leaderships();
+    const members = nodes();
+    const leaderAt = (millis) => {
+      const led = all.find((each) => each.from <= millis && millis < (each.to || Infinity));
+      const node = members.find((each) => each.id === led?.node);
+      const wasOut = node && !node.answers && node.silence.since <= millis;
+      return node && !wasOut && readingsOf(node.endpoint);
+    };
+    const last = lastSecond();
+    store.summed = { last, seconds: secondsUpTo(last, [...store.readings.values()], leaderAt) };
   }
-  return null;
+  return store.summed.seconds;
+}
+
+const recentSeconds = (most) => seconds().filter((each) => each.second > lastSecond() - most);
+
+/** The mean of a rate in the last seconds; null if it is not known. */
+export function perSecond(name) {
+  const recent = recentSeconds(3);
+  return recent.length > 0 ? recent.reduce((sum, each) => sum + each[name], 0) / recent.length : null;
 }
 
 /** The times of the last few seconds together. */
-export function recentTimes(seconds = 10) {
-  const sum = new Map();
-  for (const each of store.seconds.slice(-seconds)) {
-    each.times.forEach((times, bucket) => sum.set(bucket, (sum.get(bucket) ?? 0) + times));
-  }
-  return sum;
-}
+export const recentTimes = () => merged(recentSeconds(10).map((each) => each.times));
 
 function happened({ endpoint, event }) {
   const key = `${endpoint} ${event.atMillis} ${event.number}`;
   if (store.known.has(key)) return;
   store.known.add(key);
-  const kept = { ...event, key, endpoint, at: Number(event.atMillis), seenAt: Date.now() };
+  const kept = { ...event, key, endpoint, at: Number(event.atMillis) };
   const place = store.events.findIndex((each) => each.at <= kept.at);
   store.events.splice(place < 0 ? store.events.length : place, 0, kept);
-  if (store.events.length > MOST_EVENTS) store.known.delete(store.events.pop().key);
+  if (store.events.length > MOST_EVENTS) { // A flood of calls must not displace the elections.
+    const oldest = store.events.findLastIndex((each) => !each.role && !each.verdict);
+    store.known.delete(store.events.splice(oldest, 1)[0].key);
+  }
 }
 
 function fences(data) {
@@ -159,6 +141,7 @@ function history({ state, tokens, refusals: refused }) {
   if (!state) return;
   store.steps.set(state.fence, tokens.map((each) => ({
     token: Number(each.token), holder: each.holder, at: hlcMillis(each.sinceHlc),
+    until: hlcMillis(each.untilHlc),
   })));
   store.past.set(state.fence, refused.map((each) => ({
     token: Number(each.token), at: hlcMillis(each.lastHlc), times: Number(each.times),
@@ -171,9 +154,44 @@ export function nodes() {
   for (const member of store.members.values()) {
     for (const each of member.status?.members ?? []) ids.set(each.clientEndpoint, each);
   }
+  const retired = [...store.members.values()].flatMap((each) => each.status?.retired ?? []);
   return [...store.members.values()]
     .map((each) => ({ ...each, id: each.status?.node ?? ids.get(each.endpoint)?.node ?? 0 }))
+    .filter((each) => each.isSelf || !retired.includes(each.id))
+    .map((each) => (each.answers ? each : { ...each, silence: silenceOf(each) }))
     .sort((a, b) => a.id - b.id);
+}
+
+/**
+ * Since when a node has not answered: { since, isExact }. The others know when they heard it last,
+ * unless they started later. This page knows it only if it was open.
+ */
+function silenceOf(node) {
+  const heard = [...store.members.values()].filter((each) => each.answers).flatMap(({ status, at }) =>
+    (status.observed?.links ?? [])
+      .filter((link) => link.from === node.id && link.to === status.node)
+      .map((link) => Number(link.silentMillis))
+      .map((millis) => ({
+        millis, since: at - millis, isExact: millis < Number(status.uptimeMillis) - START_MILLIS,
+      })))
+    .sort((a, b) => a.since - b.since);
+  const seen = { since: node.silentSince, isExact: Boolean(node.status) };
+  const told = heard.findLast((each) => each.isExact) ?? heard[0];
+  return told && told.millis >= SILENT_MILLIS && told.since < seen.since ? told : seen;
+}
+
+/** When nodes were away, as the others remember it or this page saw it: { node, from, to }. */
+export function outages() {
+  const begun = new Map();
+  const remembered = [];
+  for (const { endpoint, verdict, at } of store.events.filter((each) => each.verdict).reverse()) {
+    const name = `${endpoint} ${verdict.node}`;
+    if (verdict.kind !== "down") continue;
+    if (!verdict.ended) begun.set(name, at);
+    else if (begun.has(name)) remembered.push({ node: verdict.node, from: begun.get(name), to: at });
+  }
+  return [...remembered, ...store.outages, ...nodes().filter((each) => !each.answers)
+    .map((each) => ({ node: each.id, from: each.silence.since, to: 0 }))];
 }
 
 export const nodeAt = (endpoint) => nodes().find((each) => each.endpoint === endpoint)?.id ?? 0;
@@ -190,7 +208,10 @@ export function failures() {
   return speaks?.status.observed?.failures ?? [];
 }
 
-/** Who led in which term, oldest first: { term, node, from, to }; the last one has no end. */
+/**
+ * Who led in which term, oldest first: { term, node, from, to }; `to` is 0 while it lasts. Events
+ * tell the past; the leader itself says for how long it has led, also to users who see no events.
+ */
 export function leaderships() {
   const byTerm = new Map();
   const roles = store.events.filter((each) => each.role).reverse();
@@ -199,6 +220,16 @@ export function leaderships() {
     if (role.leader && (!known || at < known.from)) {
       byTerm.set(role.term, { term: Number(role.term), node: role.leader, from: at, to: 0 });
     }
+  }
+  const current = leader();
+  if (current?.status.leadingMillis !== undefined) {
+    const { term } = current.status;
+    const from = byTerm.get(term)?.from ?? Infinity;
+    const told = current.at - Number(current.status.leadingMillis);
+    // The time of the event does not move from one answer to the next.
+    byTerm.set(term, {
+      term: Number(term), node: current.id, from: Math.abs(from - told) < 1000 ? from : told, to: 0,
+    });
   }
   const all = [...byTerm.values()].sort((a, b) => a.term - b.term);
   all.forEach((leadership, i) => {
@@ -213,11 +244,9 @@ export function leaderships() {
       (each) => lost && each.endpoint === lost.endpoint && !each.role.leader && each.at > leadership.from);
     leadership.to = begun ? begun.at : next.from;
   });
-  const current = leader();
-  if (current && !all.some((each) => each.term === Number(current.status.term))) {
-    const uptime = Number(current.status.uptimeMillis);
-    all.push({ term: Number(current.status.term), node: current.id, from: now() - uptime, to: 0 });
-  }
+  const last = all.at(-1);
+  const away = nodes().find((each) => each.id === last?.node && !each.answers);
+  if (away) last.to = Math.max(last.from, away.silence.since);
   return all;
 }
 

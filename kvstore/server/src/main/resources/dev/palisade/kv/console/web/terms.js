@@ -1,23 +1,23 @@
 // Who led when: a strip with a line for each node, thick while it led.
 
-import { clock, duration } from "./format.js";
-import { nodes, now, leaderships, store } from "./state.js";
+import { address, given } from "./address.js";
+import { clock, duration, when } from "./format.js";
+import { nodes, now, leaderships, outages } from "./state.js";
 import { Node, Panel, colour, h } from "./view.js";
 
 const SPANS = [["2 min", 120], ["15 min", 900], ["2 h", 7200]];
 const ROW = 26;
 const LABEL = 60;
 
-let chosen = 0;
-
 export function Terms() {
+  const chosen = Math.max(0, SPANS.findIndex(([, span]) => String(span) === given("seconds")));
   const seconds = SPANS[chosen][1];
   const to = now();
   const from = to - seconds * 1000;
   const x = (at) => 100 * Math.min(1, Math.max(0, (at - from) / (to - from)));
   const all = leaderships();
   const lines = nodes();
-  const last = all.at(-1);
+  const away = outages();
   const spans = h("span", null, SPANS.map(([name], i) =>
     h("button", {
       class: "plain", "aria-pressed": String(i === chosen), onClick: () => choose(i),
@@ -28,7 +28,7 @@ export function Terms() {
       class: "strip labelled", height: lines.length * ROW + 22, role: "img",
       "aria-label": `Who led in the last ${SPANS[chosen][0]}; the text below says the same`,
     },
-    lines.map((node, row) => Line({ node, row, all, x, from, to })),
+    lines.map((node, row) => Line({ node, row, all, away, x, from, to })),
     [0, 0.5, 1].map((share) =>
       h("text", {
         class: "faint", y: lines.length * ROW + 16, x: `${x(from + share * (to - from))}%`,
@@ -36,16 +36,15 @@ export function Terms() {
       }, share === 1 ? "now" : clock(from + share * (to - from))))),
     h("p", { class: "legend" }, all.slice(-3).reverse().map((leadership) =>
       h("span", { key: leadership.term, "data-term": leadership.term },
-        h(Node, { id: leadership.node }), leadership === last
-          ? ` leads term ${leadership.term} since ${clock(leadership.from)}`
+        h(Node, { id: leadership.node }), !leadership.to
+          ? ` leads term ${leadership.term} since ${when(leadership.from)}`
           : ` led term ${leadership.term} for ${duration((leadership.to - leadership.from) / 1000)}`))));
 }
 
-function Line({ node, row, all, x, from, to }) {
+function Line({ node, row, all, away, x, from, to }) {
   const y = row * ROW + ROW / 2;
   const own = all.filter((leadership) => leadership.node === node.id && (leadership.to || to) > from);
-  const outages = store.outages.filter(
-    (each) => each.endpoint === node.endpoint && (each.to || to) > from);
+  const gaps = away.filter((each) => each.node === node.id && (each.to || to) > from);
   const width = (start, end) => `${Math.max(0.15, x(end) - x(start))}%`;
   return h("g", { key: node.endpoint },
     h("text", { x: -LABEL, y: y + 4 }, `node ${node.id || "?"}`),
@@ -63,13 +62,12 @@ function Line({ node, row, all, x, from, to }) {
         }, `term ${leadership.term}`),
       ];
     }),
-    outages.map((each) => h("rect", {
+    gaps.map((each) => h("rect", {
       x: `${x(each.from)}%`, width: width(each.from, each.to || to), y: y - 3, height: 6,
       fill: "var(--bad)",
     }, h("title", null, `node ${node.id} did not answer`))));
 }
 
 function choose(i) {
-  chosen = i;
-  dispatchEvent(new Event("palisade"));
+  location.hash = address("overview", { seconds: i > 0 ? String(SPANS[i][1]) : "" });
 }

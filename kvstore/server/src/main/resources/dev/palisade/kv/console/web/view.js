@@ -1,8 +1,8 @@
 // Small parts that all pages share.
 
 import { h } from "./lib/preact.js";
-import { clock } from "./format.js";
-import { store } from "./state.js";
+import { clock, when } from "./format.js";
+import { now, store } from "./state.js";
 
 export { h };
 
@@ -34,7 +34,7 @@ export const Table = ({ heads, children, label }) =>
 /** A list of things that happened, newest first. */
 export const News = ({ items, most = 8 }) =>
   h("ol", { class: "news" }, items.slice(0, most).map((each) =>
-    h("li", { key: each.key, class: Date.now() - each.seenAt < 2500 ? "fresh" : "" },
+    h("li", { key: each.key, class: now() - each.at < 2500 ? "fresh" : "" },
       h("time", { dateTime: new Date(each.at).toISOString(), title: clock(each.at, true) },
-        clock(each.at)),
+        when(each.at)),
       h("div", null, each.title, each.detail && h("span", { class: "evidence" }, each.detail)))));
