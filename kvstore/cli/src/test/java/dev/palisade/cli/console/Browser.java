@@ -103,6 +103,16 @@ final class Browser implements AutoCloseable {
     call("Page.navigate", to);
   }
 
+  /** Loads the page again, and waits until the old one is gone. */
+  void reload() throws Exception {
+    evaluate("window.isOld = true");
+    call("Page.reload", new JsonObject());
+    Awaitility.await("a new page")
+        .atMost(Duration.ofSeconds(30))
+        .ignoreExceptions()
+        .until(() -> evaluate("!window.isOld").getAsBoolean());
+  }
+
   /** Shows pages as on a phone, or with other colours. */
   void show(int width, int height, String colours) throws Exception {
     JsonObject size = new JsonObject();

@@ -8,6 +8,7 @@ import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AcquireOptions;
+import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.KeyRange;
@@ -20,10 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -149,6 +153,131 @@ class ConsoleIT {
     browser.await("#history", "winter");
     browser.type("#keys-as-of", Long.toString(before));
     browser.await("[aria-label=Keys]", "winter");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPageThatOpensShowsEarlierWritesAndNoTrafficOfItsOwn() throws Exception {
+    browser.evaluate("location.hash = 'overview'");
+    client.fences().grant("idle", "worker-a"); // The console reads its queue and its history.
+    Awaitility.await("writes in the chart")
+        .atMost(PATIENCE)
+        .until(() -> client.put("load", "x").revision() > 0 && mostWritesInTheChart() > 0);
+    browser.await("[aria-label=Operations]", "0 writes, 0 reads, 0 failed each second");
+    browser.reload();
+    browser.await("[aria-label=Operations]", "0 writes, 0 reads, 0 failed each second");
+    Awaitility.await("them again").atMost(PATIENCE).until(() -> mostWritesInTheChart() > 0);
+  }
+
+  private double mostWritesInTheChart() throws Exception {
+    return number(
+        "at most ([0-9.]+)",
+        browser.evaluate("document.querySelector('.chart')?.ariaLabel ?? ''").getAsString());
+  }
+
+  @Test
+  @Tag("slow")
+  void theSilenceOfANodeCountsFromItsFailure() throws Exception {
+    browser.evaluate("location.hash = 'overview'");
+    List<String> endpoints = temporary.cluster().file().clientEndpoints();
+    String shown = browser.evaluate("location.host").getAsString();
+    int killed =
+        client.status(endpoints.getFirst()).adminEndpoint().orElseThrow().equals(shown) ? 2 : 1;
+    String silence = "For (?:at least )?([0-9.]+) s";
+    temporary.cluster().kill(killed);
+    try {
+      Awaitility.await("ten seconds of silence")
+          .atMost(PATIENCE)
+          .until(() -> number(silence, browser.textOf(".health")) >= 10);
+      browser.reload();
+      browser.await("h1", "Node %d does not answer".formatted(killed));
+      assertThat(number(silence, browser.textOf(".health"))).isGreaterThanOrEqualTo(8);
+    } finally {
+      temporary.cluster().start(killed);
+    }
+    browser.await("h1", "All is well");
+  }
+
+  /** The first group of this pattern; 0 if the text has none. */
+  private static double number(String pattern, String text) {
+    Matcher found = Pattern.compile(pattern).matcher(text);
+    return found.find() ? Double.parseDouble(found.group(1)) : 0;
+  }
+
+  @Test
+  @Tag("slow")
+  void keysHavePagesThatSurviveAReloadAndGoingBack() throws Exception {
+    putMany("z/pages/", 250);
+    browser.evaluate("location.hash = 'keys?prefix=z/pages/'");
+    for (String first : List.of("000", "100")) {
+      browser.await("td.key", "z/pages/" + first);
+      browser.evaluate("document.querySelector('[rel=next]').click()");
+    }
+    browser.await("td.key", "z/pages/200");
+    browser.reload();
+    browser.await("td.key", "z/pages/200");
+    assertThat(browser.textOf("#keys")).contains("z/pages/249").doesNotContain("Next page");
+    browser.evaluate("document.querySelector('[rel=prev]').click()");
+    browser.await("td.key", "z/pages/100");
+    browser.evaluate("history.back()");
+    browser.await("td.key", "z/pages/200");
+  }
+
+  @Test
+  @Tag("slow")
+  void everyKeyHasALinkAndStaysText() throws Exception {
+    List<Bytes> keys =
+        List.of(
+            Bytes.of("z/odd/ #%2F&key=+?\u00e9"),
+            Bytes.of("z/odd/<img src=x onerror=alert(1)>"),
+            Bytes.of("z/odd/" + "x".repeat(4_090)),
+            Bytes.wrap(new byte[] {'z', '/', 'o', 'd', 'd', '/', -1, 0, -2}));
+    for (int i = 0; i < keys.size(); i++) {
+      client.put(keys.get(i), Bytes.of("<b>value " + i));
+    }
+    for (int i = 0; i < keys.size(); i++) {
+      browser.evaluate("location.hash = 'keys?prefix=z/odd/'");
+      browser.await("#keys", "<img src=x");
+      browser.evaluate("document.querySelectorAll('td.key a')[%d].click()".formatted(i));
+      browser.await("#history", "<b>value " + i);
+      browser.reload();
+      browser.await("#history", "<b>value " + i);
+      assertThat(
+              browser.evaluate("document.querySelectorAll('main img, main b').length").getAsInt())
+          .isZero();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void onAPhoneTheHistoryOpensUnderTheKeyThatWasTapped() throws Exception {
+    putMany("z/phone/", 60);
+    browser.show(390, 800, "light");
+    try {
+      browser.evaluate("location.hash = 'keys?prefix=z/phone/&key=z/phone/028'");
+      browser.await("#history", "z/phone/028");
+      browser.await("#history", "version 1");
+      browser.evaluate(
+          "window.tapped = document.querySelectorAll('td.key a')[30];"
+              + " tapped.scrollIntoView({block: 'center'})");
+      int finger = browser.evaluate("tapped.getBoundingClientRect().top").getAsInt();
+      browser.evaluate("tapped.click()");
+      browser.await("#history", "z/phone/030");
+      assertThat(
+              browser
+                  .evaluate("document.querySelector('#history').getBoundingClientRect().top")
+                  .getAsInt())
+          .isBetween(finger, finger + 80);
+      assertThat(browser.seriousFindings()).isEmpty();
+    } finally {
+      browser.show(1440, 900, "light");
+    }
+  }
+
+  private void putMany(String prefix, int keys) {
+    for (int i = 0; i < keys; i++) {
+      client.put("%s%03d".formatted(prefix, i), "x");
+    }
   }
 
   @Test
