@@ -187,7 +187,7 @@ final class DebugReport implements AutoCloseable {
     text.append(
         "%s in term %d, leader %s\n"
             .formatted(
-                NodeService.nameOf(status.role()),
+                RecentEvents.nameOf(status.role()),
                 status.term(),
                 status.leader() == null ? "unknown" : status.leader()));
     text.append(

@@ -336,7 +336,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
         StatusResponse.newBuilder()
             .setNode(config.self().value())
             .setClusterId(config.clusterId())
-            .setRole(nameOf(status.role()))
+            .setRole(RecentEvents.nameOf(status.role()))
             .setTerm(status.term())
             .setLeader(leader == null ? 0 : leader.value())
             .setLastIndex(status.lastIndex())
@@ -411,14 +411,5 @@ final class NodeService extends NodeGrpc.NodeImplBase {
                         WireErrors.deadline(
                             "the state was busy for too long",
                             dev.palisade.proto.kv.Error.Outcome.REFUSED)))));
-  }
-
-  static String nameOf(RoleName role) {
-    return switch (role) {
-      case FOLLOWER -> "follower";
-      case PRE_CANDIDATE -> "pre-candidate";
-      case CANDIDATE -> "candidate";
-      case LEADER -> "leader";
-    };
   }
 }

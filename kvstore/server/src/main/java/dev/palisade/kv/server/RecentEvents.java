@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.proto.kv.AnomalyEvent;
 import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.proto.kv.NodeEvent.EventCase;
@@ -60,7 +61,7 @@ public final class RecentEvents {
             .setRole(
                 RoleEvent.newBuilder()
                     .setTerm(change.term())
-                    .setRole(NodeService.nameOf(change.role()))
+                    .setRole(nameOf(change.role()))
                     .setLeader(leader == null ? 0 : leader.value())));
   }
 
@@ -102,5 +103,14 @@ public final class RecentEvents {
       found.sort(Comparator.comparingLong(NodeEvent::getNumber));
     }
     return found;
+  }
+
+  static String nameOf(RoleName role) {
+    return switch (role) {
+      case FOLLOWER -> "follower";
+      case PRE_CANDIDATE -> "pre-candidate";
+      case CANDIDATE -> "candidate";
+      case LEADER -> "leader";
+    };
   }
 }

@@ -9,7 +9,7 @@ import java.util.Locale;
  * {@link Format2Conversion} turns it into today's format.
  */
 public final class Format2State {
-  public static final int FORMAT = 2;
+  public static final int FORMAT = StateFormatException.CONVERTIBLE_FORMAT;
 
   // On disk: never renumber.
   static final byte REVISIONS = 4;

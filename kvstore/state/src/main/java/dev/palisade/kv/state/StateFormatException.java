@@ -6,6 +6,9 @@ import java.util.Locale;
 public final class StateFormatException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
+  /** The format that {@code palisade convert} reads. */
+  static final int CONVERTIBLE_FORMAT = 2;
+
   /** The message says what to do about a state of this format. */
   public StateFormatException(int format) {
     super(
@@ -14,7 +17,7 @@ public final class StateFormatException extends IllegalStateException {
             "the store holds a state of format %s, but this program reads format %d; %s",
             Integer.toUnsignedString(format),
             Layout.FORMAT_VERSION,
-            format == Format2State.FORMAT
+            format == CONVERTIBLE_FORMAT
                 ? "stop all nodes of its cluster, and convert their folders with 'palisade convert"
                     + " FOLDER... --to NEW_FOLDER'"
                 : "run the version of palisade that wrote it"));

@@ -18,6 +18,6 @@ record LogPosition(long segment, long offset) implements Comparable<LogPosition>
 
   @Override
   public String toString() {
-    return Segment.name(segment) + " byte " + offset;
+    return SegmentHeader.fileName(segment) + " byte " + offset;
   }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 
 /** One open segment file. */
 final class Segment {
-  private static final String SUFFIX = ".log";
   private static final int DIGITS = 16;
 
   private final SegmentHeader header;
@@ -60,12 +59,12 @@ final class Segment {
   }
 
   static String name(long number) {
-    return "%016d%s".formatted(number, SUFFIX);
+    return SegmentHeader.fileName(number);
   }
 
   /** The number of the segment with this file name; 0 if it is not the name of a segment. */
   static long numberOf(String fileName) {
-    if (fileName.length() != DIGITS + SUFFIX.length() || !fileName.endsWith(SUFFIX)) {
+    if (fileName.length() != DIGITS + SegmentHeader.SUFFIX.length() || !fileName.endsWith(SegmentHeader.SUFFIX)) {
       return 0;
     }
     long number = 0;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SegmentHeader(
     LogIdentity identity, long number, long salt, LogSummary state, long previousEnd) {
+  static final String SUFFIX = ".log";
   static final int BLOCK_BYTES = 4096;
   static final int VERSION = 2;
 
@@ -116,5 +117,10 @@ record SegmentHeader(
     mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
     mixed ^= mixed >>> 31;
     return mixed == 0 ? 1 : mixed;
+  }
+
+  /** The name of the file of the segment with this number. */
+  static String fileName(long number) {
+    return "%016d%s".formatted(number, SUFFIX);
   }
 }
