@@ -835,10 +835,10 @@
       <id>pit</id>
       <properties>
         <pit.storage>*.rocks.Memtable*,*.rocks.TableFiles*,*.rocks.RocksStore*</pit.storage>
-        <pit.leases>*.edge.LeaseClock*,*.edge.Renewal,*.edge.OwnershipRounds,*.state.Leases,*.state.LeaseCommands,*.engine.LeaseKeeper*,*.engine.LeaseWindow</pit.leases>
-        <pit.watches>*.edge.Watch*,*.edge.LaggingWatches*,*.state.RecentRevisions,*.state.ChangeReader,*.engine.Watch*</pit.watches>
-        <pit.sessions>*.state.Session*,*.edge.SessionExpiry,*.engine.SessionKeeper*,*.engine.AckWindow</pit.sessions>
-        <pit.roles>*.state.Authorizer*,*.state.Needs,*.access.Policy,*.access.Rights,*.access.Interval*</pit.roles>
+        <pit.leases>*.edge.LeaseClock*,*.edge.Renewal,*.edge.OwnershipRounds,*.state.lease.Leases,*.state.LeaseCommands,*.engine.LeaseKeeper*,*.engine.LeaseWindow</pit.leases>
+        <pit.watches>*.edge.Watch*,*.edge.LaggingWatches*,*.state.keys.RecentRevisions,*.state.ChangeReader,*.engine.Watch*</pit.watches>
+        <pit.sessions>*.state.session.Session*,*.edge.SessionExpiry,*.engine.SessionKeeper*,*.engine.AckWindow</pit.sessions>
+        <pit.roles>*.state.auth.Authorizer*,*.state.auth.Needs,*.access.Policy,*.access.Rights,*.access.Interval*</pit.roles>
         <!-- A module names its own tests: those of others need another working directory. -->
         <pit.tests>none</pit.tests>
         <pit.classes>${pit.storage},${pit.leases},${pit.watches},${pit.sessions},${pit.roles}</pit.classes>

@@ -14,7 +14,9 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks the dependencies in docs/architecture.md. */
@@ -24,22 +26,22 @@ import java.util.stream.Stream;
 class ArchitectureTest {
   static final String RAFT = "dev.palisade.raft";
   static final String CORE = "dev.palisade.raft.core";
-  static final String LOG = "dev.palisade.raft.log";
+  static final String LOG = "dev.palisade.raft.log..";
   static final String CLOCK = "dev.palisade.raft.clock";
   static final String DETECT = "dev.palisade.raft.detect";
-  static final String REPLICA = "dev.palisade.raft.replica";
+  static final String REPLICA = "dev.palisade.raft.replica..";
   private static final String TRANSPORT = "dev.palisade.raft.transport";
   private static final String RUNTIME = "dev.palisade.raft.runtime";
   private static final String PROCESSES = "dev.palisade.processes";
   private static final String TLS = "dev.palisade.tls";
   private static final String TLS_ISSUE = "dev.palisade.tls.issue";
   static final String ACCESS = "dev.palisade.kv.access";
-  static final String STATE = "dev.palisade.kv.state";
+  static final String STATE = "dev.palisade.kv.state..";
   static final String MODEL = "dev.palisade.kv.model";
   private static final String ROCKS = "dev.palisade.kv.rocks";
   static final String EDGE = "dev.palisade.kv.edge";
   private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
-  private static final String SERVER = "dev.palisade.kv.server";
+  private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
   private static final String CONSOLE = "dev.palisade.kv.console";
@@ -105,6 +107,23 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule stateImportsTheVocabularyTheClockAndAccess =
       room(STATE, RAFT, CLOCK, ACCESS);
+
+  @ArchTest
+  static final ArchRule theRoomsOfTheStateAreLayers =
+      layers(
+          "dev.palisade.kv.state",
+          "lock",
+          "keys",
+          "fence",
+          "lease",
+          "session",
+          "auth",
+          "command",
+          "store");
+
+  @ArchTest
+  static final ArchRule theRoomsOfTheServerAreLayers =
+      layers("dev.palisade.kv.server", "service", "observe", "eviction", "port", "config");
 
   @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, RAFT, EDGE);
 
@@ -253,8 +272,27 @@ class ArchitectureTest {
             resideInAnyPackage(allowed).or(not(resideInAPackage("dev.palisade.."))));
   }
 
+  /** Each of these packages may use those after it, and none may use their common parent. */
+  private static ArchRule layers(String parent, String... rooms) {
+    List<String> all =
+        Stream.concat(Stream.of(parent), Stream.of(rooms).map(room -> parent + "." + room))
+            .toList();
+    return CompositeArchRule.of(
+        IntStream.range(1, all.size())
+            .mapToObj(
+                at ->
+                    noClasses()
+                        .that()
+                        .resideInAPackage(all.get(at))
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAnyPackage(all.subList(0, at).toArray(String[]::new)))
+            .toList());
+  }
+
   private static boolean isVocabularyOfState(JavaClass javaClass) {
-    String name = javaClass.getFullName();
+    String name =
+        javaClass.getFullName().replaceFirst("^dev\\.palisade\\.kv\\.state\\.\\w+\\.", "");
     return Stream.of(
             "Bounds",
             "Command",
@@ -267,7 +305,6 @@ class ArchitectureTest {
             "Query",
             "Request",
             "Store")
-        .map(each -> STATE + "." + each)
         .anyMatch(each -> name.equals(each) || name.startsWith(each + "$"));
   }
 

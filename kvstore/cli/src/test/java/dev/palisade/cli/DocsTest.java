@@ -7,7 +7,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.harness.workload.Workload;
 import dev.palisade.harness.workload.Workloads;
-import dev.palisade.kv.server.ConfigKey;
+import dev.palisade.kv.server.config.ConfigKey;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;

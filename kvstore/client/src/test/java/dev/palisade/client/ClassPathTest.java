@@ -27,7 +27,7 @@ final class ClassPathTest {
       strings = {
         "org.rocksdb.RocksDB",
         "dev.palisade.raft.Entry",
-        "dev.palisade.kv.state.Store",
+        "dev.palisade.kv.state.store.Store",
         "org.slf4j.Logger",
         "ch.qos.logback.classic.Logger"
       })

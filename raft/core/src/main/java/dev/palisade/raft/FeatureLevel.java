@@ -35,9 +35,7 @@ public final class FeatureLevel {
     return NEWEST;
   }
 
-  /**
-   * The level in the payload of a membership entry, as {@code raft.log.MembershipCodec} encodes it.
-   */
+  /** The level in the payload of a membership entry, as {@code MembershipCodec} encodes it. */
   public static int ofMembership(byte[] payload) {
     return payload.length > 1 && payload[0] == 1 ? Math.max(payload[1], OLDEST) : OLDEST;
   }

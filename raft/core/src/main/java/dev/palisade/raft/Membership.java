@@ -163,7 +163,7 @@ public record Membership(
         .withAddresses(addresses);
   }
 
-  /** The size of its payload in the log, as {@code raft.log.MembershipCodec} encodes it. */
+  /** The size of its payload in the log, as {@code MembershipCodec} encodes it. */
   public int payloadBytes() {
     int ids = voters.size() + outgoing.size() + learners.size() + retired.size();
     int bytes = 24 + 4 * ids;

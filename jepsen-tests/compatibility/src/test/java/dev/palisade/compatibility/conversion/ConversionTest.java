@@ -10,7 +10,7 @@ import dev.palisade.cli.Palisade;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.kv.server.NodeSupervisor;
-import dev.palisade.kv.server.ServerConfig;
+import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.proto.kv.FencesGrpc;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.GrantResponse;

@@ -6,7 +6,7 @@ import dev.palisade.cli.base.Logging;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.kv.server.ConfigKey;
+import dev.palisade.kv.server.config.ConfigKey;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;

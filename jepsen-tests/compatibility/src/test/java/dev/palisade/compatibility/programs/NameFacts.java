@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.LogEvent;
-import dev.palisade.kv.server.ConfigKey;
+import dev.palisade.kv.server.config.ConfigKey;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.FileSystem;

@@ -2,7 +2,7 @@ package dev.palisade.kv.rocks;
 
 import dev.palisade.fuzz.Decoder;
 import dev.palisade.fuzz.InputFile;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,10 @@ package dev.palisade.kv.server;
 
 import dev.palisade.fuzz.Decoder;
 import dev.palisade.fuzz.InputFile;
+import dev.palisade.kv.server.config.ConfigKey;
+import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.raft.Membership;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

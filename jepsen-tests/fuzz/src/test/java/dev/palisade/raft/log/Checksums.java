@@ -1,5 +1,6 @@
 package dev.palisade.raft.log;
 
+import dev.palisade.raft.log.format.RecordFormat;
 import java.nio.ByteBuffer;
 
 /**

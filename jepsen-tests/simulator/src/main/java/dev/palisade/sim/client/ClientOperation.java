@@ -1,7 +1,7 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Query;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.sim.oracle.Describe;
 
 /** One operation that a simulated client runs. */

@@ -1,13 +1,13 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Compare;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.TxnResult;

@@ -1,7 +1,7 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Query;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.sim.client.SimCall.Ending;

@@ -1,7 +1,7 @@
 package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.Call;
-import dev.palisade.kv.state.Command;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

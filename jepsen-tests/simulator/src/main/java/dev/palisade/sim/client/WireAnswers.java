@@ -1,9 +1,9 @@
 package dev.palisade.sim.client;
 
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.KeyValue;
-import dev.palisade.kv.state.Outcome.RangeResult;
-import dev.palisade.kv.state.Query.Answer;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Outcome.RangeResult;
+import dev.palisade.kv.state.command.Query.Answer;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.RangeResponse;

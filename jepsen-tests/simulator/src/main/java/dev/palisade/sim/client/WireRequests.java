@@ -2,12 +2,12 @@ package dev.palisade.sim.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;

@@ -2,8 +2,8 @@ package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.ClientEngine;
 import dev.palisade.client.engine.EngineSettings;
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Query;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.sim.client.SimCall.Ending;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;

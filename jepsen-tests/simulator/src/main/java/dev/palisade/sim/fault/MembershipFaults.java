@@ -1,6 +1,6 @@
 package dev.palisade.sim.fault;
 
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Event;

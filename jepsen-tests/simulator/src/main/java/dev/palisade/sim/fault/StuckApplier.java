@@ -1,6 +1,6 @@
 package dev.palisade.sim.fault;
 
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;

@@ -1,6 +1,6 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.kv.state.Bounds;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.proto.kv.Operation;
 import java.util.ArrayList;
 import java.util.List;

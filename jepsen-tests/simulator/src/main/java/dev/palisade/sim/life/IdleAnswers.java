@@ -1,6 +1,6 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.kv.state.Usage;
+import dev.palisade.kv.state.command.Usage;
 import dev.palisade.sim.oracle.Oracle;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package dev.palisade.sim.life;
 
 import dev.palisade.kv.edge.EdgeFigures;
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Usage;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Usage;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.world.ProcessEdge;
 import dev.palisade.sim.world.SimNode;

@@ -1,8 +1,8 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.kv.state.Bounds;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.raft.core.CoreConfig;
-import dev.palisade.raft.replica.SnapshotOptions;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.Rng;

@@ -1,13 +1,13 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.kv.state.Bounds;
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.OutcomeCodec;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.OutcomeCodec;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;

@@ -1,12 +1,12 @@
 package dev.palisade.sim.oracle;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.OutcomeCodec;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.OutcomeCodec;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -14,7 +14,7 @@ import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

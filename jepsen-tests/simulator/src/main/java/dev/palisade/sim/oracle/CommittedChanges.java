@@ -1,10 +1,10 @@
 package dev.palisade.sim.oracle;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.palisade.sim.oracle;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Request;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -2,17 +2,17 @@ package dev.palisade.sim.oracle;
 
 import dev.palisade.kv.model.Descriptions;
 import dev.palisade.kv.model.NaiveModel;
-import dev.palisade.kv.state.Bounds;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.Fenced;
-import dev.palisade.kv.state.Outcome.Granted;
-import dev.palisade.kv.state.Outcome.Unguarded;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Request;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.command.Outcome.Granted;
+import dev.palisade.kv.state.command.Outcome.Unguarded;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

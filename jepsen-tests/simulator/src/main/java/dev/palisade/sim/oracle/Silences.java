@@ -1,7 +1,7 @@
 package dev.palisade.sim.oracle;
 
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.replica.SparePolicy;
+import dev.palisade.raft.replica.health.SparePolicy;
 import java.util.TreeMap;
 
 /**

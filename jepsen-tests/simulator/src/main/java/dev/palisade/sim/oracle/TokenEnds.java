@@ -1,6 +1,6 @@
 package dev.palisade.sim.oracle;
 
-import dev.palisade.kv.state.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.FenceState;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package dev.palisade.sim.storm;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.SessionView;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.sim.oracle.Oracle;

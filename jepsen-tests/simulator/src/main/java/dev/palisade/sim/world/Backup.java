@@ -1,16 +1,16 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.MemoryStore;
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.log.LogIdentity;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.LogIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

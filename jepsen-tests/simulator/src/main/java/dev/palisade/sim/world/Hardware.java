@@ -1,7 +1,7 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.kv.state.Bounds;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;

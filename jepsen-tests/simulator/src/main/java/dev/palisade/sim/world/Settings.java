@@ -2,7 +2,7 @@ package dev.palisade.sim.world;
 
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.detect.DetectorSettings;
-import dev.palisade.raft.replica.SnapshotOptions;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.Membership;
@@ -16,12 +16,12 @@ import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.detect.Verdict;
 import dev.palisade.raft.log.LogDamage;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.replica.HeldTransport;
 import dev.palisade.raft.replica.Replica;
-import dev.palisade.raft.replica.ReplicaListener;
 import dev.palisade.raft.replica.ReplicaParts;
-import dev.palisade.raft.replica.StateComparison;
-import dev.palisade.raft.replica.Transport;
+import dev.palisade.raft.replica.health.HeldTransport;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.StateComparison;
+import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;

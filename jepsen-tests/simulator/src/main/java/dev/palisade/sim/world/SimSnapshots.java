@@ -1,13 +1,13 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.log.MembershipCodec;
-import dev.palisade.raft.replica.SnapshotStore;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.Store;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

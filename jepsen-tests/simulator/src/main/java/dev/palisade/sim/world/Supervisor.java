@@ -1,17 +1,17 @@
 package dev.palisade.sim.world;
 
-import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.log.CorruptLogException;
 import dev.palisade.raft.log.LogFailedException;
-import dev.palisade.raft.log.LogIdentity;
 import dev.palisade.raft.log.LogMissingException;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.replica.IdHasRunException;
-import dev.palisade.raft.replica.StateDivergedException;
+import dev.palisade.raft.log.format.LogIdentity;
+import dev.palisade.raft.replica.compare.StateDivergedException;
+import dev.palisade.raft.replica.roster.IdHasRunException;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;

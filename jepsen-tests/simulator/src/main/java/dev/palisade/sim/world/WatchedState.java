@@ -1,7 +1,7 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;

@@ -1,17 +1,17 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.checker.causal.Stamp;
-import dev.palisade.kv.state.Bounds;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.log.EntryBatch;
+import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.replica.Replica;
-import dev.palisade.raft.replica.SnapshotMessage;
-import dev.palisade.raft.replica.StateReport;
+import dev.palisade.raft.replica.spi.SnapshotMessage;
+import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.sim.oracle.Oracles;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.kv.state.Continuation;
+import dev.palisade.kv.state.store.Continuation;
 import picocli.CommandLine.Option;
 
 /**

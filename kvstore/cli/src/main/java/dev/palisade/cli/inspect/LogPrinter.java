@@ -3,7 +3,7 @@ package dev.palisade.cli.inspect;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -14,7 +14,7 @@ import dev.palisade.raft.log.LogInspection.Gap;
 import dev.palisade.raft.log.LogInspection.Item;
 import dev.palisade.raft.log.LogInspection.Report;
 import dev.palisade.raft.log.LogInspection.SegmentReport;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

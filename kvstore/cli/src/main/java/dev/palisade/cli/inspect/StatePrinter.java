@@ -8,8 +8,8 @@ import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
 import dev.palisade.kv.rocks.StateInspection.SnapshotReport;
 import dev.palisade.kv.rocks.StateInspection.TableFile;
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.TableCensus;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.kv.state.store.TableCensus;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 
 /** The contents and the damage of a state or of snapshots, as text and as JSON. */

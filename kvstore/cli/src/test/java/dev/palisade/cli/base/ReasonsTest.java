@@ -2,7 +2,7 @@ package dev.palisade.cli.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StoreException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.BindException;

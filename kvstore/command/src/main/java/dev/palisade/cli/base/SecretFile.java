@@ -1,6 +1,6 @@
 package dev.palisade.cli.base;
 
-import dev.palisade.kv.server.SavedText;
+import dev.palisade.kv.server.config.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

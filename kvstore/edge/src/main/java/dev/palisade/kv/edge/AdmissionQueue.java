@@ -1,6 +1,6 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.Replica;

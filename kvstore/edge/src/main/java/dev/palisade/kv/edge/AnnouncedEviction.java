@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.state.Command;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.NodeId;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Lineage;
+import dev.palisade.kv.state.store.Lineage;
 import java.util.function.Supplier;
 
 /**

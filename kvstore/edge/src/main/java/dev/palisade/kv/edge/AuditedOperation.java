@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.AuditedAction.Kind;
-import dev.palisade.kv.state.Limits;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;

@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Needs;
-import dev.palisade.kv.state.Request;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Request;
 import dev.palisade.raft.Invariant;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.palisade.kv.edge;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ListFencesRequest;

@@ -2,7 +2,7 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.replica.Replica;

@@ -1,11 +1,11 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Lineage;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Ownership;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.lock.Ownership;
+import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.raft.replica.Replica;
 import java.util.function.Supplier;

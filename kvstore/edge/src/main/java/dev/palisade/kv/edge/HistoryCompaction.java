@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongUnaryOperator;

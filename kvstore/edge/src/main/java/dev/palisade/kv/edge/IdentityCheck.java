@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
 import com.google.protobuf.UnknownFieldSet;
-import dev.palisade.kv.state.Lineage;
+import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Error;

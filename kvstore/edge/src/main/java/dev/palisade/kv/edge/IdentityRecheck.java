@@ -1,6 +1,6 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Need;
+import dev.palisade.kv.state.auth.Need;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.state.ChangeReader.Wish;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Revision;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.keys.Revision;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Need;
+import dev.palisade.kv.state.auth.Need;
 import dev.palisade.proto.kv.KeepAliveResponse;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

@@ -1,10 +1,10 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.SessionView;
-import dev.palisade.kv.state.Usage;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Usage;
+import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.edge.Watches.Source;
 import dev.palisade.kv.state.ChangeReader;
-import dev.palisade.kv.state.RecentRevisions;
-import dev.palisade.kv.state.Revision;
+import dev.palisade.kv.state.keys.RecentRevisions;
+import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.proto.kv.Error;
 import java.util.LinkedHashSet;
 import java.util.List;

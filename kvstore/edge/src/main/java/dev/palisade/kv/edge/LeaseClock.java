@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.LeaseView;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Ownership;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.lease.LeaseView;
+import dev.palisade.kv.state.lock.Ownership;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Needs;
-import dev.palisade.kv.state.Ownership;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

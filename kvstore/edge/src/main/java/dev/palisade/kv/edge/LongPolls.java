@@ -1,6 +1,6 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.LockWatcher;
+import dev.palisade.kv.state.lock.LockWatcher;
 import dev.palisade.proto.kv.Error;
 import java.util.ArrayList;
 import java.util.Comparator;

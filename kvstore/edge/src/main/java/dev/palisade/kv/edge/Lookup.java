@@ -1,10 +1,10 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Needs;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Query;
 import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

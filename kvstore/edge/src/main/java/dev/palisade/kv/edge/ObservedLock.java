@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Ownership;
-import dev.palisade.kv.state.Place;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.lock.Ownership;
+import dev.palisade.kv.state.lock.Place;
 import dev.palisade.proto.kv.ObserveRequest;
 import dev.palisade.proto.kv.ObserveResponse;
 import dev.palisade.proto.kv.Operation;

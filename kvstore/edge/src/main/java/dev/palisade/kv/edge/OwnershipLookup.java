@@ -1,12 +1,12 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Verb;
-import dev.palisade.kv.state.LeaseView;
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Needs;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Ownership;
-import dev.palisade.kv.state.Place;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.lease.LeaseView;
+import dev.palisade.kv.state.lock.Ownership;
+import dev.palisade.kv.state.lock.Place;
 import dev.palisade.proto.kv.LeaseState;
 import dev.palisade.proto.kv.LeaseTimeToLiveResponse;
 import dev.palisade.proto.kv.ListLeasesResponse;

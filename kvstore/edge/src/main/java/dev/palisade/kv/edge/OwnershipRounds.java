@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Compare;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Request;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Request;
 import java.util.Arrays;
 import java.util.List;
 

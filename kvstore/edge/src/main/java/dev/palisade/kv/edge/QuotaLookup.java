@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Verb;
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Quota;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.proto.kv.ListQuotasResponse;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;

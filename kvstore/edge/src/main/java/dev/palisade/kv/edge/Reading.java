@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.Denied;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.replica.PendingProposal;

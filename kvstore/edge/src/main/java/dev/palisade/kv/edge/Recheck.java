@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Needs;
-import dev.palisade.kv.state.Outcome.Denied;
-import dev.palisade.kv.state.Request;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Outcome.Denied;
+import dev.palisade.kv.state.command.Request;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;

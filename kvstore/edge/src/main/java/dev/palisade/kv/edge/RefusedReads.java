@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Limits;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Limits;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Caller;
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.LeaseView;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Need;
-import dev.palisade.kv.state.Needs;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;

@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.SessionView;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.ArrayList;

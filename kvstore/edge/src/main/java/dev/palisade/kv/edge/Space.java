@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.TxnOp;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.proto.kv.Error;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

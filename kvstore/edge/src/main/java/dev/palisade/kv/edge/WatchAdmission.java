@@ -1,13 +1,13 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command.Guard;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Lineage;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.FenceKind;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.RecentRevisions;
 import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.keys.RecentRevisions;
+import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.Error;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Shares;
+import dev.palisade.kv.state.command.Shares;
 import dev.palisade.proto.kv.Error;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;

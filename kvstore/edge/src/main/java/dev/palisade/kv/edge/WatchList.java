@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.state.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.proto.kv.OpenWatch;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.state.Limits;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.WatchGrant;
 import dev.palisade.proto.kv.WatchItem;

@@ -2,8 +2,8 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.RecentRevisions;
-import dev.palisade.kv.state.Revision;
+import dev.palisade.kv.state.keys.RecentRevisions;
+import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.OpenWatch;

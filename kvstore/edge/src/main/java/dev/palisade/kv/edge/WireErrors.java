@@ -1,10 +1,10 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Limits.Breach;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.FenceState;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Limits.Breach;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.proto.kv.ClockSkewDetail;
 import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Error;

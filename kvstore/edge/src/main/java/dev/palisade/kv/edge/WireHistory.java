@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.FenceHistory.Refusal;
-import dev.palisade.kv.state.FenceHistory.Tenure;
-import dev.palisade.kv.state.Query.Answer.FenceRemembered;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.FenceHistory.Refusal;
+import dev.palisade.kv.state.command.FenceHistory.Tenure;
+import dev.palisade.kv.state.command.Query.Answer.FenceRemembered;
 import dev.palisade.proto.kv.FenceHistoryResponse;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.PastRefusal;

@@ -2,9 +2,9 @@ package dev.palisade.kv.edge;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.TxnResult;
-import dev.palisade.kv.state.Query.Answer;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.Query.Answer;
 import dev.palisade.proto.kv.ChangeAccessResponse;
 import dev.palisade.proto.kv.CheckResponse;
 import dev.palisade.proto.kv.CloseSessionResponse;

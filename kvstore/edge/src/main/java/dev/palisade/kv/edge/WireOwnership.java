@@ -1,8 +1,8 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.LockShare;
-import dev.palisade.kv.state.Outcome;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.GrantLeaseResponse;
@@ -94,7 +94,7 @@ final class WireOwnership {
   }
 
   /** Without its position. */
-  static Place.Builder place(dev.palisade.kv.state.Place place) {
+  static Place.Builder place(dev.palisade.kv.state.lock.Place place) {
     return Place.newBuilder()
         .setTicket(place.ticket())
         .setToken(place.token())

@@ -1,9 +1,9 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Query.At;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.ListFencesRequest;

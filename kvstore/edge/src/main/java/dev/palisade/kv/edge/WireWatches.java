@@ -1,11 +1,11 @@
 package dev.palisade.kv.edge;
 
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Limits.Breach;
-import dev.palisade.kv.state.Query;
-import dev.palisade.kv.state.Revision;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Limits.Breach;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.keys.Revision;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.CarriedToken;
 import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Error;

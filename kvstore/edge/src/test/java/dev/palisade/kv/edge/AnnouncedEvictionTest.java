@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.state.Command;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.NodeId;
 import java.io.IOException;

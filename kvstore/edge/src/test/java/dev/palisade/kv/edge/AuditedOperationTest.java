@@ -3,7 +3,7 @@ package dev.palisade.kv.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.state.Limits;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProtectRequest;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import dev.palisade.kv.state.Lineage;
+import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Guard;

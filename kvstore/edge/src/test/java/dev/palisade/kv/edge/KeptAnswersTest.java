@@ -5,7 +5,7 @@ import static dev.palisade.kv.edge.TestClient.openSession;
 import static dev.palisade.kv.edge.TestClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.SessionView;
+import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.proto.kv.DeleteFenceRequest;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Once;

@@ -2,12 +2,12 @@ package dev.palisade.kv.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.LeaseView;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.lease.LeaseView;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;

@@ -3,7 +3,7 @@ package dev.palisade.kv.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.palisade.kv.state.Limits;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.AwaitRequest;

@@ -4,7 +4,7 @@ import static dev.palisade.kv.edge.TestClient.keepAlive;
 import static dev.palisade.kv.edge.TestClient.openSession;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.SessionView;
+import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.proto.kv.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

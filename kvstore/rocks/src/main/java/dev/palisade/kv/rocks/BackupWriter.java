@@ -1,7 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.raft.Invariant;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

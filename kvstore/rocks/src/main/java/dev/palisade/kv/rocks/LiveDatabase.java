@@ -1,6 +1,6 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.store.StateDamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.palisade.kv.rocks;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import dev.palisade.kv.state.Batch;
+import dev.palisade.kv.state.store.Batch;
 import dev.palisade.raft.Invariant;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

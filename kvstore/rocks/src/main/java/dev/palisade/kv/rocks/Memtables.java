@@ -1,8 +1,8 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.SnapshotGivenUpException;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.SnapshotGivenUpException;
+import dev.palisade.kv.state.store.StoreException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;

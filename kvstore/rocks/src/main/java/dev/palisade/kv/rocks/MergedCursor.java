@@ -1,6 +1,6 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.store.Store;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.Invariant;
 
 /**

@@ -1,15 +1,15 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.Scrub;
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.StateStorage;
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.Store;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateStorage;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.SnapshotStore;
+import dev.palisade.raft.replica.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -93,8 +93,8 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   /**
    * Opens the state in this folder, and creates the folder if it is missing.
    *
-   * @throws dev.palisade.kv.state.StateDamagedException if it is damaged: {@link #quarantine} it if
-   *     other nodes can restore it
+   * @throws dev.palisade.kv.state.store.StateDamagedException if it is damaged: {@link #quarantine}
+   *     it if other nodes can restore it
    * @throws StoreException if it cannot be opened, for example because another process uses it; the
    *     message says what to do
    */

@@ -1,9 +1,9 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.Store;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

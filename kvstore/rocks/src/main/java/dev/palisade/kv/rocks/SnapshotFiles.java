@@ -2,8 +2,8 @@ package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.rocks.SnapshotManifest.State;
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.StoreException;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.Format2State;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.Scrub;
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.StateFormatException;
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateFormatException;
+import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;

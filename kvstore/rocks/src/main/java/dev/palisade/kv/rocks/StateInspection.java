@@ -1,9 +1,9 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.StateSummary;
-import dev.palisade.kv.state.StoreException;
-import dev.palisade.kv.state.TableCensus;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.kv.state.store.TableCensus;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.Format2State;
-import dev.palisade.kv.state.StateFormat;
-import dev.palisade.kv.state.StateFormatException;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StateFormat;
+import dev.palisade.kv.state.store.StateFormatException;
+import dev.palisade.kv.state.store.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

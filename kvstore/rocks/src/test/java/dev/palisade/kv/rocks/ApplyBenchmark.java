@@ -1,10 +1,10 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.Command;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;

@@ -3,12 +3,12 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.Continuation;
 import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

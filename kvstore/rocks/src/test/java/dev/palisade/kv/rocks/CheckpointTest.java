@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;

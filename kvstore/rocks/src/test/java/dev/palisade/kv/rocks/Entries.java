@@ -1,15 +1,15 @@
 package dev.palisade.kv.rocks;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Request;
-import dev.palisade.kv.state.RequestCodec;
 import dev.palisade.kv.state.RestorableStateMachine;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;

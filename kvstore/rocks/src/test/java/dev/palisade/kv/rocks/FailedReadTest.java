@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.Store;
-import dev.palisade.kv.state.Store.Direction;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.Store.Direction;
+import dev.palisade.kv.state.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

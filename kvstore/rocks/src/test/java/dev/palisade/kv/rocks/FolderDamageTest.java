@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RestorableStateMachine;
-import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.store.StateDamagedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

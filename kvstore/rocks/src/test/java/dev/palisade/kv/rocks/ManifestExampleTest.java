@@ -6,7 +6,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

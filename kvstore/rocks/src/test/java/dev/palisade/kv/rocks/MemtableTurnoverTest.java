@@ -3,9 +3,9 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.SnapshotGivenUpException;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.SnapshotGivenUpException;
+import dev.palisade.kv.state.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;

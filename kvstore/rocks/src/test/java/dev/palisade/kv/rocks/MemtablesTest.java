@@ -3,12 +3,12 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.SnapshotGivenUpException;
-import dev.palisade.kv.state.Store;
-import dev.palisade.kv.state.Store.Direction;
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.SnapshotGivenUpException;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.Store.Direction;
+import dev.palisade.kv.state.store.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

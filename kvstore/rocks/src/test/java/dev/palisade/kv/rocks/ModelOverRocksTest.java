@@ -1,7 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.ModelRun;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.store.Store;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

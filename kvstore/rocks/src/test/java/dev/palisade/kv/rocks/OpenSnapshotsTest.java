@@ -3,7 +3,7 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.StoreException;
+import dev.palisade.kv.state.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

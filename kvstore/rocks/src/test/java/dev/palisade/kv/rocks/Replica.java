@@ -2,9 +2,9 @@ package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.SnapshotStore.Incoming;
-import dev.palisade.raft.replica.SnapshotStore.Part;
-import dev.palisade.raft.replica.SnapshotStore.Want;
+import dev.palisade.raft.replica.spi.SnapshotStore.Incoming;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Want;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

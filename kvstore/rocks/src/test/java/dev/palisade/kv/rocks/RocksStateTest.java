@@ -3,13 +3,13 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.StateDamagedException;
-import dev.palisade.kv.state.StateStorage;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.SnapshotStore.Incoming;
-import dev.palisade.raft.replica.SnapshotStore.Want;
+import dev.palisade.raft.replica.spi.SnapshotStore.Incoming;
+import dev.palisade.raft.replica.spi.SnapshotStore.Want;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

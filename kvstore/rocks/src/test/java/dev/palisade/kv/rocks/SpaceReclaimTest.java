@@ -2,7 +2,7 @@ package dev.palisade.kv.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.Batch;
+import dev.palisade.kv.state.store.Batch;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;

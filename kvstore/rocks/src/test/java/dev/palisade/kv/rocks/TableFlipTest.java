@@ -2,8 +2,8 @@ package dev.palisade.kv.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.Batch;
-import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.StateDamagedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,8 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.tls.CertificateName;
 import dev.palisade.tls.Tls;
 import java.io.IOException;

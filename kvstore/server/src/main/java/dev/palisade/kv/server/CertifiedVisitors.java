@@ -4,6 +4,8 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.Exchange;
 import dev.palisade.kv.admin.Visitors;
+import dev.palisade.kv.server.port.ShownCertificate;
+import dev.palisade.kv.server.port.SubjectSpellings;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;

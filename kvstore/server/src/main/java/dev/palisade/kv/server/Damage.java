@@ -1,8 +1,8 @@
 package dev.palisade.kv.server;
 
-import dev.palisade.kv.state.StateDamagedException;
+import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.log.CorruptLogException;
-import dev.palisade.raft.replica.StateDivergedException;
+import dev.palisade.raft.replica.compare.StateDivergedException;
 import org.jspecify.annotations.Nullable;
 
 /**

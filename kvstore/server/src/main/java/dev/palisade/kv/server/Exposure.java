@@ -1,5 +1,7 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.ServerConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.stream.Stream;

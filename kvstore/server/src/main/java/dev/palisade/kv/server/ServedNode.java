@@ -6,6 +6,7 @@ import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.ObservedNode;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.rocks.RocksState;
+import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.raft.QueueUse;
 import java.io.File;
 import java.time.Instant;

@@ -1,13 +1,11 @@
 /**
- * A node as a program runs it: {@link dev.palisade.kv.server.PalisadeServer} connects the
- * {@linkplain dev.palisade.kv.edge edge} and the replica with gRPC, threads and settings, and
- * {@link dev.palisade.kv.server.NodeSupervisor} runs a node from start to end and repairs it.
- * Services translate calls; guards end calls that are unreadable or use too much. The edge decides
- * what happens to an operation.
+ * A node as a program runs it: {@code PalisadeServer} connects the edge and the replica with gRPC,
+ * threads and settings, and {@code NodeSupervisor} runs a node from start to end and repairs it.
  *
- * <p>Imports the edge, the replica and its runtime, the state and its store in RocksDB, and the
- * wire contract. {@code EveryCallTest} shows every call, and {@code NodeSupervisorTest} the
- * repairs.
+ * <p>Imports the edge, the replica and its runtime, the state in RocksDB, and the packages below
+ * it, which depend on each other in one direction: {@code service}, then {@code observe} and {@code
+ * eviction}, then {@code port}, then {@code config}. {@code EveryCallTest} shows every call, and
+ * {@code NodeSupervisorTest} the repairs.
  */
 @NullMarked
 package dev.palisade.kv.server;

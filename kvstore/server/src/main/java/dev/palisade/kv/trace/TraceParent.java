@@ -1,6 +1,6 @@
 package dev.palisade.kv.trace;
 
-import dev.palisade.raft.replica.TracedEntry;
+import dev.palisade.raft.replica.spi.TracedEntry;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanId;
 import io.opentelemetry.api.trace.TraceFlags;

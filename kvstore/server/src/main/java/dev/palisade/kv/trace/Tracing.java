@@ -8,7 +8,7 @@ import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.replica.ProposalStages;
-import dev.palisade.raft.replica.TracedEntry;
+import dev.palisade.raft.replica.spi.TracedEntry;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;

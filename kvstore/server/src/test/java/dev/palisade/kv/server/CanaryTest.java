@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.server.observe.Canary;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.proto.kv.ErrorCode;
 
 /** Lets tests of other packages name status codes as the server does. */

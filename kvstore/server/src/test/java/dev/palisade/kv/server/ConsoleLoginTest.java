@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.StoreWithoutSnapshots;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.ConsoleKeys;
+import dev.palisade.kv.server.service.NodeStorage;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.AccessCredential;
 import dev.palisade.proto.kv.AccessGrpc;
 import dev.palisade.proto.kv.AccessPrincipal;

@@ -3,6 +3,10 @@ package dev.palisade.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.Connections;
+import dev.palisade.kv.server.port.CallGuard;
+import dev.palisade.kv.server.port.ClientConnections;
+import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.PutResponse;

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.palisade.kv.server.port.OnceHeader;
 import dev.palisade.proto.kv.CloseSessionRequest;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetRequest;

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GetRequest;

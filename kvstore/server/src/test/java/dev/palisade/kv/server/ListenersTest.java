@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.StoreWithoutSnapshots;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.ConsoleKeys;
+import dev.palisade.kv.server.service.NodeStorage;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.tls.Tls;

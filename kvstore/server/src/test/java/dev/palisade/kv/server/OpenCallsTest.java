@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.Connections;
+import dev.palisade.kv.server.port.CallGuard;
+import dev.palisade.kv.server.port.ClientConnections;
+import dev.palisade.kv.server.port.ClientSecurity;
+import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetRequest;

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A call without a connection, which records how the server ends it. */
-final class RecordedCall<Q, R> extends ServerCall<Q, R> {
+public final class RecordedCall<Q, R> extends ServerCall<Q, R> {
   final List<StatusRuntimeException> ends = new ArrayList<>();
   private final MethodDescriptor<Q, R> method;
 
-  RecordedCall(MethodDescriptor<Q, R> method) {
+  public RecordedCall(MethodDescriptor<Q, R> method) {
     this.method = method;
   }
 

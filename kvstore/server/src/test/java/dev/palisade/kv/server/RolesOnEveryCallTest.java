@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.server.port.MethodRule;
 import dev.palisade.proto.kv.AccessCredential;
 import dev.palisade.proto.kv.AccessGrpc;
 import dev.palisade.proto.kv.AccessPrincipal;

@@ -1,8 +1,9 @@
 package dev.palisade.kv.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.palisade.kv.state.MemoryStore;
-import dev.palisade.kv.state.StoreWithoutSnapshots;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.service.NodeStorage;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FencesGrpc;
 import dev.palisade.proto.kv.KvGrpc;
@@ -41,7 +42,7 @@ import org.awaitility.Awaitility;
  * election timeout of five seconds unless the test sets one. Only the first node is impatient, so
  * that the first election is quick. It then hands over, and the others refuse its pre-votes.
  */
-final class ServerCluster implements AutoCloseable {
+public final class ServerCluster implements AutoCloseable {
   private static final String ELECTION_TIMEOUT = "election-timeout-millis";
   private static final NodeId IMPATIENT = new NodeId(1);
 
@@ -53,14 +54,15 @@ final class ServerCluster implements AutoCloseable {
   private final Map<String, String> settings;
   final ConcurrentLinkedQueue<String> halts = new ConcurrentLinkedQueue<>();
 
-  ServerCluster(Path directory, Map<String, String> settings) throws IOException {
+  public ServerCluster(Path directory, Map<String, String> settings) throws IOException {
     this(directory, settings, 0);
   }
 
   /**
    * @param absent further voters, from id 4 on, that never start and so keep the feature level at 1
    */
-  ServerCluster(Path directory, Map<String, String> settings, int absent) throws IOException {
+  public ServerCluster(Path directory, Map<String, String> settings, int absent)
+      throws IOException {
     this.directory = directory;
     this.settings = settings;
     List<String> texts = new ArrayList<>();
@@ -148,15 +150,15 @@ final class ServerCluster implements AutoCloseable {
     stop(id);
   }
 
-  List<NodeId> running() {
+  public List<NodeId> running() {
     return List.copyOf(servers.keySet());
   }
 
-  PalisadeServer server(NodeId id) {
+  public PalisadeServer server(NodeId id) {
     return Optional.ofNullable(servers.get(id)).orElseThrow();
   }
 
-  NodeId leader() {
+  public NodeId leader() {
     return Awaitility.await("a leader among " + running())
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(5))
@@ -164,16 +166,16 @@ final class ServerCluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  NodeId follower() {
+  public NodeId follower() {
     NodeId leader = leader();
     return running().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
   }
 
-  KvGrpc.KvBlockingStub kv(NodeId id) {
+  public KvGrpc.KvBlockingStub kv(NodeId id) {
     return KvGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
   }
 
-  FencesGrpc.FencesBlockingStub fences(NodeId id) {
+  public FencesGrpc.FencesBlockingStub fences(NodeId id) {
     return FencesGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
   }
 
@@ -181,7 +183,7 @@ final class ServerCluster implements AutoCloseable {
     return SessionsGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
   }
 
-  NodeGrpc.NodeBlockingStub node(NodeId id) {
+  public NodeGrpc.NodeBlockingStub node(NodeId id) {
     return NodeGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
   }
 
@@ -200,7 +202,7 @@ final class ServerCluster implements AutoCloseable {
   }
 
   /** Calls the current leader; one that has just stopped is not called again. */
-  <T> T atLeader(Function<NodeId, T> call) {
+  public <T> T atLeader(Function<NodeId, T> call) {
     for (int attempt = 0; ; attempt++) {
       try {
         return call.apply(leader());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.palisade.kv.server.port.ConsoleHeader;
+import dev.palisade.kv.server.service.WireFigures;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.FollowRequest;
 import dev.palisade.proto.kv.FollowResponse;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.OutcomeCodec;
-import dev.palisade.kv.state.Query.Answer;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.OutcomeCodec;
+import dev.palisade.kv.state.command.Query.Answer;
 import java.util.HexFormat;
 
 /** Converts outcomes and answers to text. Those that count as equal have equal texts. */

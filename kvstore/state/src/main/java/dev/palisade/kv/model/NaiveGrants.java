@@ -1,15 +1,15 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.Bounds;
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Limits;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.FenceKind;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.Fenced;
-import dev.palisade.kv.state.Outcome.Fenced.Reason;
-import dev.palisade.kv.state.Outcome.Invalid;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
+import dev.palisade.kv.state.command.Outcome.Invalid;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

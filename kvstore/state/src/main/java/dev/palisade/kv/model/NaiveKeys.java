@@ -1,14 +1,14 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.Command.Compare;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Command.RangeQuery.Shape;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Outcome.KeyValue;
-import dev.palisade.kv.state.Outcome.RangeResult;
-import dev.palisade.kv.state.Outcome.TxnResult;
-import dev.palisade.kv.state.Store;
+import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Outcome.RangeResult;
+import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.store.Store;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.LockShare;
-import dev.palisade.kv.state.LockShare.Mode;
-import dev.palisade.kv.state.Outcome.FenceKind;
-import dev.palisade.kv.state.Outcome.FenceState;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.LockShare.Mode;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

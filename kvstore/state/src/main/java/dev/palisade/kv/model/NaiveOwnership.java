@@ -1,14 +1,14 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.Command;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.LeaseView;
-import dev.palisade.kv.state.Outcome;
-import dev.palisade.kv.state.Outcome.FenceKind;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.Fenced;
-import dev.palisade.kv.state.Outcome.Fenced.Reason;
-import dev.palisade.kv.state.Outcome.Invalid;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
+import dev.palisade.kv.state.command.Outcome.Invalid;
+import dev.palisade.kv.state.lease.LeaseView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

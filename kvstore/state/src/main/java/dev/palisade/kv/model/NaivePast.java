@@ -1,12 +1,12 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.FenceHistory;
-import dev.palisade.kv.state.FenceHistory.Refusal;
-import dev.palisade.kv.state.FenceHistory.Tenure;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.Fenced;
-import dev.palisade.kv.state.Outcome.Fenced.Reason;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.FenceHistory;
+import dev.palisade.kv.state.command.FenceHistory.Refusal;
+import dev.palisade.kv.state.command.FenceHistory.Tenure;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

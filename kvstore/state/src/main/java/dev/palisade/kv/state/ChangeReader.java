@@ -1,8 +1,20 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Outcome.KeyValue;
-import dev.palisade.kv.state.Revision.CarriedToken;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.FenceHistory;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.fence.FenceHistoryRow;
+import dev.palisade.kv.state.keys.ChangeRow;
+import dev.palisade.kv.state.keys.Revision;
+import dev.palisade.kv.state.keys.Revision.CarriedToken;
+import dev.palisade.kv.state.keys.TokenRow;
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Epochs;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;

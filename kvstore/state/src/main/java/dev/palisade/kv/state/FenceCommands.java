@@ -1,10 +1,18 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Outcome.FenceKind;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.Fenced;
-import dev.palisade.kv.state.Outcome.Refused;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.command.Outcome.Refused;
+import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.fence.Protections;
+import dev.palisade.kv.state.keys.Revisions;
+import dev.palisade.kv.state.lock.FenceRoom;
+import dev.palisade.kv.state.lock.LockCommands;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,26 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.command.FenceHistory;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.PayloadReader;
+import dev.palisade.kv.state.command.PayloadWriter;
+import dev.palisade.kv.state.fence.FenceHistoryRow;
+import dev.palisade.kv.state.fence.FenceTable;
+import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.RevisionLog;
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.lease.LeasedKeys;
+import dev.palisade.kv.state.lease.Leases;
+import dev.palisade.kv.state.session.AnswersRow;
+import dev.palisade.kv.state.session.Sessions;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

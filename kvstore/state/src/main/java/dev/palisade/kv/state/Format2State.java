@@ -1,5 +1,14 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.session.Sessions;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.StateFormatException;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;

@@ -1,6 +1,23 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.Guard;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Shares;
+import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.Revisions;
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.lease.Lease;
+import dev.palisade.kv.state.lease.LeasedKeys;
+import dev.palisade.kv.state.lease.Leases;
+import dev.palisade.kv.state.lock.LockCommands;
+import dev.palisade.kv.state.lock.Locks;
+import dev.palisade.kv.state.lock.Place;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.RowDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,27 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.KeyValue;
-import dev.palisade.kv.state.Outcome.RangeResult;
-import dev.palisade.kv.state.Query.Answer;
-import dev.palisade.kv.state.RevisionHistory.Resolved;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.FenceHistory;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Outcome.RangeResult;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.fence.FenceHistoryRow;
+import dev.palisade.kv.state.fence.FenceList;
+import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.PastScan;
+import dev.palisade.kv.state.keys.RevisionHistory;
+import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.keys.VersionScan;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Invariant;

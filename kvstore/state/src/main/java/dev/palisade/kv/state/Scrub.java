@@ -1,6 +1,20 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Version.Digest;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.keys.ChangeRow;
+import dev.palisade.kv.state.keys.LatestVersionsCheck;
+import dev.palisade.kv.state.keys.Quota;
+import dev.palisade.kv.state.keys.Quotas;
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.keys.Version.Digest;
+import dev.palisade.kv.state.session.Sessions;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Epochs;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

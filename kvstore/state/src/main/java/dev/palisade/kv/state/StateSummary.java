@@ -1,5 +1,9 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.EntryId;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -1,7 +1,25 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Outcome.RangeResult;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.RangeResult;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.fence.FenceList;
+import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.PastScan;
+import dev.palisade.kv.state.keys.RecentRevisions;
+import dev.palisade.kv.state.keys.RevisionHistory;
+import dev.palisade.kv.state.keys.RevisionLog;
+import dev.palisade.kv.state.keys.Version;
+import dev.palisade.kv.state.keys.VersionScan;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Epochs;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 

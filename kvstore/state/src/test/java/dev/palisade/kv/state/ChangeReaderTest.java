@@ -7,7 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.ChangeReader.Part;
 import dev.palisade.kv.state.ChangeReader.Wish;
-import dev.palisade.kv.state.Revision.CarriedToken;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.keys.RecentRevisions;
+import dev.palisade.kv.state.keys.Revision;
+import dev.palisade.kv.state.keys.Revision.CarriedToken;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,17 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.state.Query.At;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,8 +5,14 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static dev.palisade.kv.state.TestMachine.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Command.TxnOp;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;

@@ -6,6 +6,13 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,9 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.FenceHistory.Refusal;
-import dev.palisade.kv.state.FenceHistory.Tenure;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.FenceHistory;
+import dev.palisade.kv.state.command.FenceHistory.Refusal;
+import dev.palisade.kv.state.command.FenceHistory.Tenure;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

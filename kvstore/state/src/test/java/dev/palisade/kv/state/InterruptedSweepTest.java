@@ -4,6 +4,12 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.TableCensus;
 import dev.palisade.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,10 @@ import static dev.palisade.kv.state.TestMachine.bytes;
 import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.Store.Direction;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.Store.Direction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

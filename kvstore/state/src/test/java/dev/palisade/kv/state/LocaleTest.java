@@ -3,6 +3,9 @@ package dev.palisade.kv.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.model.NaiveModel;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import java.util.List;

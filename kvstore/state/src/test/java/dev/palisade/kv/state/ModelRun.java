@@ -4,6 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.model.Descriptions;
 import dev.palisade.kv.model.NaiveModel;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;

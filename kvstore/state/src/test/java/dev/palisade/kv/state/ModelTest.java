@@ -2,6 +2,8 @@ package dev.palisade.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,17 +1,22 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.golden.Command;
-import dev.palisade.kv.state.Command.Acquire;
-import dev.palisade.kv.state.Command.CheckpointLeases;
-import dev.palisade.kv.state.Command.ExpireLeases;
-import dev.palisade.kv.state.Command.Expiring;
-import dev.palisade.kv.state.Command.GrantLease;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.Leave;
-import dev.palisade.kv.state.Command.Proclaim;
-import dev.palisade.kv.state.Command.Remaining;
-import dev.palisade.kv.state.Command.RenewLeases;
-import dev.palisade.kv.state.Command.RevokeLease;
+import dev.palisade.kv.state.command.Command.Acquire;
+import dev.palisade.kv.state.command.Command.CheckpointLeases;
+import dev.palisade.kv.state.command.Command.ExpireLeases;
+import dev.palisade.kv.state.command.Command.Expiring;
+import dev.palisade.kv.state.command.Command.GrantLease;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.Leave;
+import dev.palisade.kv.state.command.Command.Proclaim;
+import dev.palisade.kv.state.command.Command.Remaining;
+import dev.palisade.kv.state.command.Command.RenewLeases;
+import dev.palisade.kv.state.command.Command.RevokeLease;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.lease.LeaseView;
+import dev.palisade.kv.state.lock.Ownership;
+import dev.palisade.kv.state.lock.Place;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +27,7 @@ final class OwnershipWords {
   private OwnershipWords() {}
 
   /** {@code lease grant 10}, {@code lease expire 3,5 renewals=1}. */
-  static dev.palisade.kv.state.Command lease(Command command, String what, long term) {
+  static dev.palisade.kv.state.command.Command lease(Command command, String what, long term) {
     if (what.equals("grant")) {
       return new GrantLease(1_000L * command.nextInt("seconds"));
     }
@@ -50,7 +55,7 @@ final class OwnershipWords {
   }
 
   /** {@code lock acquire L lease=1 holder=A shared}, {@code lock leave L:7}. */
-  static dev.palisade.kv.state.Command lock(Command command, String what) {
+  static dev.palisade.kv.state.command.Command lock(Command command, String what) {
     return switch (what) {
       case "acquire" -> {
         String lock = command.nextArgument("a lock");

@@ -2,13 +2,18 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.model.NaiveModel;
-import dev.palisade.kv.state.Command.Compare;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Command.TxnOp;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Query.At;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Requests that are often meaningful in the model's state: few keys with unusual bytes, tokens near
  * the live ones, sessions that exist or existed.
  */
-final class RandomRequests {
+public final class RandomRequests {
   private static final String[] KEYS = {
     "a", "a\0", "a\0\0", "a\0ÿ", "a/", "a/b", "a/bc", "b", "b\u0001", "\0", "ÿ", "ÿÿ", "c", "d"
   };
@@ -32,13 +37,13 @@ final class RandomRequests {
   private final Random random;
   private final NaiveModel model;
 
-  RandomRequests(Random random, NaiveModel model) {
+  public RandomRequests(Random random, NaiveModel model) {
     this.random = random;
     this.model = model;
   }
 
   /** A request, more often than not with a session when there is one. */
-  Request next() {
+  public Request next() {
     Command command = command();
     Request.Once once = model.sessions().isEmpty() || random.nextInt(3) == 0 ? null : once();
     return new Request(once, command);
@@ -70,7 +75,7 @@ final class RandomRequests {
     };
   }
 
-  Query query() {
+  public Query query() {
     if (random.nextInt(5) == 0) {
       return new Query.PastOfFence(pick(FENCES));
     }

@@ -2,22 +2,29 @@ package dev.palisade.kv.state;
 
 import dev.palisade.golden.Command;
 import dev.palisade.golden.ScriptedWorld;
-import dev.palisade.kv.state.Command.CloseSession;
-import dev.palisade.kv.state.Command.Compact;
-import dev.palisade.kv.state.Command.DeclareExternal;
-import dev.palisade.kv.state.Command.Delete;
-import dev.palisade.kv.state.Command.ExpireSessions;
-import dev.palisade.kv.state.Command.Grant;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.OpenSession;
-import dev.palisade.kv.state.Command.Protect;
-import dev.palisade.kv.state.Command.Put;
-import dev.palisade.kv.state.Command.RangeQuery;
-import dev.palisade.kv.state.Command.Release;
-import dev.palisade.kv.state.Command.RemoveQuota;
-import dev.palisade.kv.state.Command.SetQuota;
-import dev.palisade.kv.state.Command.Unprotect;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command.CloseSession;
+import dev.palisade.kv.state.command.Command.Compact;
+import dev.palisade.kv.state.command.Command.DeclareExternal;
+import dev.palisade.kv.state.command.Command.Delete;
+import dev.palisade.kv.state.command.Command.ExpireSessions;
+import dev.palisade.kv.state.command.Command.Grant;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.OpenSession;
+import dev.palisade.kv.state.command.Command.Protect;
+import dev.palisade.kv.state.command.Command.Put;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.Release;
+import dev.palisade.kv.state.command.Command.RemoveQuota;
+import dev.palisade.kv.state.command.Command.SetQuota;
+import dev.palisade.kv.state.command.Command.Unprotect;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -196,7 +203,7 @@ final class ScriptedStore implements ScriptedWorld {
     return log.size() + " entries, " + (isSame ? "the same state" : "another state");
   }
 
-  private String write(Command command, dev.palisade.kv.state.Command write) {
+  private String write(Command command, dev.palisade.kv.state.command.Command write) {
     Request request = new Request(once(command), write);
     nowMillis += 1_000;
     EntryId id = new EntryId(machine.appliedIndex() + 1, term);

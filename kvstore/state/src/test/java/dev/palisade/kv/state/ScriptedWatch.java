@@ -1,7 +1,9 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.kv.state.ChangeReader.Wish;
-import dev.palisade.kv.state.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.keys.Revision;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,11 +1,14 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Outcome.FenceKind;
-import dev.palisade.kv.state.Outcome.FenceState;
-import dev.palisade.kv.state.Outcome.Fenced;
-import dev.palisade.kv.state.Outcome.KeyValue;
-import dev.palisade.kv.state.Outcome.TxnResult;
-import dev.palisade.kv.state.Query.Answer;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.keys.Quota;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;

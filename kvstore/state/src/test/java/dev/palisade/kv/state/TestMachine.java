@@ -2,16 +2,23 @@ package dev.palisade.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.log.MembershipCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,41 +26,41 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A machine over memory that speaks in text; each command is its own batch. */
-final class TestMachine {
-  final MemoryStore store = new MemoryStore();
-  KvStateMachine machine;
+public final class TestMachine {
+  public final MemoryStore store = new MemoryStore();
+  public KvStateMachine machine;
   private final Bounds bounds;
 
-  TestMachine() {
+  public TestMachine() {
     this(Bounds.STANDARD);
   }
 
-  TestMachine(Bounds bounds) {
+  public TestMachine(Bounds bounds) {
     this.bounds = bounds;
     machine = new KvStateMachine(store, bounds);
   }
 
-  static byte[] bytes(String text) {
+  public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  static Command.Put put(String key, String value, Guard... guards) {
+  public static Command.Put put(String key, String value, Guard... guards) {
     return new Command.Put(bytes(key), bytes(value), List.of(guards), false);
   }
 
-  static Command.Delete delete(String key, Guard... guards) {
+  public static Command.Delete delete(String key, Guard... guards) {
     return new Command.Delete(KeyRange.ofKey(bytes(key)), List.of(guards), true);
   }
 
-  static KeyRange range(String from, String toExclusive) {
+  public static KeyRange range(String from, String toExclusive) {
     return new KeyRange(bytes(from), bytes(toExclusive));
   }
 
-  static Guard guard(String fence, long token) {
+  public static Guard guard(String fence, long token) {
     return new Guard(fence, token);
   }
 
-  static Entry entry(long index, long hlc, Request request) {
+  public static Entry entry(long index, long hlc, Request request) {
     return new Entry(
         new EntryId(index, 1),
         EntryKind.COMMAND,
@@ -62,27 +69,27 @@ final class TestMachine {
   }
 
   /** An entry that gives a cluster of one voter this feature level. */
-  static Entry membership(long index, long hlc, int featureLevel) {
+  public static Entry membership(long index, long hlc, int featureLevel) {
     Membership one = Membership.ofVoters(List.of(new NodeId(1))).atFeatureLevel(featureLevel);
     return new Entry(new EntryId(index, 1), EntryKind.MEMBERSHIP, hlc, MembershipCodec.encode(one));
   }
 
   /** Raises the feature level to the one that drains. */
-  TestMachine draining() {
+  public TestMachine draining() {
     long index = machine.appliedIndex() + 1;
     machine.apply(List.of(membership(index, 1_000 * index, FeatureLevel.DRAINING)));
     return this;
   }
 
-  Outcome run(Command command) {
+  public Outcome run(Command command) {
     return run(new Request(null, command));
   }
 
-  Outcome run(long session, long sequence, Command command) {
+  public Outcome run(long session, long sequence, Command command) {
     return run(new Request(new Request.Once(session, sequence, 0), command));
   }
 
-  Outcome run(Request request) {
+  public Outcome run(Request request) {
     long index = machine.appliedIndex() + 1;
     Outcome outcome = machine.apply(List.of(entry(index, 1_000 * index, request))).getFirst();
     assertThat(machine.stateHash())
@@ -92,7 +99,7 @@ final class TestMachine {
   }
 
   /** All in one batch. */
-  List<Outcome> runTogether(Command... commands) {
+  public List<Outcome> runTogether(Command... commands) {
     List<Entry> entries = new ArrayList<>();
     long index = machine.appliedIndex();
     for (Command command : commands) {
@@ -104,25 +111,25 @@ final class TestMachine {
     return outcomes;
   }
 
-  Outcome runPayload(ByteBuffer payload) {
+  public Outcome runPayload(ByteBuffer payload) {
     EntryId id = new EntryId(machine.appliedIndex() + 1, 1);
     return machine.apply(List.of(new Entry(id, EntryKind.COMMAND, 0, payload))).getFirst();
   }
 
   /** Drops the memory and opens the machine on its store again. */
-  void reopen() {
+  public void reopen() {
     machine = new KvStateMachine(store, bounds);
   }
 
-  long grant(String fence, String holder) {
+  public long grant(String fence, String holder) {
     return ((Outcome.Granted) run(new Command.Grant(fence, holder, false))).token();
   }
 
-  long openSession() {
+  public long openSession() {
     return ((Outcome.SessionOpened) run(new Command.OpenSession(60_000))).session();
   }
 
-  @Nullable KeyValue get(String key) {
+  public @Nullable KeyValue get(String key) {
     return get(key, new Query.At.Newest());
   }
 
@@ -131,20 +138,20 @@ final class TestMachine {
   }
 
   /** The value as text, "-" for a missing key. */
-  String value(String key) {
+  public String value(String key) {
     return text(get(key));
   }
 
-  String value(String key, Query.At at) {
+  public String value(String key, Query.At at) {
     return text(get(key, at));
   }
 
   /** Pairs as "a=1 b=2". */
-  String pairs(Query.Answer answer) {
+  public String pairs(Query.Answer answer) {
     return text(((Query.Answer.Ranged) answer).result().pairs());
   }
 
-  static String text(List<KeyValue> pairs) {
+  public static String text(List<KeyValue> pairs) {
     StringBuilder text = new StringBuilder();
     for (KeyValue pair : pairs) {
       text.append(text.isEmpty() ? "" : " ")
@@ -155,7 +162,7 @@ final class TestMachine {
     return text.toString();
   }
 
-  static String text(@Nullable KeyValue pair) {
+  public static String text(@Nullable KeyValue pair) {
     return pair == null ? "-" : new String(pair.value(), StandardCharsets.UTF_8);
   }
 }

@@ -1,10 +1,10 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.Command.Compare;
-import dev.palisade.kv.state.Command.Guard;
-import dev.palisade.kv.state.Command.KeyRange;
-import dev.palisade.kv.state.Command.Txn;
-import dev.palisade.kv.state.Command.TxnOp;
+import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.Txn;
+import dev.palisade.kv.state.command.Command.TxnOp;
 import java.util.ArrayList;
 import java.util.List;
 

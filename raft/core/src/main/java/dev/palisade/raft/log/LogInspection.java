@@ -3,6 +3,8 @@ package dev.palisade.raft.log;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
+import dev.palisade.raft.log.format.LogIdentity;
+import dev.palisade.raft.log.format.SegmentHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,9 @@
 package dev.palisade.raft.log;
 
 import dev.palisade.raft.EntryIds;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.log.format.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
+import dev.palisade.raft.log.format.BadRecordException;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.TreeMap;

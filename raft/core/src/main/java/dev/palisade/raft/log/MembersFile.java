@@ -3,6 +3,8 @@ package dev.palisade.raft.log;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
+import dev.palisade.raft.log.format.BadRecordException;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,6 @@
 package dev.palisade.raft.log;
 
+import dev.palisade.raft.log.format.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

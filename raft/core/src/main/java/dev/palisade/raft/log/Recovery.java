@@ -1,6 +1,10 @@
 package dev.palisade.raft.log;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.log.format.LogPosition;
+import dev.palisade.raft.log.format.LogSummary;
+import dev.palisade.raft.log.format.LossRecord;
+import dev.palisade.raft.log.format.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,6 +2,16 @@ package dev.palisade.raft.log;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
+import dev.palisade.raft.log.format.BadRecordException;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.log.format.HardStateRecord;
+import dev.palisade.raft.log.format.LogPosition;
+import dev.palisade.raft.log.format.LogSummary;
+import dev.palisade.raft.log.format.LossRecord;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.log.format.RecordFormat;
+import dev.palisade.raft.log.format.SyncMark;
+import dev.palisade.raft.log.format.TruncateRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

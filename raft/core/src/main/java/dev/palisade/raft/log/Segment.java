@@ -1,9 +1,10 @@
 package dev.palisade.raft.log;
 
+import dev.palisade.raft.log.format.SegmentHeader;
 import java.io.IOException;
 
 /** One open segment file. */
-final class Segment {
+public final class Segment {
   private static final int DIGITS = 16;
 
   private final SegmentHeader header;
@@ -58,13 +59,14 @@ final class Segment {
     lowestIndex = Math.min(lowestIndex, index);
   }
 
-  static String name(long number) {
+  public static String name(long number) {
     return SegmentHeader.fileName(number);
   }
 
   /** The number of the segment with this file name; 0 if it is not the name of a segment. */
   static long numberOf(String fileName) {
-    if (fileName.length() != DIGITS + SegmentHeader.SUFFIX.length() || !fileName.endsWith(SegmentHeader.SUFFIX)) {
+    if (fileName.length() != DIGITS + SegmentHeader.SUFFIX.length()
+        || !fileName.endsWith(SegmentHeader.SUFFIX)) {
       return 0;
     }
     long number = 0;

@@ -1,5 +1,9 @@
 package dev.palisade.raft.log;
 
+import dev.palisade.raft.log.format.LogPosition;
+import dev.palisade.raft.log.format.LogSummary;
+import dev.palisade.raft.log.format.RecordFormat;
+import dev.palisade.raft.log.format.SyncMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;

@@ -4,6 +4,16 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.log.format.HardStateRecord;
+import dev.palisade.raft.log.format.LogPosition;
+import dev.palisade.raft.log.format.LogSummary;
+import dev.palisade.raft.log.format.LossRecord;
+import dev.palisade.raft.log.format.RecordFormat;
+import dev.palisade.raft.log.format.SegmentHeader;
+import dev.palisade.raft.log.format.SyncMark;
+import dev.palisade.raft.log.format.TruncateRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

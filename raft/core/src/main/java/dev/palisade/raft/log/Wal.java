@@ -4,6 +4,8 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.MembershipEntry;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.LogSummary;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;

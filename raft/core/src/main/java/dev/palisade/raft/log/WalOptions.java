@@ -1,5 +1,8 @@
 package dev.palisade.raft.log;
 
+import dev.palisade.raft.log.format.LogIdentity;
+import dev.palisade.raft.log.format.SegmentHeader;
+
 /**
  * The options for opening a log.
  *

@@ -4,6 +4,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.MembershipEntry;
+import dev.palisade.raft.log.format.LossRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

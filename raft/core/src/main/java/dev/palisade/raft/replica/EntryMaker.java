@@ -7,10 +7,10 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.clock.HybridClock;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.log.EntryCodec;
-import dev.palisade.raft.log.MembershipCodec;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -4,9 +4,10 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.HybridClock;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.log.EntryCodec;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.replica.spi.ReplicaListener;
 
 /** Checks the entries of a leader before the core gets them. */
 final class ReceivedEntries {

@@ -12,9 +12,15 @@ import dev.palisade.raft.core.Message;
 import dev.palisade.raft.core.RaftCore;
 import dev.palisade.raft.core.Recovered;
 import dev.palisade.raft.core.Status;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.log.EntryCodec;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.replica.compare.StateJudge;
+import dev.palisade.raft.replica.snapshot.Snapshotter;
+import dev.palisade.raft.replica.spi.StateComparison;
+import dev.palisade.raft.replica.spi.StateReport;
+import dev.palisade.raft.replica.spi.TracedEntry;
+import dev.palisade.raft.replica.spi.Transport;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -141,7 +147,7 @@ public final class Replica<R> {
   }
 
   /** How long its own work takes, for the failure detectors. Any thread. */
-  WorkTimes work() {
+  public WorkTimes work() {
     return driver.times().work();
   }
 

@@ -6,6 +6,10 @@ import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.Replica.Signals;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.SnapshotStore;
+import dev.palisade.raft.replica.spi.Transport;
 
 /**
  * The parts of a replica. The caller owns them and closes them after the last turn.

@@ -10,6 +10,8 @@ import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.core.Recovered;
 import dev.palisade.raft.log.LogFailedException;
 import dev.palisade.raft.log.Wal;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
+import dev.palisade.raft.replica.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.replica.spi.TracedEntry;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Predicate;

@@ -4,13 +4,18 @@ import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.compare.ComparisonRounds;
+import dev.palisade.raft.replica.compare.StateVerdict;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.StateComparison;
+import dev.palisade.raft.replica.spi.StateReport;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the replicas' states while this replica leads. Now and then it appends a mark, compares
- * the hash of every state after it, and writes the verdict into the log, where {@link StateJudge}
+ * the hash of every state after it, and writes the verdict into the log, where {@code StateJudge}
  * reads it on each replica. Only the replica's turn calls it; any thread may call {@link #last}.
  */
 final class StateComparer {

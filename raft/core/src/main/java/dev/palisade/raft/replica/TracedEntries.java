@@ -2,6 +2,9 @@ package dev.palisade.raft.replica;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.TracedEntry;
+import dev.palisade.raft.replica.spi.Transport;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

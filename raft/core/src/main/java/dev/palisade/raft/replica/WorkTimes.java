@@ -15,7 +15,7 @@ import java.util.function.Function;
  * after each turn. It follows one entry at a time through each stage, so its cost does not depend
  * on the load. Thread-safe.
  */
-final class WorkTimes {
+public final class WorkTimes {
   /** One entry on its way through one stage. */
   private static final class Stage {
     private boolean isBusy;
@@ -99,7 +99,7 @@ final class WorkTimes {
   /**
    * @param errors of the connections to each member; called without this object's lock
    */
-  Sample sample(long nowNanos, List<NodeId> members, Function<NodeId, LinkErrors> errors) {
+  public Sample sample(long nowNanos, List<NodeId> members, Function<NodeId, LinkErrors> errors) {
     TreeMap<NodeId, LinkErrors> failed = new TreeMap<>();
     members.forEach(member -> failed.put(member, errors.apply(member)));
     return sample(nowNanos, failed);

@@ -5,7 +5,7 @@ import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.log.EntryCodec;
+import dev.palisade.raft.log.format.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.SegmentHeader;
+import dev.palisade.raft.log.format.SyncMark;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

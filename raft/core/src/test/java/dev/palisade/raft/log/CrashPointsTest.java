@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.palisade.raft.log.format.EntryBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.EntryBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

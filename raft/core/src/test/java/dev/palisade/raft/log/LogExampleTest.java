@@ -7,6 +7,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.LogIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.LogIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Drives a log and its model together, from a seed: votes, appended and replaced entries, flushes,
  * truncated prefixes, restarts. The same seed and disk give the same operations.
  */
-final class LogRun {
-  static final WalOptions OPTIONS =
+public final class LogRun {
+  public static final WalOptions OPTIONS =
       new WalOptions(new LogIdentity(0xc1, new NodeId(1)), 8192, 600, 42);
 
   // Only few sizes, so that old records after a truncation align with later ones.

@@ -7,6 +7,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -8,6 +8,8 @@ import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.log.format.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -5,13 +5,16 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.MembershipEntry;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Makes entries for tests. */
-final class Records {
+public final class Records {
   private Records() {}
 
   static Entry entry(long index, long term, byte[] payload) {
@@ -22,16 +25,16 @@ final class Records {
         ByteBuffer.wrap(payload).asReadOnlyBuffer());
   }
 
-  static Entry entry(long index, long term, String payload) {
+  public static Entry entry(long index, long term, String payload) {
     return entry(index, term, payload.getBytes(StandardCharsets.UTF_8));
   }
 
-  static ByteBuffer record(Entry entry) {
+  public static ByteBuffer record(Entry entry) {
     return EntryCodec.encode(entry.id(), entry.kind(), entry.hlc(), entry.payload());
   }
 
   /** The batch of contiguous entries. */
-  static EntryBatch batch(List<Entry> entries) {
+  public static EntryBatch batch(List<Entry> entries) {
     if (entries.isEmpty()) {
       return EntryBatch.none(1);
     }
@@ -55,7 +58,7 @@ final class Records {
   }
 
   /** The records back to back. */
-  static ByteBuffer concatenated(EntryBatch batch) {
+  public static ByteBuffer concatenated(EntryBatch batch) {
     ByteBuffer bytes = ByteBuffer.allocate((int) batch.ids().totalStoredBytes());
     batch.records().forEach(record -> bytes.put(record.duplicate()));
     return bytes.flip();

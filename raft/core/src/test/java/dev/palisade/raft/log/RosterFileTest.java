@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.log.RosterFile.Content;
+import dev.palisade.raft.log.format.LogIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.log.EntryBatch;
+import dev.palisade.raft.log.format.EntryBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.palisade.raft.replica;
 
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.replica.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -8,6 +8,8 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.TracedEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

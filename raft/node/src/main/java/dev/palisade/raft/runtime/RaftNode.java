@@ -10,24 +10,24 @@ import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Beat;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.log.LogIdentity;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.replica.HealthMonitor;
-import dev.palisade.raft.replica.HeldTransport;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.Replica;
-import dev.palisade.raft.replica.ReplicaListener;
 import dev.palisade.raft.replica.ReplicaParts;
-import dev.palisade.raft.replica.RosterKeeper;
-import dev.palisade.raft.replica.RosterMessage;
-import dev.palisade.raft.replica.SnapshotMessage;
-import dev.palisade.raft.replica.SnapshotOptions;
-import dev.palisade.raft.replica.SnapshotStore;
-import dev.palisade.raft.replica.StateReport;
-import dev.palisade.raft.replica.TracedEntry;
-import dev.palisade.raft.replica.Transport;
+import dev.palisade.raft.replica.health.HealthMonitor;
+import dev.palisade.raft.replica.health.HeldTransport;
+import dev.palisade.raft.replica.roster.RosterKeeper;
+import dev.palisade.raft.replica.roster.RosterMessage;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.SnapshotMessage;
+import dev.palisade.raft.replica.spi.SnapshotStore;
+import dev.palisade.raft.replica.spi.StateReport;
+import dev.palisade.raft.replica.spi.TracedEntry;
+import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.raft.transport.GrpcTransport;
 import dev.palisade.raft.transport.PeerFigures;
 import dev.palisade.raft.transport.PeerListener;
@@ -210,7 +210,8 @@ public final class RaftNode<R> implements AutoCloseable {
    *
    * @throws dev.palisade.raft.log.CorruptLogException if the log is damaged
    * @throws dev.palisade.raft.log.LogIdentityException if the log belongs to another node
-   * @throws dev.palisade.raft.replica.IdHasRunException if the peers refused this folder before
+   * @throws dev.palisade.raft.replica.roster.IdHasRunException if the peers refused this folder
+   *     before
    * @throws IOException if the disk or the port cannot be used
    */
   public static <R> RaftNode<R> start(NodeConfig config, Parts<R> parts) throws IOException {

@@ -10,11 +10,11 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.log.BadRecordException;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.log.EntryCodec;
-import dev.palisade.raft.log.MembershipCodec;
-import dev.palisade.raft.replica.StateReport;
+import dev.palisade.raft.log.format.BadRecordException;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.log.format.EntryCodec;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.spi.StateReport;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 

@@ -3,11 +3,11 @@ package dev.palisade.raft.transport;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
-import dev.palisade.raft.log.EntryBatch;
-import dev.palisade.raft.replica.RosterMessage;
-import dev.palisade.raft.replica.SnapshotMessage;
-import dev.palisade.raft.replica.StateReport;
-import dev.palisade.raft.replica.TracedEntry;
+import dev.palisade.raft.log.format.EntryBatch;
+import dev.palisade.raft.replica.roster.RosterMessage;
+import dev.palisade.raft.replica.spi.SnapshotMessage;
+import dev.palisade.raft.replica.spi.StateReport;
+import dev.palisade.raft.replica.spi.TracedEntry;
 
 /** Receives the messages of peers. Called on network threads; must not block. */
 public interface PeerListener {

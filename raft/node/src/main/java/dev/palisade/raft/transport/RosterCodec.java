@@ -7,7 +7,7 @@ import dev.palisade.proto.raft.RosterRecord;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
-import dev.palisade.raft.replica.RosterMessage;
+import dev.palisade.raft.replica.roster.RosterMessage;
 import java.util.List;
 import java.util.TreeMap;
 

@@ -8,8 +8,8 @@ import dev.palisade.proto.raft.SnapshotFrame;
 import dev.palisade.proto.raft.SnapshotGone;
 import dev.palisade.proto.raft.SnapshotPart;
 import dev.palisade.proto.raft.SnapshotParts;
-import dev.palisade.raft.replica.SnapshotMessage;
-import dev.palisade.raft.replica.SnapshotStore.Part;
+import dev.palisade.raft.replica.spi.SnapshotMessage;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.util.List;
 
 /** Converts messages about snapshots to frames and back. */

@@ -4,7 +4,7 @@ import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
 import dev.palisade.proto.raft.SnapshotReceipt;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.replica.SnapshotMessage;
+import dev.palisade.raft.replica.spi.SnapshotMessage;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;

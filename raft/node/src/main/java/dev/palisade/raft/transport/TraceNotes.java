@@ -3,7 +3,7 @@ package dev.palisade.raft.transport;
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.raft.EntryId;
-import dev.palisade.raft.replica.TracedEntry;
+import dev.palisade.raft.replica.spi.TracedEntry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.palisade.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.palisade.raft.replica.ReplicaListener;
+import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.log.LogIdentityException;
 import dev.palisade.raft.replica.PendingProposal;
-import dev.palisade.raft.replica.ReplicaListener;
+import dev.palisade.raft.replica.spi.ReplicaListener;
 import dev.palisade.raft.transport.PeerFigures;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
-import dev.palisade.raft.log.LogIdentity;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
+import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.runtime.FileDisk;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

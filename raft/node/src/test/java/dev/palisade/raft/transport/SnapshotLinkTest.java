@@ -3,11 +3,11 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.log.LogIdentity;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.replica.SnapshotMessage;
-import dev.palisade.raft.replica.StateReport;
+import dev.palisade.raft.log.format.LogIdentity;
+import dev.palisade.raft.replica.spi.SnapshotMessage;
+import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.runtime.FileDisk;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import io.grpc.CallOptions;

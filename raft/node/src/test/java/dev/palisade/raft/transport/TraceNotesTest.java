@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.raft.EntryId;
-import dev.palisade.raft.replica.TracedEntry;
+import dev.palisade.raft.replica.spi.TracedEntry;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.palisade.kv.rocks.recovery;
 
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.raft.EntryId;
-import dev.palisade.raft.log.LogIdentity;
+import dev.palisade.raft.log.format.LogIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,0 +1,255 @@
+package dev.palisade.kv.server.config;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every setting of a server. It can be a flag {@code --node-id 1}, an environment variable {@code
+ * PALISADE_NODE_ID=1}, or a line in a file {@code node-id=1}; the first of these that sets it wins.
+ */
+public enum ConfigKey {
+  NODE_ID("node-id", null, "id of this node, a positive number; must be listed in members"),
+  CLUSTER_ID("cluster-id", null, "id of the cluster, a positive number, the same on all members"),
+  DATA(
+      "data",
+      null,
+      "folder for the log and the state; created if it is missing; each node needs its own"),
+  MEMBERS(
+      "members",
+      null,
+      "every member as ID=PEER_HOST:PORT,CLIENT_HOST:PORT, separated by semicolons"),
+  LISTEN_PEERS(
+      "listen-peers",
+      "",
+      "HOST:PORT on which to listen for peers, if it differs from this node's address in members,"
+          + " for example 0.0.0.0:7001 behind NAT or in a container; empty to use that address"),
+  LISTEN_CLIENTS(
+      "listen-clients",
+      "",
+      "HOST:PORT on which to listen for clients, if it differs from this node's address in members;"
+          + " empty to use that address"),
+  ADMIN_LISTEN(
+      "admin-listen",
+      "127.0.0.1:0",
+      "HOST:PORT on which to serve the console, metrics and health checks over HTTP, or over HTTPS"
+          + " with tls; port 0 takes a"
+          + " free one, which the log names; empty for none"),
+  ELECTION_TIMEOUT_MILLIS(
+      "election-timeout-millis",
+      "300",
+      "a follower that hears no leader for one to two times this long campaigns; 50 to 60000"),
+  HEARTBEAT_MILLIS(
+      "heartbeat-millis",
+      "60",
+      "interval between a leader's heartbeats; must be below the election timeout"),
+  DISK_DEADLINE_MILLIS(
+      "disk-deadline-millis",
+      "2000",
+      "a leader steps down if a write to its log takes longer; 100 to 600000"),
+  MAX_CLOCK_OFFSET_MILLIS(
+      "max-clock-offset-millis",
+      "500",
+      "the node refuses timestamps that are further ahead of its own clock; 1 to 3600000"),
+  SUSPICION_PHI(
+      "suspicion-phi",
+      "8",
+      "how improbable the silence of a peer must be before it counts as failed: 8 stands for one"
+          + " wrong suspicion in a hundred million; lower is sooner and more often wrong; 1 to 50"),
+  EVACUATE_LEADER(
+      "evacuate-leader",
+      "true",
+      "whether a leader hands over when its disk, its network or its machine fails partially, at"
+          + " most once a minute; true or false"),
+  CANARY_SECONDS(
+      "canary-seconds",
+      "1",
+      "how often the node checks itself through the path of its clients, which costs a leader one"
+          + " log entry; 0 for only when /healthz/deep is asked; at most 3600"),
+  EVICT_AFTER_SECONDS(
+      "evict-after-seconds",
+      "0",
+      "the leader evicts a voter that has been silent for this long and promotes a learner in its"
+          + " place, if one has caught up; 0 for never, at most 86400; give all nodes the same"),
+  FENCE_COMMAND(
+      "fence-command",
+      "",
+      "program with arguments, separated by spaces, that stops an evicted node for certain, for"
+          + " example by its power supply; gets the node's id, a number that rises with each"
+          + " eviction, and the reason as further arguments; exit code 0 means done; empty for"
+          + " none"),
+  MAX_IN_FLIGHT_OPERATIONS(
+      "max-in-flight-operations",
+      "20000",
+      "how many operations may be in flight; the node refuses more; 1 to 1000000"),
+  MAX_IN_FLIGHT_BYTES(
+      "max-in-flight-bytes",
+      "16777216",
+      "how many bytes of operations may be in flight; the node refuses more; one connection may use"
+          + " a quarter, and a sixteenth for operations of 128 KiB and more; 8388608 to"
+          + " 4294967296"),
+  MAX_WAITING_CALLS(
+      "max-waiting-calls",
+      "10000",
+      "how many calls may wait for locks and elections; the node refuses more for a second, which"
+          + " costs no client its place in a queue; one connection may use half; 1 to 1000000"),
+  MAX_WAITING_BYTES(
+      "max-waiting-bytes",
+      "2097152",
+      "how many bytes of calls may wait for locks and elections; the node refuses more; one"
+          + " connection may use a quarter; 65536 to 4294967296"),
+  MAX_ANSWER_BYTES(
+      "max-answer-bytes",
+      "33554432",
+      "how many bytes of answers may wait until clients read them; beyond that the node refuses"
+          + " reads; one connection may use a quarter; 1048576 to 4294967296"),
+  SEGMENT_BYTES(
+      "segment-bytes",
+      "67108864",
+      "size of each log file, a multiple of 4096; 1048576 to 1073741824"),
+  SNAPSHOT_LOG_BYTES(
+      "snapshot-log-bytes",
+      "268435456",
+      "a node takes a snapshot of its state after this many bytes of log or 350000 entries; some"
+          + " nodes do so earlier, after half as much at the earliest, so that not all are busy"
+          + " with it at the same time; 65536 to 1099511627776"),
+  SNAPSHOT_KEEP_LOG_BYTES(
+      "snapshot-keep-log-bytes",
+      "67108864",
+      "about how many bytes of log before a snapshot are kept, in whole files, for nodes that are"
+          + " slightly behind; 0 to 1099511627776"),
+  KEEP_REVISIONS(
+      "keep-revisions",
+      "100000",
+      "how many of the newest revisions clients can read; versions that only older revisions show"
+          + " are dropped; 0 keeps all until an operator compacts them; at most 1000000000000"),
+  MAX_STATE_BYTES(
+      "max-state-bytes",
+      "0",
+      "the size that the state may have on disk; from 85 % on, the leader refuses new data; 0 for"
+          + " no limit but the disk; give all nodes the same; at most 1125899906842624"),
+  COMPARE_STATES_SECONDS(
+      "compare-states-seconds",
+      "10",
+      "how often the leader compares the hashes of all members' states; 0 for never, at most"
+          + " 86400"),
+  JOIN(
+      "join",
+      "false",
+      "true on a node that is added to an existing cluster: it starts as a non-member; must be"
+          + " false on the nodes of a new cluster; true or false"),
+  EXPECT_LOG(
+      "expect-log",
+      "false",
+      "true on a node that has run: it then refuses to start if its log is missing, also when no"
+          + " other node can tell it that it has run; true or false"),
+  TLS(
+      "tls",
+      "",
+      "folder with the certificate of this node (tls.crt), its key (tls.key) and the CAs that it"
+          + " trusts (ca.crt); the node reads them again when they change; empty for no TLS"),
+  REQUIRE_CLIENT_CERTIFICATE(
+      "require-client-certificate",
+      "true",
+      "false also accepts clients that have no certificate, if roles are enforced and each call has"
+          + " a token or a password; true or false"),
+  INSECURE(
+      "insecure",
+      "false",
+      "true lets a node without tls listen on addresses that other machines can reach: anyone"
+          + " who can reach them can read and change all data; true or false"),
+  AUDIT(
+      "audit",
+      "refusals",
+      "what the audit log in the folder of data records: refusals (those by fences and roles, and"
+          + " all acts of administrators), writes as well, or all; refusals, writes or all"),
+  AUDIT_HASH_KEYS(
+      "audit-hash-keys",
+      "false",
+      "true makes the audit log show the SHA-256 of keys and names instead of them; true or false"),
+  TRACE_TO(
+      "trace-to",
+      "",
+      "address of a collector that takes traces as OTLP over HTTP, for example"
+          + " http://collector:4318; empty for none"),
+  TRACE_HEADERS(
+      "trace-headers",
+      "",
+      "headers of the requests to the collector, as name=value,name=value with percent-encoded"
+          + " values; empty for none"),
+  TRACE_PERCENT(
+      "trace-percent",
+      "0",
+      "how many calls to trace, in percent, if their client does not say whether it traces them; 0"
+          + " to 100"),
+  LOG_FORMAT("log-format", "text", "text or json"),
+  LOG_LEVEL("log-level", "info", "error, warn, info or debug");
+
+  private final String key;
+  private final @Nullable String standard;
+  private final String description;
+
+  ConfigKey(String key, @Nullable String standard, String description) {
+    this.key = key;
+    this.standard = standard;
+    this.description = description;
+  }
+
+  /** The name in a file; with two dashes before it, the flag. */
+  public String key() {
+    return key;
+  }
+
+  /** The name in the environment. */
+  public String environmentName() {
+    return "PALISADE_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /** The default; null if the setting is required. */
+  public @Nullable String standard() {
+    return standard;
+  }
+
+  public String description() {
+    return description;
+  }
+
+  /** The setting with this name; null if there is none. */
+  static @Nullable ConfigKey named(String name) {
+    for (ConfigKey each : values()) {
+      if (each.key.equals(name)) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** The setting with the name most similar to a wrong one. */
+  static ConfigKey nearest(String name) {
+    ConfigKey nearest = NODE_ID;
+    for (ConfigKey each : List.of(values())) {
+      if (distance(each.key, name) < distance(nearest.key, name)) {
+        nearest = each;
+      }
+    }
+    return nearest;
+  }
+
+  /** Levenshtein's distance. */
+  private static int distance(String left, String right) {
+    int[] row = new int[right.length() + 1];
+    for (int j = 0; j <= right.length(); j++) {
+      row[j] = j;
+    }
+    for (int i = 1; i <= left.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j <= right.length(); j++) {
+        int replaced = diagonal + (left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+      }
+    }
+    return row[right.length()];
+  }
+}

@@ -1,0 +1,93 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.kv.server.config.GivenSettings.Given;
+import java.io.File;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which path a setting means. No shell has expanded it, and a node that mistakes its folder
+ * starts empty under its old id.
+ *
+ * <p>Release 0.1.0 takes quotes, comments and {@code ~} as part of a name, and creates such a
+ * folder. So a folder that exists under the literal name stays in use.
+ *
+ * @param home the folder for {@code ~}
+ */
+record GivenPaths(String home) {
+  /** Another user's home, a variable, or a quote that is unpaired or typographic. */
+  private static final Pattern UNEXPANDED =
+      Pattern.compile("^[~$#\"'`\\p{Pi}\\p{Pf}„]|/\\$[A-Za-z_]|\\$[{(]|\"$");
+
+  static GivenPaths of(Map<String, String> environment) {
+    String home = environment.getOrDefault("HOME", "");
+    return new GivenPaths(home.isEmpty() ? System.getProperty("user.home", "") : home);
+  }
+
+  /** Whether the setting with this name is a folder. */
+  static boolean isFolder(String name) {
+    return name.equals(ConfigKey.DATA.key()) || name.equals(ConfigKey.TLS.key());
+  }
+
+  /**
+   * The value with the path that it means; other values as they are.
+   *
+   * @throws IllegalArgumentException if it is unclear which path that is
+   */
+  Given resolve(ConfigKey key, Given given) {
+    if (key == ConfigKey.FENCE_COMMAND) {
+      return command(given);
+    }
+    return isFolder(key.key()) ? new Given(folder(key, given), given.source()) : given;
+  }
+
+  private Given command(Given given) {
+    String command = expanded(given.value().strip());
+    if (command.contains(" ") && new File(command).isFile()) {
+      throw wrong(
+          ConfigKey.FENCE_COMMAND,
+          given,
+          "is a program with a space in its path, but spaces separate arguments, also in quotes;"
+              + " name a link to it");
+    }
+    return new Given(command, given.source());
+  }
+
+  private String folder(ConfigKey key, Given given) {
+    String literal = given.literal().trim();
+    String meant = expanded(given.value().trim());
+    if (!meant.equals(literal) && new File(literal).isDirectory() && !literal.isEmpty()) {
+      if (key == ConfigKey.DATA && !meant.isEmpty() && new File(meant, "log").isDirectory()) {
+        throw wrong(
+            key,
+            given,
+            "may mean the folder '%s' or '%s', and both exist; release 0.1.0 used the first. Keep"
+                    .formatted(new File(literal).getAbsolutePath(), meant)
+                + " the one that this node ran on last, and move the other away");
+      }
+      return literal;
+    }
+    if (key == ConfigKey.DATA && meant.isEmpty() && !literal.isEmpty()) {
+      throw wrong(key, given, "names no folder; write its full path");
+    }
+    if (UNEXPANDED.matcher(meant).find() && !new File(meant).isDirectory()) {
+      throw wrong(
+          key,
+          given,
+          "has a variable, a ~ or a quote that would become part of the folder's name; write the"
+              + " full path, or create the folder if that is its name");
+    }
+    return meant;
+  }
+
+  private String expanded(String path) {
+    boolean isAtHome = path.equals("~") || path.startsWith("~/");
+    // The JVM calls the home of an unknown user "?".
+    return isAtHome && new File(home).isAbsolute() ? home + path.substring(1) : path;
+  }
+
+  private static IllegalArgumentException wrong(ConfigKey key, Given given, String why) {
+    return new IllegalArgumentException(
+        "%s '%s' (%s) %s".formatted(key.key(), given.literal(), given.source(), why));
+  }
+}

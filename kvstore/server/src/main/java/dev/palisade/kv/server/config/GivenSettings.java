@@ -1,0 +1,280 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.server.config.ServerConfig.Audit;
+import dev.palisade.kv.server.config.ServerConfig.Listen;
+import dev.palisade.kv.server.config.ServerConfig.Logs;
+import dev.palisade.kv.server.config.ServerConfig.Traces;
+import dev.palisade.kv.trace.Collector;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.CoreConfig.Timeouts;
+import dev.palisade.raft.detect.DetectorSettings;
+import dev.palisade.raft.log.WalOptions.WhenEmpty;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
+import java.net.InetSocketAddress;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The given values; each is checked when it is read. */
+record GivenSettings(Map<ConfigKey, Given> given) {
+  /**
+   * A value and where it came from.
+   *
+   * @param literal the value with the quotes and the comment that it has in a file
+   */
+  record Given(String value, String source, String literal) {
+    Given(String value, String source) {
+      this(value, source, value);
+    }
+  }
+
+  ServerConfig config() {
+    List<MemberEndpoints> members = members();
+    NodeId self = new NodeId((int) number(ConfigKey.NODE_ID, 1, Integer.MAX_VALUE));
+    if (members.stream().noneMatch(member -> member.id().equals(self))) {
+      throw wrong(
+          ConfigKey.NODE_ID,
+          "is not one of the members " + members.stream().map(MemberEndpoints::id).toList());
+    }
+    return new ServerConfig(
+        self,
+        number(ConfigKey.CLUSTER_ID, 1, Long.MAX_VALUE),
+        path(ConfigKey.DATA),
+        members,
+        listen(members, self),
+        new SecurityConfig(
+            tls(),
+            isTrue(ConfigKey.INSECURE),
+            SecurityConfig.Clients.of(isTrue(ConfigKey.REQUIRE_CLIENT_CERTIFICATE)),
+            audit()),
+        joins(members),
+        timeouts(),
+        failures(),
+        new EdgeSettings(
+            new EdgeSettings.Most(
+                number(ConfigKey.MAX_IN_FLIGHT_OPERATIONS, 1, 1_000_000),
+                number(ConfigKey.MAX_IN_FLIGHT_BYTES, 8L << 20, 4L << 30)),
+            new EdgeSettings.Most(
+                number(ConfigKey.MAX_WAITING_CALLS, 1, 1_000_000),
+                number(ConfigKey.MAX_WAITING_BYTES, 65_536, 4L << 30)),
+            number(ConfigKey.MAX_ANSWER_BYTES, 1L << 20, 4L << 30),
+            number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS, 1, 3_600_000),
+            number(ConfigKey.KEEP_REVISIONS, 0, 1_000_000_000_000L)),
+        segmentBytes(),
+        whenLogIsEmpty(),
+        new SnapshotOptions(
+            number(ConfigKey.SNAPSHOT_LOG_BYTES, 65_536, 1L << 40),
+            number(ConfigKey.SNAPSHOT_KEEP_LOG_BYTES, 0, 1L << 40),
+            SnapshotOptions.DEFAULT.chunkBytes()),
+        compareEveryNanos(),
+        traces(),
+        number(ConfigKey.MAX_STATE_BYTES, 0, 1L << 50),
+        new Logs(format(), level()),
+        ShownSettings.of(key -> get(key).value()));
+  }
+
+  private FailureSettings failures() {
+    String command = get(ConfigKey.FENCE_COMMAND).value().strip();
+    return new FailureSettings(
+        new DetectorSettings(
+            number(ConfigKey.SUSPICION_PHI, 1, 50),
+            number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS, 1, 3_600_000),
+            isTrue(ConfigKey.EVACUATE_LEADER)),
+        number(ConfigKey.CANARY_SECONDS, 0, 3_600),
+        number(ConfigKey.EVICT_AFTER_SECONDS, 0, 86_400),
+        command.isEmpty() ? List.of() : List.of(command.split(" +")));
+  }
+
+  private Timeouts timeouts() {
+    long election = number(ConfigKey.ELECTION_TIMEOUT_MILLIS, 50, 60_000);
+    long heartbeat = number(ConfigKey.HEARTBEAT_MILLIS, 1, election - 1);
+    long disk = number(ConfigKey.DISK_DEADLINE_MILLIS, 100, 600_000);
+    return new Timeouts(election * 1_000_000, heartbeat * 1_000_000, disk * 1_000_000);
+  }
+
+  private List<MemberEndpoints> members() {
+    try {
+      return MemberEndpoints.parseAll(get(ConfigKey.MEMBERS).value());
+    } catch (IllegalArgumentException e) {
+      throw wrong(ConfigKey.MEMBERS, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Listen listen(List<MemberEndpoints> members, NodeId self) {
+    MemberEndpoints own =
+        members.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
+    Listen listen =
+        new Listen(
+            endpoint(ConfigKey.LISTEN_PEERS, own.peers()),
+            endpoint(ConfigKey.LISTEN_CLIENTS, own.clients()),
+            admin());
+    if (listen.peers().equals(listen.clients())) {
+      throw new IllegalArgumentException(
+          "node %d would listen on %s both for peers and for clients; give it two ports, with"
+                  .formatted(self.value(), MemberEndpoints.show(listen.peers()))
+              + " members, listen-peers or listen-clients");
+    }
+    return listen;
+  }
+
+  private Optional<Path> tls() {
+    String folder = get(ConfigKey.TLS).value().trim();
+    return folder.isEmpty() ? Optional.empty() : Optional.of(path(ConfigKey.TLS));
+  }
+
+  private Path path(ConfigKey key) {
+    try {
+      return Path.of(get(key).value().trim());
+    } catch (InvalidPathException e) {
+      throw wrong(key, "is not a path: " + e.getReason());
+    }
+  }
+
+  private Audit audit() {
+    AuditedAction.Kind most =
+        switch (get(ConfigKey.AUDIT).value().toLowerCase(Locale.ROOT)) {
+          case "refusals" -> AuditedAction.Kind.ADMINISTRATION;
+          case "writes" -> AuditedAction.Kind.WRITE;
+          case "all" -> AuditedAction.Kind.READ;
+          default -> throw wrong(ConfigKey.AUDIT, "is not one of refusals, writes, all");
+        };
+    return new Audit(most, isTrue(ConfigKey.AUDIT_HASH_KEYS));
+  }
+
+  private @Nullable InetSocketAddress admin() {
+    String text = get(ConfigKey.ADMIN_LISTEN).value().trim();
+    if (text.isEmpty()) {
+      return null;
+    }
+    if (!text.endsWith(":0")) {
+      return endpoint(ConfigKey.ADMIN_LISTEN, text);
+    }
+    // Other endpoints have no port 0, so this checks the host with another port.
+    String host = text.substring(0, text.length() - 2);
+    return InetSocketAddress.createUnresolved(
+        endpoint(ConfigKey.ADMIN_LISTEN, host + ":1").getHostString(), 0);
+  }
+
+  private InetSocketAddress endpoint(ConfigKey key, InetSocketAddress standard) {
+    String text = get(key).value().trim();
+    return text.isEmpty() ? standard : endpoint(key, text);
+  }
+
+  private InetSocketAddress endpoint(ConfigKey key, String text) {
+    try {
+      return MemberEndpoints.endpoint(text);
+    } catch (IllegalArgumentException e) {
+      throw wrong(key, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean joins(List<MemberEndpoints> members) {
+    boolean joins = isTrue(ConfigKey.JOIN);
+    if (joins && members.size() < 2) {
+      throw wrong(
+          ConfigKey.JOIN,
+          "needs other members besides this node: those of the cluster that it joins");
+    }
+    return joins;
+  }
+
+  private long compareEveryNanos() {
+    long seconds = number(ConfigKey.COMPARE_STATES_SECONDS, 0, 86_400);
+    return seconds == 0 ? Long.MAX_VALUE : seconds * 1_000_000_000;
+  }
+
+  private Traces traces() {
+    long percent = number(ConfigKey.TRACE_PERCENT, 0, 100);
+    if (get(ConfigKey.TRACE_TO).value().isBlank()) {
+      return new Traces(null, percent);
+    }
+    Collector collector = parsed(ConfigKey.TRACE_TO, Collector::at);
+    return new Traces(parsed(ConfigKey.TRACE_HEADERS, collector::with), percent);
+  }
+
+  private <T> T parsed(ConfigKey key, Function<String, T> parser) {
+    try {
+      return parser.apply(get(key).value().trim());
+    } catch (IllegalArgumentException e) {
+      throw wrong(key, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean isTrue(ConfigKey key) {
+    return switch (get(key).value().toLowerCase(Locale.ROOT)) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw wrong(key, "is neither true nor false");
+    };
+  }
+
+  private int segmentBytes() {
+    long bytes = number(ConfigKey.SEGMENT_BYTES, 1 << 20, 1 << 30);
+    if (bytes % 4096 != 0) {
+      throw wrong(ConfigKey.SEGMENT_BYTES, "is not a multiple of 4096");
+    }
+    return (int) bytes;
+  }
+
+  private WhenEmpty whenLogIsEmpty() {
+    return isTrue(ConfigKey.EXPECT_LOG) ? WhenEmpty.REFUSE : WhenEmpty.BEGIN;
+  }
+
+  private Logs.Format format() {
+    return switch (get(ConfigKey.LOG_FORMAT).value().toLowerCase(Locale.ROOT)) {
+      case "text" -> Logs.Format.TEXT;
+      case "json" -> Logs.Format.JSON;
+      default -> throw wrong(ConfigKey.LOG_FORMAT, "is neither text nor json");
+    };
+  }
+
+  private String level() {
+    String level = get(ConfigKey.LOG_LEVEL).value().toLowerCase(Locale.ROOT);
+    if (!List.of("error", "warn", "info", "debug").contains(level)) {
+      throw wrong(ConfigKey.LOG_LEVEL, "is not one of error, warn, info, debug");
+    }
+    return level;
+  }
+
+  private long number(ConfigKey key, long least, long most) {
+    try {
+      long value = Long.parseLong(get(key).value().trim());
+      if (value >= least && value <= most) {
+        return value;
+      }
+    } catch (NumberFormatException e) {
+      throw wrong(key, "is not a number");
+    }
+    throw wrong(key, "is not within %d to %d".formatted(least, most));
+  }
+
+  private Given get(ConfigKey key) {
+    Given value = given.get(key);
+    if (value == null) {
+      throw new IllegalArgumentException(
+          "%s is missing; give --%s, %s, or %s= in the file: %s"
+              .formatted(
+                  key.key(), key.key(), key.environmentName(), key.key(), key.description()));
+    }
+    return value;
+  }
+
+  private IllegalArgumentException wrong(ConfigKey key, String why) {
+    Given value = get(key);
+    return new IllegalArgumentException(
+        "%s '%s' (%s) %s; it is %s"
+            .formatted(
+                key.key(),
+                ShownSettings.shown(key, value.value()),
+                value.source(),
+                why,
+                key.description()));
+  }
+}

@@ -1,0 +1,119 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A member of the cluster and where it listens.
+ *
+ * @param peers where the other nodes reach it
+ * @param clients where clients reach it
+ */
+public record MemberEndpoints(NodeId id, InetSocketAddress peers, InetSocketAddress clients) {
+  /**
+   * Parses members separated by semicolons, each as {@link #parse} takes it; ascending by id.
+   *
+   * @throws IllegalArgumentException if one is invalid, or two have the same id or address
+   */
+  public static List<MemberEndpoints> parseAll(String text) {
+    List<MemberEndpoints> members = new ArrayList<>();
+    for (String each : text.split(";")) {
+      members.add(parse(each.trim()));
+    }
+    if (members.size() > Membership.MOST_MEMBERS) {
+      throw new IllegalArgumentException(
+          "names %d members; a cluster has at most %d"
+              .formatted(members.size(), Membership.MOST_MEMBERS));
+    }
+    members.sort((left, right) -> left.id().compareTo(right.id()));
+    for (int i = 1; i < members.size(); i++) {
+      if (members.get(i).id().equals(members.get(i - 1).id())) {
+        throw new IllegalArgumentException("names " + members.get(i).id() + " twice");
+      }
+    }
+    requireApart(members);
+    return List.copyOf(members);
+  }
+
+  /**
+   * Two nodes cannot have the same address, and a node needs different addresses for peers and
+   * clients.
+   */
+  private static void requireApart(List<MemberEndpoints> members) {
+    for (int i = 0; i < members.size(); i++) {
+      MemberEndpoints member = members.get(i);
+      if (member.address().isOne()) {
+        throw new IllegalArgumentException(
+            "gives peers and clients of %s one address, %s; a node needs two ports"
+                .formatted(member.id(), show(member.peers)));
+      }
+      for (MemberEndpoints other : members.subList(0, i)) {
+        if (member.address().overlaps(other.address())) {
+          throw new IllegalArgumentException(
+              "gives %s and %s the same address".formatted(other.id(), member.id()));
+        }
+      }
+    }
+  }
+
+  /** Parses {@code 1=host:port,host:port}: id, endpoint for peers, endpoint for clients. */
+  static MemberEndpoints parse(String text) {
+    int equals = text.indexOf('=');
+    String[] endpoints = text.substring(equals + 1).split(",", -1);
+    if (equals < 1 || endpoints.length != 2) {
+      throw new IllegalArgumentException(
+          "member '" + text + "' is not of the form ID=PEER_HOST:PORT,CLIENT_HOST:PORT");
+    }
+    return new MemberEndpoints(
+        new NodeId(id(text, text.substring(0, equals).strip())),
+        endpoint(text, endpoints[0].strip()),
+        endpoint(text, endpoints[1].strip()));
+  }
+
+  /** Both endpoints, as a membership contains them. */
+  public MemberAddress address() {
+    return new MemberAddress(show(peers), show(clients));
+  }
+
+  public static String show(InetSocketAddress endpoint) {
+    return endpoint.getHostString() + ":" + endpoint.getPort();
+  }
+
+  private static InetSocketAddress endpoint(String member, String text) {
+    try {
+      return endpoint(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("member '" + member + "': " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Parses one endpoint, {@code HOST:PORT}, without resolving its host.
+   *
+   * @throws IllegalArgumentException if it is not of this form; the message says why
+   */
+  public static InetSocketAddress endpoint(String text) {
+    Endpoint endpoint = Endpoint.parse(text);
+    return InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port());
+  }
+
+  private static int id(String member, String text) {
+    int id;
+    try {
+      id = Integer.parseInt(text);
+    } catch (NumberFormatException e) {
+      id = 0;
+    }
+    if (id < 1) {
+      throw new IllegalArgumentException(
+          "member '%s': '%s' is not a node id; expected a number from 1 to %d"
+              .formatted(member, text, Integer.MAX_VALUE));
+    }
+    return id;
+  }
+}

@@ -1,0 +1,33 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.CoreConfig.Limits;
+import dev.palisade.raft.runtime.NodeConfig;
+import dev.palisade.raft.transport.PeerSecurity;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Derives the settings of the Raft node from those of the server. */
+public final class NodeConfigs {
+  private NodeConfigs() {}
+
+  public static NodeConfig of(ServerConfig config, PeerSecurity security) {
+    Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
+    config.members().forEach(member -> peers.put(member.id(), member.peers()));
+    return new NodeConfig(
+        config.clusterId(),
+        config.self(),
+        peers,
+        config.listen().peers(),
+        security,
+        config.initialMembership(),
+        new NodeConfig.Log(
+            config.data().resolve("log"), config.segmentBytes(), config.whenLogIsEmpty()),
+        config.compareEveryNanos(),
+        config.edge().maxClockOffsetMillis(),
+        config.timeouts(),
+        Limits.DEFAULT,
+        config.failures().detectors());
+  }
+}

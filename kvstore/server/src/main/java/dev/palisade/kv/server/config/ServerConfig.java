@@ -1,0 +1,161 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.kv.audit.AuditLog;
+import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.server.config.GivenSettings.Given;
+import dev.palisade.kv.trace.Collector;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.CoreConfig.Timeouts;
+import dev.palisade.raft.log.WalOptions.WhenEmpty;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a server, checked. {@link ConfigKey} says what each is.
+ *
+ * @param members ascending by id, this node included
+ * @param listen where this node listens; its addresses in {@code members} are where others reach it
+ * @param joins whether this node is added to an existing cluster
+ * @param compareEveryNanos the time between two comparisons of the members' states; {@link
+ *     Long#MAX_VALUE} for never
+ * @param maxStateBytes the size that the state may have on disk; 0 for no limit but the disk
+ * @param shown all settings as lines {@code key=value}, without secrets
+ */
+public record ServerConfig(
+    NodeId self,
+    long clusterId,
+    Path data,
+    List<MemberEndpoints> members,
+    Listen listen,
+    SecurityConfig security,
+    boolean joins,
+    Timeouts timeouts,
+    FailureSettings failures,
+    EdgeSettings edge,
+    int segmentBytes,
+    WhenEmpty whenLogIsEmpty,
+    SnapshotOptions snapshots,
+    long compareEveryNanos,
+    Traces traces,
+    long maxStateBytes,
+    Logs logs,
+    String shown) {
+
+  /**
+   * The addresses of this machine on which a node listens.
+   *
+   * @param admin for metrics and health checks, with port 0 for a free one; null for none
+   */
+  public record Listen(
+      InetSocketAddress peers, InetSocketAddress clients, @Nullable InetSocketAddress admin) {}
+
+  /**
+   * What the audit log records.
+   *
+   * @param most the last kind of actions in the order of the kinds
+   * @param hashesKeys whether keys and names appear as their SHA-256 only
+   */
+  public record Audit(AuditedAction.Kind most, boolean hashesKeys) {
+    /** Opens the log of a node with this folder for data. */
+    public AuditLog open(Path data) {
+      return new AuditLog(data.resolve("audit"), most, hashesKeys);
+    }
+  }
+
+  /**
+   * Where to send traces.
+   *
+   * @param collector null for none
+   * @param percent how many calls to trace, of those whose client does not say whether it traces
+   *     them
+   */
+  public record Traces(@Nullable Collector collector, double percent) {}
+
+  /** How to log. */
+  public record Logs(Format format, String level) {
+    /** Text for people or JSON for programs. */
+    public enum Format {
+      TEXT,
+      JSON
+    }
+  }
+
+  /**
+   * Collects the settings. Flags override the environment, the environment overrides the file, and
+   * the file overrides the defaults.
+   *
+   * @param flags by {@link ConfigKey#key}
+   * @param environment of the process
+   * @param file of lines {@code key=value}
+   * @throws IllegalArgumentException naming the setting, its source, its value, and what is allowed
+   * @throws IOException if the file cannot be read
+   */
+  public static ServerConfig load(
+      Map<String, String> flags, Map<String, String> environment, Optional<Path> file)
+      throws IOException {
+    Map<ConfigKey, Given> given = new EnumMap<>(ConfigKey.class);
+    for (ConfigKey key : ConfigKey.values()) {
+      if (key.standard() != null) {
+        given.put(key, new Given(key.standard(), "the default"));
+      }
+    }
+    if (file.isPresent()) {
+      readFile(file.get(), given);
+    }
+    for (ConfigKey key : ConfigKey.values()) {
+      String value = environment.get(key.environmentName());
+      if (value != null) {
+        given.put(key, new Given(value, "environment variable " + key.environmentName()));
+      }
+    }
+    flags.forEach((name, value) -> given.put(keyOf(name, "flag --"), flag(name, value)));
+    given.replaceAll(GivenPaths.of(environment)::resolve);
+    return new GivenSettings(given).config();
+  }
+
+  /**
+   * The membership in force until the log has another one; a node that joins is not a member of it.
+   */
+  public Membership initialMembership() {
+    List<NodeId> voters =
+        members.stream().map(MemberEndpoints::id).filter(id -> !joins || !id.equals(self)).toList();
+    Map<NodeId, MemberAddress> addresses = new TreeMap<>();
+    members.forEach(member -> addresses.put(member.id(), member.address()));
+    return Membership.ofVoters(voters).withAddresses(addresses);
+  }
+
+  /** This node among the members. */
+  public MemberEndpoints own() {
+    return members.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
+  }
+
+  private static Given flag(String name, String value) {
+    return new Given(value, "flag --" + name);
+  }
+
+  private static void readFile(Path file, Map<ConfigKey, Given> given) throws IOException {
+    SettingsFile.read(file)
+        .forEach((name, value) -> given.put(keyOf(name, value.source() + ": "), value));
+  }
+
+  private static ConfigKey keyOf(String name, String where) {
+    ConfigKey key = ConfigKey.named(name);
+    if (key == null) {
+      throw new IllegalArgumentException(
+          "%s%s is not a setting; did you mean '%s'?"
+              .formatted(where, name, ConfigKey.nearest(name).key()));
+    }
+    return key;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.palisade.kv.server.observe;
+
+import dev.palisade.kv.admin.LimitUse;
+import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.kv.edge.EdgeFigures;
+import dev.palisade.kv.state.command.Usage;
+import dev.palisade.raft.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Lists all limits that can stay full: those of the state, of the cluster, and of this node. */
+final class LimitUses {
+  private static final String WHO = "'palisade auth holdings' shows who has them";
+
+  private LimitUses() {}
+
+  static List<LimitUse> all(Usage state, Membership members, NodeReadings node) {
+    List<LimitUse> all = new ArrayList<>();
+    for (Usage.Used each : state.limits()) {
+      String name = each.limit().name().toLowerCase(Locale.ROOT).replace('_', '-');
+      all.add(new LimitUse(name, each.used(), each.most(), adviceFor(each.limit())));
+    }
+    all.add(
+        new LimitUse(
+            "members",
+            members.members().size(),
+            Membership.MOST_MEMBERS,
+            "remove learners that nobody needs"));
+    all.add(
+        new LimitUse(
+            "removed-members",
+            members.retired().size(),
+            Membership.MOST_RETIRED,
+            "restore a backup into a new cluster"));
+    String spread = "end some, or spread the clients over more nodes";
+    all.add(of("watches", node.edge().watching().count(), spread));
+    all.add(of("watch-key-bytes", node.edge().watching().keyBytes(), spread));
+    all.add(of("waiting-calls", node.edge().waitingCalls(), "let fewer clients wait for locks"));
+    all.add(of("connections", node.traffic().connections(), "share one client in each process"));
+    return List.copyOf(all);
+  }
+
+  private static LimitUse of(String name, EdgeFigures.Share share, String advice) {
+    return new LimitUse(name, share.used(), share.limit(), advice);
+  }
+
+  private static String adviceFor(Usage.Limit limit) {
+    return switch (limit) {
+      case FENCES -> "release tokens that nobody uses, or run 'palisade fence delete'";
+      case PREFIXES, PREFIX_BYTES -> "run 'palisade fence unprotect'";
+      case SESSIONS -> "close clients that are done; " + WHO;
+      case ANSWERS, ANSWER_BYTES -> "let clients acknowledge their answers; " + WHO;
+      case LEASES -> "revoke leases, or run 'palisade auth end'; " + WHO;
+      case PLACE_BYTES -> "release locks, or run 'palisade auth end'; " + WHO;
+      case ROLES, PRINCIPALS, ROLE_BYTES -> "drop roles and principals that nobody uses";
+      case QUOTAS -> "remove quotas that nobody needs";
+    };
+  }
+}

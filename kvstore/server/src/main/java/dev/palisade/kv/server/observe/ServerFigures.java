@@ -1,0 +1,161 @@
+package dev.palisade.kv.server.observe;
+
+import dev.palisade.kv.admin.ClientTraffic;
+import dev.palisade.kv.admin.EventCounts;
+import dev.palisade.kv.admin.Headroom;
+import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.admin.LimitUse;
+import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.kv.admin.StateReadings;
+import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.edge.ObserverRead;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.RestorableStateMachine;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.keys.Quota;
+import dev.palisade.proto.kv.OpenWatch;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.runtime.RaftNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the figures of all parts of a server, for observers. Thread-safe. */
+public final class ServerFigures {
+  /** A scrape waits this long for the thread that changes the state. */
+  private static final long LOOK_MILLIS = 200;
+
+  private final RaftNode<Outcome> node;
+  private final RestorableStateMachine state;
+  private final Edge edge;
+  private final EventCounts events;
+  private final List<LoopProbe> loops;
+  private final Supplier<ClientTraffic> traffic;
+  private volatile String adminEndpoint = "";
+  private volatile Headroom headroom = Headroom.UNKNOWN;
+  private volatile Optional<HealthCheck> certificate = Optional.empty();
+  private volatile List<LimitUse> limits = List.of();
+
+  public ServerFigures(
+      RaftNode<Outcome> node,
+      RestorableStateMachine state,
+      Edge edge,
+      EventCounts events,
+      List<LoopProbe> loops,
+      Supplier<ClientTraffic> traffic) {
+    this.node = node;
+    this.state = state;
+    this.edge = edge;
+    this.events = events;
+    this.loops = loops;
+    this.traffic = traffic;
+  }
+
+  public void administeredAt(String endpoint) {
+    adminEndpoint = endpoint;
+  }
+
+  /** Where metrics and health are shown, host:port; empty if nowhere. */
+  public String adminEndpoint() {
+    return adminEndpoint;
+  }
+
+  void measured(Headroom now) {
+    headroom = now;
+  }
+
+  public void certificateChecked(HealthCheck now) {
+    certificate = Optional.of(now);
+  }
+
+  public Headroom headroom() {
+    return headroom.with(limits);
+  }
+
+  /** Updates the limits in {@link #headroom}, once the applying thread has looked. */
+  void askForLimits(NodeReadings now) {
+    node.replica()
+        .readForObserver(
+            new ObserverRead(
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.EVERY_MILLIS),
+                () ->
+                    limits =
+                        LimitUses.all(state.machine().usage(), node.replica().membership(), now),
+                () -> {}));
+  }
+
+  /** Passes on how full the fullest quota is, from 0 to 1, once the applying thread has looked. */
+  void askForQuotas(DoubleConsumer answer) {
+    node.replica()
+        .readForObserver(
+            new ObserverRead(
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS),
+                () ->
+                    answer.accept(
+                        state.machine().quotas().stream()
+                            .mapToDouble(Quota::usedShare)
+                            .max()
+                            .orElse(0)),
+                () -> {}));
+  }
+
+  /** Some of the open watches. Call it in a turn that serves clients. */
+  public List<OpenWatch> openWatches(int most) {
+    return edge.openWatches(most);
+  }
+
+  public NodeReadings readings() {
+    Replica<Outcome> replica = node.replica();
+    return new NodeReadings(
+        replica.status(),
+        replica.applier().appliedIndex(),
+        replica.isRepairing(),
+        node.figures(),
+        replica.figures(),
+        edge.figures(),
+        edge.counts(),
+        events,
+        loops.stream().map(LoopProbe::figures).toList(),
+        traffic.get(),
+        certificate);
+  }
+
+  /** What the state contains; null if it was busy for too long. */
+  public StateReadings.@Nullable Counts counts() {
+    CompletableFuture<StateReadings.@Nullable Counts> counted = new CompletableFuture<>();
+    node.replica()
+        .readForObserver(
+            new ObserverRead(
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS),
+                () -> counted.complete(countNow()),
+                () -> counted.complete(null)));
+    try {
+      return counted.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException busy) {
+      return null;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return null;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e); // Nothing completes it with a failure.
+    }
+  }
+
+  private StateReadings.Counts countNow() {
+    KvStateMachine machine = state.machine();
+    return new StateReadings.Counts(
+        machine.revision(),
+        machine.compactedRevision(),
+        machine.sessions().size(),
+        machine.ownership().fenceCount(),
+        machine.ownership().leaseCount(),
+        machine.ownership().heldLocks(),
+        machine.ownership().waitingForLocks());
+  }
+}

@@ -1,0 +1,265 @@
+package dev.palisade.kv.server.port;
+
+import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.transport.FieldLimit;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles every call first: it limits the number of open calls and gives each its connection. If a
+ * request is unreadable or its handling fails, it ends only this call. Requests pass through this
+ * class as bytes and are parsed in the calls that it makes, so it can catch the errors.
+ * Thread-safe.
+ */
+public final class CallGuard implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
+
+  /** Any caller of the methods for operators may exceed the limit by this many calls. */
+  public static final int RESERVE = 64;
+
+  private final ClientConnections connections;
+  private final int mostOpen;
+  private final Consumer<Invariant.Violation> broken;
+  private final AtomicLong open = new AtomicLong();
+  private final AtomicLong unreadable = new AtomicLong();
+  private final AtomicLong failed = new AtomicLong();
+
+  /**
+   * Allows at most this many open calls.
+   *
+   * @param broken gets a broken invariant, after which this node must stop
+   */
+  public CallGuard(
+      ClientConnections connections, int mostOpen, Consumer<Invariant.Violation> broken) {
+    this.connections = connections;
+    this.mostOpen = mostOpen;
+    this.broken = broken;
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    ClientConnection connection =
+        connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    boolean isOfOperator =
+        MethodRule.isForOperators(call.getMethodDescriptor().getFullMethodName());
+    if (!opened(connection, mostOpen + (isOfOperator ? RESERVE : 0))) {
+      refuse(call, connection);
+      return new ServerCall.Listener<>() {};
+    }
+    Context context = Context.current().withValue(ClientConnection.KEY, connection);
+    ServerCall.Listener<Q> handling;
+    try {
+      handling = Contexts.interceptCall(context, call, headers, next);
+    } catch (RuntimeException e) {
+      closed(connection);
+      end(call, e);
+      return new ServerCall.Listener<>() {};
+    }
+    return new Guarded<>(call, handling, connection);
+  }
+
+  /**
+   * Counts one more call, unless the connection would then have more calls than are free for all
+   * others. So one client cannot use up the calls of the others.
+   */
+  private boolean opened(ClientConnection connection, int most) {
+    long left = most - open.incrementAndGet();
+    long others = connection.addOpenCalls(1) - 1;
+    if (left >= 0 && others <= left) {
+      return true;
+    }
+    closed(connection);
+    return false;
+  }
+
+  /** The open calls; those of operators may exceed the limit. */
+  QueueUse queue() {
+    return new QueueUse("open_calls", open.get(), mostOpen);
+  }
+
+  private void refuse(ServerCall<?, ?> call, ClientConnection connection) {
+    String why =
+        "this node has %,d open calls (the limit is %,d), %,d of them from this connection"
+            .formatted(open.get(), mostOpen, connection.addOpenCalls(0));
+    StatusRuntimeException refusal = ErrorStatus.of(WireErrors.overloaded(why));
+    call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
+  }
+
+  private void closed(ClientConnection connection) {
+    open.decrementAndGet();
+    connection.addOpenCalls(-1);
+  }
+
+  private void end(ServerCall<?, ?> call, Throwable cause) {
+    if (cause instanceof Invariant.Violation violation) {
+      broken.accept(violation);
+    }
+    Status status;
+    if (isUnreadable(cause)) {
+      status =
+          Status.INVALID_ARGUMENT.withDescription(
+              "cannot parse the request of %s; check that client and server use the same kv.proto"
+                  .formatted(call.getMethodDescriptor().getFullMethodName()));
+      note(
+          unreadable,
+          "a request of {} could not be read ({} times)",
+          call.getMethodDescriptor().getFullMethodName());
+    } else if (isTooLarge(cause)) {
+      status =
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "the request is too large: %s; send less at once"
+                  .formatted(Status.fromThrowable(cause).getDescription()));
+      note(
+          unreadable,
+          "a request of {} is too large ({} times)",
+          call.getMethodDescriptor().getFullMethodName());
+    } else if (cause instanceof OutOfMemoryError) {
+      status =
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "this node's memory for the network is used up; try again later");
+      note(
+          failed,
+          "a call of {} failed for lack of direct memory ({} times)",
+          call.getMethodDescriptor().getFullMethodName());
+    } else {
+      status = Status.INTERNAL.withDescription("the call failed on this node; its log says why");
+      if (Long.bitCount(failed.incrementAndGet()) == 1) {
+        LOG.atError()
+            .setCause(cause)
+            .log(
+                "a call of {} failed ({} times)",
+                call.getMethodDescriptor().getFullMethodName(),
+                failed.get());
+      }
+    }
+    try {
+      call.close(status, new Metadata());
+    } catch (IllegalStateException closed) {
+      LOG.debug("the call was closed before", closed);
+    }
+  }
+
+  /** Log the first one, then fewer and fewer. */
+  private static void note(AtomicLong times, String text, String method) {
+    long now = times.incrementAndGet();
+    if (Long.bitCount(now) == 1) {
+      LOG.atWarn().log(text, method, now);
+    }
+  }
+
+  private static boolean isUnreadable(Throwable cause) {
+    return cause instanceof StatusRuntimeException status
+        && status.getStatus().getCode() == Status.Code.INTERNAL
+        && status.getCause() instanceof IOException;
+  }
+
+  /** A few compressed bytes can expand to any size, and so can empty fields. */
+  private static boolean isTooLarge(Throwable cause) {
+    return cause instanceof StatusRuntimeException status
+        && status.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+  }
+
+  private final class Guarded<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final ServerCall<Q, ?> call;
+    private final ClientConnection connection;
+    private final Runnable arrived = PartialMessages.ARRIVED.get();
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private boolean hasFailed;
+
+    Guarded(ServerCall<Q, ?> call, ServerCall.Listener<Q> handling, ClientConnection connection) {
+      super(handling);
+      this.call = call;
+      this.connection = connection;
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      arrived.run();
+      guarded(() -> super.onMessage(checked(message)));
+    }
+
+    private Q checked(Q message) {
+      MethodDescriptor<Q, ?> method = call.getMethodDescriptor();
+      Q checked = FieldLimit.check(message, method);
+      int bytes = FieldLimit.length(checked);
+      int most = MethodRule.mostBytes(method.getFullMethodName());
+      if (bytes > most) {
+        throw Status.RESOURCE_EXHAUSTED
+            .withDescription(
+                "%,d bytes, and %s takes at most %,d"
+                    .formatted(bytes, method.getFullMethodName(), most))
+            .asRuntimeException();
+      }
+      return checked;
+    }
+
+    @Override
+    public void onHalfClose() {
+      guarded(super::onHalfClose);
+    }
+
+    @Override
+    public void onReady() {
+      guarded(super::onReady);
+    }
+
+    @Override
+    public void onCancel() {
+      over();
+      guarded(super::onCancel);
+    }
+
+    @Override
+    public void onComplete() {
+      over();
+      guarded(super::onComplete);
+    }
+
+    /** Lets the handler release what it holds for this call. */
+    private void giveUp() {
+      try {
+        super.onCancel();
+      } catch (RuntimeException e) {
+        LOG.debug("could not end a failed call", e);
+      }
+    }
+
+    private void over() {
+      if (isOver.compareAndSet(false, true)) {
+        closed(connection);
+      }
+    }
+
+    private void guarded(Runnable handling) {
+      if (hasFailed) {
+        return;
+      }
+      try {
+        handling.run();
+      } catch (RuntimeException | OutOfMemoryError e) { // Direct memory: without heap the JVM ends.
+        hasFailed = true;
+        end(call, e);
+        giveUp();
+      }
+    }
+  }
+}

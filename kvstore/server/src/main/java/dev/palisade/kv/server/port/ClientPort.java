@@ -1,0 +1,162 @@
+package dev.palisade.kv.server.port;
+
+import dev.palisade.kv.admin.Health;
+import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The port that serves clients: the gRPC server with its limits, and the status for health checks.
+ */
+public final class ClientPort {
+  /** The largest message of a client: a batch of 4 MiB, with room. */
+  private static final int MAX_MESSAGE_BYTES = 8 << 20;
+
+  /** The limit for messages of clients that have arrived only in part. */
+  private static final long MAX_PARTIAL_BYTES = 32L << 20;
+
+  /** The HTTP/2 headers of one call, with its token. */
+  private static final int MAX_HEADER_BYTES = 8 << 10;
+
+  private static final int MAX_CALLS_OF_CONNECTION = 1_024;
+  private static final int MAX_CALLS = 4_096;
+
+  private final List<BindableService> services;
+  private final AccessGuard access;
+  private final HealthStatusManager health = new HealthStatusManager();
+  private final CallGuard guard;
+  private final Server server;
+  private ServingStatus lastServing = ServingStatus.NOT_SERVING;
+
+  /**
+   * What the port serves.
+   *
+   * @param access judges each call
+   */
+  public record Served(List<BindableService> services, AccessGuard access) {}
+
+  /**
+   * @param broken gets a broken invariant, after which this node must stop
+   */
+  public ClientPort(
+      InetSocketAddress listen,
+      EventLoopGroup eventLoops,
+      ClientConnections connections,
+      Served served,
+      Consumer<Invariant.Violation> broken) {
+    services = served.services();
+    access = served.access();
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(listen.getHostString(), listen.getPort()))
+            .bossEventLoopGroup(eventLoops)
+            .workerEventLoopGroup(eventLoops)
+            .channelFactory(connections::listen)
+            .directExecutor()
+            .permitKeepAliveTime(1, TimeUnit.SECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+            .maxInboundMetadataSize(MAX_HEADER_BYTES)
+            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION)
+            .addStreamTracerFactory(new PartialMessages(connections, MAX_PARTIAL_BYTES));
+    connections.security().listening(builder);
+    guard = new CallGuard(connections, MAX_CALLS, broken);
+    services.forEach(service -> builder.addService(guarded(service)));
+    builder.addService(guarded(health.getHealthService()));
+    builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));
+    server = builder.build();
+  }
+
+  public void start() throws IOException {
+    server.start();
+  }
+
+  /** Tells health checks whether this node can serve. One caller at a time. */
+  public void serves(boolean isServing) {
+    ServingStatus serving = isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    if (serving != lastServing) {
+      lastServing = serving;
+      health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, serving);
+      services.forEach(
+          service ->
+              health.setStatus(service.bindService().getServiceDescriptor().getName(), serving));
+    }
+  }
+
+  /** The open calls and streams. */
+  public QueueUse queue() {
+    return guard.queue();
+  }
+
+  /** Ends running streams whose callers have lost their right. */
+  public void endRevoked() {
+    access.endRevoked();
+  }
+
+  /** All methods that this port serves, with their services. */
+  public List<String> methods() {
+    return server.getImmutableServices().stream()
+        .flatMap(service -> service.getMethods().stream())
+        .map(method -> method.getMethodDescriptor().getFullMethodName())
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Sets what health checks get that ask for {@code live} or {@code ready} by name: the same as
+   * from the pages {@code /livez} and {@code /readyz}. One caller at a time.
+   */
+  public void says(NodeReadings node) {
+    health.setStatus("live", status(Health.alive(node)));
+    health.setStatus("ready", status(Health.ready(node)));
+  }
+
+  /**
+   * Sets what health checks get that ask for {@code deep}: the same as from {@code /healthz/deep}.
+   */
+  public void saysDeep(HealthCheck canary, NodeReadings node) {
+    List<HealthCheck> checks = new ArrayList<>(Health.ready(node));
+    checks.add(canary);
+    health.setStatus("deep", status(checks));
+  }
+
+  private static ServingStatus status(List<HealthCheck> checks) {
+    return checks.stream().allMatch(HealthCheck::passed)
+        ? ServingStatus.SERVING
+        : ServingStatus.NOT_SERVING;
+  }
+
+  /** Tells health checks that this node has stopped serving permanently. */
+  public void stopping() {
+    health.enterTerminalState();
+  }
+
+  /** Ends all calls. */
+  public void close() {
+    server.shutdownNow();
+  }
+
+  /** The last interceptor is the first that gets a call. */
+  private ServerServiceDefinition guarded(BindableService service) {
+    ServerServiceDefinition bytes =
+        ServerInterceptors.useInputStreamMessages(service.bindService());
+    return ServerInterceptors.intercept(
+        bytes, new OnceHeader(), new ClusterHeader(), new ConsoleHeader(), access, guard);
+  }
+}

@@ -1,0 +1,173 @@
+package dev.palisade.kv.server.port;
+
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Proof;
+import dev.palisade.raft.QueueUse;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks passwords. Hashing is slow on purpose: it takes a good part of a second. So one thread
+ * does it for all, in the order of {@link PasswordQueue}, and the node remembers the passwords that
+ * were right. Thread-safe.
+ */
+public final class Passwords implements AutoCloseable {
+  private static final int MOST_REMEMBERED = 1_024;
+
+  /** Stands for the password of an unknown name. */
+  private static final Credential.Password NOBODY =
+      new Credential.Password(0, 210_000, new byte[16], new byte[64]);
+
+  private final Supplier<Policy> policy;
+  private final SecretKeySpec key;
+  private final ThreadPoolExecutor thread =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(), // As many tasks as the other queue has checks.
+          Thread.ofPlatform().daemon().name("passwords").priority(Thread.MIN_PRIORITY).factory());
+
+  private final PasswordQueue waiting = new PasswordQueue();
+
+  /** What right passwords prove, by a keyed hash of name and password. Guarded by itself. */
+  private final Map<String, Proof> remembered =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Proof> eldest) {
+          return size() > MOST_REMEMBERED;
+        }
+      };
+
+  public Passwords(Supplier<Policy> policy) {
+    this.policy = policy;
+    byte[] random = new byte[32];
+    new SecureRandom().nextBytes(random);
+    key = new SecretKeySpec(random, "HmacSHA256");
+  }
+
+  /** What this proves, if the same was checked before; otherwise null. */
+  @Nullable Proof known(String name, String password) {
+    Proof proof;
+    synchronized (remembered) {
+      proof = remembered.get(digest(name, password));
+    }
+    return proof != null && policy.get().isKnown(policy.get().callerOf(proof)) ? proof : null;
+  }
+
+  /** Checks a password on another thread; a wrong one proves nothing. */
+  void check(PasswordQueue.Check check) {
+    PasswordQueue.Check refused = waiting.add(check, System.nanoTime());
+    if (refused == null) {
+      thread.execute(this::checkNext);
+    } else {
+      refused.then().accept(null);
+    }
+  }
+
+  /** The checks that wait. */
+  public QueueUse queue() {
+    return waiting.use();
+  }
+
+  private void checkNext() {
+    PasswordQueue.Check next = waiting.next(System.nanoTime());
+    if (next != null) {
+      Proof proof = check(next.name(), next.password());
+      if (proof.equals(Proof.NOTHING)) {
+        waiting.failed(next, System.nanoTime());
+      }
+      next.then().accept(proof);
+    }
+  }
+
+  private Proof check(String name, String password) {
+    Proof known = known(name, password);
+    if (known != null) {
+      return known; // A client that lost patience has asked several times.
+    }
+    List<Credential.Password> work = workFor(policy.get(), name);
+    Credential.Password expected = work.getFirst();
+    boolean fits = MessageDigest.isEqual(hash(password, expected), expected.hash());
+    work.stream().skip(1).forEach(filler -> hash(password, filler));
+    if (!fits || expected.equals(NOBODY)) {
+      return Proof.NOTHING;
+    }
+    Proof proof = new Proof.Password(name, expected.id());
+    synchronized (remembered) {
+      remembered.put(digest(name, password), proof);
+    }
+    return proof;
+  }
+
+  /**
+   * What to compute for a name: the hash to compare with, and a filler. Together they have as many
+   * iterations as the slowest password of all principals. So every name takes the same time, and
+   * nobody can find out which ones exist.
+   */
+  static List<Credential.Password> workFor(Policy policy, String name) {
+    Credential.Password expected = NOBODY;
+    int most = NOBODY.iterations();
+    for (Principal principal : policy.principals()) {
+      for (Credential each : principal.credentials()) {
+        if (each instanceof Credential.Password found) {
+          expected = principal.name().equals(name) ? found : expected;
+          most = Math.max(most, found.iterations());
+        }
+      }
+    }
+    int missing = most - expected.iterations();
+    return missing == 0
+        ? List.of(expected)
+        : List.of(expected, new Credential.Password(0, missing, NOBODY.salt(), NOBODY.hash()));
+  }
+
+  private static byte[] hash(String password, Credential.Password like) {
+    PBEKeySpec spec =
+        new PBEKeySpec(
+            password.toCharArray(), like.salt(), like.iterations(), 8 * like.hash().length);
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(spec).getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no PBKDF2 with HMAC-SHA512", e);
+    } finally {
+      spec.clearPassword();
+    }
+  }
+
+  private String digest(String name, String password) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(key);
+      return HexFormat.of()
+          .formatHex(mac.doFinal((name + ":" + password).getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no HMAC-SHA256", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

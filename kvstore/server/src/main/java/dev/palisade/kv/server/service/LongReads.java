@@ -1,0 +1,183 @@
+package dev.palisade.kv.server.service;
+
+import dev.palisade.kv.edge.Connection;
+import dev.palisade.kv.edge.RangeReader;
+import dev.palisade.kv.server.observe.LowPriority;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.store.SnapshotGivenUpException;
+import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs ranges and other reads that may take long on threads of their own, each on the state as it
+ * was when the read became ready. Most take less than a millisecond, and must not wait for the long
+ * ones: each read first runs for at most 2 ms on the first thread. If that is not enough, it starts
+ * again on the second, which has a low priority. The number of waiting reads is limited, in total
+ * and for each connection, so that no client keeps the others from reading. Thread-safe.
+ */
+public final class LongReads implements RangeReader, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
+  private static final int WAITING = 64;
+  private static final int OF_ONE_CONNECTION = 8;
+  private static final int FIRST_MILLIS = 2;
+  private static final long JOIN_SECONDS = 10;
+
+  private final Consumer<RuntimeException> broken;
+
+  /** Waiting and running reads on both threads. */
+  private final AtomicInteger underWay = new AtomicInteger();
+
+  private final ExecutorService first =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("reader").factory());
+  private final ExecutorService second =
+      Executors.newSingleThreadExecutor(
+          work -> Thread.ofPlatform().daemon().name("long-reader").unstarted(LowPriority.of(work)));
+
+  /**
+   * @param broken gets damage that a read finds, or a broken invariant
+   */
+  public LongReads(Consumer<RuntimeException> broken) {
+    this.broken = broken;
+  }
+
+  @Override
+  public void run(Connection connection, StateView view, LongRead read) {
+    Waiting waiting = new Waiting(connection, view, read);
+    run(waiting, first, waiting::runFirst);
+  }
+
+  /** Like {@link #run}, for a read that always takes long and never pauses. */
+  void runLong(Connection connection, StateView view, LongRead read) {
+    Waiting waiting = new Waiting(connection, view, read);
+    run(waiting, second, waiting::runAgain);
+  }
+
+  private void run(Waiting waiting, ExecutorService thread, Runnable work) {
+    int all = underWay.incrementAndGet();
+    if (waiting.connection.addLongReads(1) > OF_ONE_CONNECTION) {
+      waiting.end();
+      waiting.read.failed("too many long reads of this connection wait");
+    } else if (all > WAITING + 1 || !hand(thread, work)) {
+      waiting.end();
+      waiting.read.failed("too many long reads wait on this node");
+    }
+  }
+
+  /** Returns false if the thread has ended, because the node stops. */
+  private static boolean hand(ExecutorService thread, Runnable work) {
+    try {
+      thread.execute(work);
+      return true;
+    } catch (RejectedExecutionException stopped) {
+      return false;
+    }
+  }
+
+  /** A read that waits or runs. */
+  private final class Waiting {
+    private final Connection connection;
+    private final StateView view;
+    private final LongRead read;
+
+    Waiting(Connection connection, StateView view, LongRead read) {
+      this.connection = connection;
+      this.view = view;
+      this.read = read;
+    }
+
+    void runFirst() {
+      long began = System.nanoTime();
+      try {
+        run(
+            () -> {
+              if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(FIRST_MILLIS)) {
+                throw new TakesLong();
+              }
+            });
+      } catch (TakesLong later) {
+        if (!hand(second, this::runAgain)) {
+          end();
+          read.failed("this node stops");
+        }
+      }
+    }
+
+    private void runAgain() {
+      run(Thread::yield);
+    }
+
+    /** Ends the read, unless the pause ends this attempt with {@link TakesLong}. */
+    private void run(Runnable pause) {
+      boolean goesOn = false;
+      try {
+        read.run(view, pause);
+      } catch (TakesLong later) {
+        goesOn = true;
+        throw later;
+      } catch (StateDamagedException e) {
+        broken.accept(e);
+        read.failed("the state of this node is damaged");
+      } catch (Invariant.Violation e) {
+        broken.accept(e);
+      } catch (SnapshotGivenUpException e) {
+        read.failed(String.valueOf(e.getMessage()));
+      } catch (RuntimeException e) {
+        LOG.warn("a long read failed: {}", e.toString());
+        read.failed("the state could not be read");
+      } finally {
+        if (!goesOn) {
+          end();
+        }
+      }
+    }
+
+    void end() {
+      view.close();
+      connection.addLongReads(-1);
+      underWay.decrementAndGet();
+    }
+  }
+
+  /** Ends the first attempt of a read that takes long. */
+  private static final class TakesLong extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    TakesLong() {
+      super("this read takes long", null, false, false);
+    }
+  }
+
+  /** The reads that wait or run. */
+  public QueueUse queue() {
+    return new QueueUse("long_reads", underWay.get(), WAITING + 1);
+  }
+
+  /** Whether no read runs here or will run. */
+  public boolean hasEnded() {
+    return first.isTerminated() && second.isTerminated();
+  }
+
+  /** Refuses new reads, and waits at most ten seconds for the others to end. */
+  @Override
+  public void close() {
+    first.shutdown();
+    try {
+      boolean ended = first.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS);
+      second.shutdown();
+      if (!ended || !second.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn("a long read did not end within {} s", JOIN_SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

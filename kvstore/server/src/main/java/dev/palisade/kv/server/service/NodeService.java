@@ -1,0 +1,423 @@
+package dev.palisade.kv.server.service;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.kv.admin.Health;
+import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.kv.edge.Connections;
+import dev.palisade.kv.edge.Leadership;
+import dev.palisade.kv.edge.ObserverRead;
+import dev.palisade.kv.edge.RangeReader;
+import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.eviction.Evictions;
+import dev.palisade.kv.server.observe.RecentEvents;
+import dev.palisade.kv.server.observe.ServerFigures;
+import dev.palisade.kv.server.port.AccessGuard;
+import dev.palisade.kv.server.port.ClientConnection;
+import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.RestorableStateMachine;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.kv.ChangeMembershipRequest;
+import dev.palisade.proto.kv.ChangeMembershipResponse;
+import dev.palisade.proto.kv.ComparedStates;
+import dev.palisade.proto.kv.HealthCheck;
+import dev.palisade.proto.kv.Member;
+import dev.palisade.proto.kv.NodeGrpc;
+import dev.palisade.proto.kv.PeerProgress;
+import dev.palisade.proto.kv.StateHashRequest;
+import dev.palisade.proto.kv.StateHashResponse;
+import dev.palisade.proto.kv.StatusRequest;
+import dev.palisade.proto.kv.StatusResponse;
+import dev.palisade.proto.kv.TransferLeadershipRequest;
+import dev.palisade.proto.kv.TransferLeadershipResponse;
+import dev.palisade.raft.Eviction;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Shares;
+import dev.palisade.raft.core.Effect;
+import dev.palisade.raft.core.Effect.RoleName;
+import dev.palisade.raft.core.Event.MembershipRequested;
+import dev.palisade.raft.core.Status;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.spi.StateComparison;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** The status of this node in any role, and the actions of operators. */
+public final class NodeService extends NodeGrpc.NodeImplBase {
+  private static final long LOOK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long HASH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long HASH_POLL_MILLIS = 5;
+  private static final int MOST_WAITING_HASHES = 256;
+
+  private final ServerConfig config;
+  private final Replica<Outcome> replica;
+  private final RestorableStateMachine state;
+  private final Leadership leadership;
+  private final ScheduledExecutorService timer;
+  private final ClientLoop clients;
+  private final LongReads longReads;
+
+  /** By the network that the calls come from. */
+  private final Shares<String> waitingHashes = new Shares<>(MOST_WAITING_HASHES);
+
+  private final StatusCalls statusCalls = new StatusCalls();
+  private final Semaphore recomputing = new Semaphore(1);
+  private final String version;
+  private final ServerFigures figures;
+  private final Connections connections;
+  private final Evictions evictions;
+  private final long startedNanos = System.nanoTime();
+
+  /** The running parts. */
+  public record Helpers(
+      ScheduledExecutorService timer,
+      ClientLoop clients,
+      LongReads longReads,
+      ServerFigures figures,
+      Connections connections,
+      Evictions evictions) {}
+
+  public NodeService(
+      ServerConfig config,
+      Replica<Outcome> replica,
+      RestorableStateMachine state,
+      Leadership leadership,
+      Helpers helpers) {
+    this.config = config;
+    this.replica = replica;
+    this.state = state;
+    this.leadership = leadership;
+    timer = helpers.timer();
+    clients = helpers.clients();
+    longReads = helpers.longReads();
+    figures = helpers.figures();
+    connections = helpers.connections();
+    evictions = helpers.evictions();
+    String implementation = NodeService.class.getPackage().getImplementationVersion();
+    version = implementation == null ? "development" : implementation;
+  }
+
+  @Override
+  public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
+    if (statusCalls.add(new LoopObserver<>(caller, clients))) {
+      look(statusCalls, () -> statusCalls.onNext(statusNow()));
+    }
+  }
+
+  @Override
+  public void stateHash(StateHashRequest request, StreamObserver<StateHashResponse> caller) {
+    LoopObserver<StateHashResponse> observer = new LoopObserver<>(caller, clients);
+    if (request.getAtLeastIndex() < 0) {
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.invalid(
+                  "invalid index %s; expected 0 to %d"
+                      .formatted(
+                          Long.toUnsignedString(request.getAtLeastIndex()), Long.MAX_VALUE))));
+      return;
+    }
+    Deadline deadline = Context.current().getDeadline();
+    long waitNanos =
+        deadline == null ? HASH_TIMEOUT_NANOS : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+    String network = ClientConnection.current().network();
+    if (!waitingHashes.take(network, 1)) {
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.overloaded(
+                  "%d calls are already waiting for a hash".formatted(waitingHashes.taken()))));
+      return;
+    }
+    hashWhenApplied(
+        request, observer, System.nanoTime() + waitNanos, () -> waitingHashes.giveBack(network, 1));
+  }
+
+  /**
+   * One at a time, since it reads every row. It runs on another thread than the applying one, on a
+   * view of the current state.
+   */
+  private void recompute(LoopObserver<StateHashResponse> observer) {
+    if (!recomputing.tryAcquire()) {
+      observer.onError(
+          ErrorStatus.of(WireErrors.overloaded("another call is already recomputing the hash")));
+      return;
+    }
+    StateHashResponse.Builder response = hashNow().toBuilder();
+    longReads.runLong(
+        new ClientConnection(null, System.nanoTime()),
+        state.machine().view(),
+        new RangeReader.LongRead() {
+          @Override
+          public void run(StateView view, Runnable pause) {
+            byte[] hash = view.recomputeHash();
+            recomputing.release();
+            observer.answer(response.setHash(ByteString.copyFrom(hash)).build());
+          }
+
+          @Override
+          public void failed(String why) {
+            recomputing.release();
+            observer.onError(ErrorStatus.of(WireErrors.overloaded(why)));
+          }
+        });
+  }
+
+  @Override
+  public void transferLeadership(
+      TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> caller) {
+    LoopObserver<TransferLeadershipResponse> observer = new LoopObserver<>(caller, clients);
+    if (request.getTo() < 0) {
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.invalid(
+                  "invalid node id %d; expected 1 to %d, or 0 for the voter that has most of the log"
+                      .formatted(Integer.toUnsignedLong(request.getTo()), Integer.MAX_VALUE))));
+      return;
+    }
+    Status status = replica.status();
+    if (status.role() != RoleName.LEADER) {
+      observer.onError(ErrorStatus.of(leadership.refusal(System.nanoTime())));
+      return;
+    }
+    Optional<NodeId> to =
+        request.getTo() == 0 ? replica.furthestVoter() : Optional.of(new NodeId(request.getTo()));
+    if (to.isEmpty()) {
+      observer.onError(
+          ErrorStatus.of(WireErrors.invalid("there is no other voter to hand over to")));
+      return;
+    }
+    Membership membership = replica.membership();
+    if (!membership.isVoter(to.get())) {
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.invalid(
+                  "%s is not a voter; the voters are %s"
+                      .formatted(to.get(), membership.voters()))));
+      return;
+    }
+    replica.transfer(
+        to.get(),
+        (done, detail) -> {
+          if (done) {
+            observer.answer(
+                TransferLeadershipResponse.newBuilder()
+                    .setLeader(to.get().value())
+                    .setTerm(replica.status().term())
+                    .build());
+          } else {
+            // A node that was asked to take over may still do so.
+            observer.onError(
+                ErrorStatus.of(
+                    WireErrors.overloaded("leadership has not moved so far: " + detail).toBuilder()
+                        .setOutcome(dev.palisade.proto.kv.Error.Outcome.UNKNOWN)
+                        .build()));
+          }
+        });
+  }
+
+  @Override
+  public void changeMembership(
+      ChangeMembershipRequest request, StreamObserver<ChangeMembershipResponse> caller) {
+    LoopObserver<ChangeMembershipResponse> observer = new LoopObserver<>(caller, clients);
+    if (replica.status().role() != RoleName.LEADER) {
+      observer.onError(ErrorStatus.of(leadership.refusal(System.nanoTime())));
+      return;
+    }
+    Eviction eviction =
+        MembershipChange.evictionOf(
+            request, node -> connections.takeAnnounced(node, AccessGuard.shown()));
+    MembershipRequested change;
+    try {
+      change = MembershipChange.of(replica.membership(), request);
+    } catch (MembershipChange.InvalidRequest invalid) {
+      String why = String.valueOf(invalid.getMessage());
+      observer.onError(ErrorStatus.of(WireErrors.invalid(why)));
+      return;
+    } catch (IllegalArgumentException impossible) {
+      String why = String.valueOf(impossible.getMessage());
+      observer.onError(ErrorStatus.of(WireErrors.changeRefused(why)));
+      return;
+    }
+    BiConsumer<Effect.Outcome, String> ended =
+        (outcome, detail) -> {
+          switch (outcome) {
+            case DONE -> observer.answer(changed());
+            case REFUSED -> observer.onError(ErrorStatus.of(WireErrors.changeRefused(detail)));
+            case UNKNOWN -> observer.onError(ErrorStatus.of(WireErrors.changeUnknown(detail)));
+          }
+        };
+    if (eviction == null) {
+      replica.change(change, ended);
+    } else {
+      evictions.decide(change, eviction, ended);
+    }
+  }
+
+  private ChangeMembershipResponse changed() {
+    Membership now = replica.membership();
+    return ChangeMembershipResponse.newBuilder()
+        .addAllMembers(members(now))
+        .addAllRetired(now.retired().stream().map(NodeId::value).toList())
+        .build();
+  }
+
+  private static List<Member> members(Membership membership) {
+    List<Member> members = new ArrayList<>();
+    for (NodeId member : membership.members()) {
+      Member.Builder wire =
+          Member.newBuilder().setNode(member.value()).setVoter(membership.isVoter(member));
+      MemberAddress address = membership.addresses().get(member);
+      if (address != null) {
+        wire.setPeerEndpoint(address.peer()).setClientEndpoint(address.client());
+      }
+      members.add(wire.build());
+    }
+    return members;
+  }
+
+  private void hashWhenApplied(
+      StateHashRequest request,
+      LoopObserver<StateHashResponse> observer,
+      long deadlineNanos,
+      Runnable waited) {
+    if (observer.isCancelled()) {
+      waited.run();
+      return;
+    }
+    if (replica.applier().appliedIndex() >= request.getAtLeastIndex()) {
+      waited.run();
+      look(
+          observer,
+          () -> {
+            if (request.getRecompute()) {
+              recompute(observer);
+            } else {
+              observer.answer(hashNow());
+            }
+          });
+    } else if (System.nanoTime() - deadlineNanos > 0) {
+      waited.run();
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.deadline(
+                  "index %d was not applied in time; this node has applied %d"
+                      .formatted(request.getAtLeastIndex(), replica.applier().appliedIndex()),
+                  dev.palisade.proto.kv.Error.Outcome.REFUSED)));
+    } else {
+      timer.schedule(
+          () -> hashWhenApplied(request, observer, deadlineNanos, waited),
+          HASH_POLL_MILLIS,
+          TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private StateHashResponse hashNow() {
+    KvStateMachine stateMachine = state.machine();
+    byte[] hash = stateMachine.stateHash();
+    return StateHashResponse.newBuilder()
+        .setAppliedIndex(stateMachine.appliedIndex())
+        .setRevision(stateMachine.revision())
+        .setHash(ByteString.copyFrom(hash))
+        .setContentHash(ByteString.copyFrom(stateMachine.contentHash()))
+        .build();
+  }
+
+  private StatusResponse statusNow() {
+    Status status = replica.status();
+    NodeId leader = status.leader();
+    KvStateMachine stateMachine = state.machine();
+    NodeReadings readings = figures.readings();
+    StatusResponse.Builder response =
+        StatusResponse.newBuilder()
+            .setNode(config.self().value())
+            .setClusterId(config.clusterId())
+            .setRole(RecentEvents.nameOf(status.role()))
+            .setTerm(status.term())
+            .setLeader(leader == null ? 0 : leader.value())
+            .setLastIndex(status.lastIndex())
+            .setDurableIndex(status.durableIndex())
+            .setCommitIndex(Math.max(status.commitIndex(), stateMachine.appliedIndex()))
+            .setAppliedIndex(stateMachine.appliedIndex())
+            .setRevision(stateMachine.revision())
+            .setCompactedRevision(stateMachine.compactedRevision())
+            .setHlc(stateMachine.lastHlc())
+            .setCluster(stateMachine.lineage().identity())
+            .setVersion(version)
+            .setUptimeMillis((System.nanoTime() - startedNanos) / 1_000_000)
+            .setStateHash(ByteString.copyFrom(stateMachine.stateHash()))
+            .setRepairing(replica.isRepairing())
+            .setAdminEndpoint(figures.adminEndpoint())
+            .setHeadroom(HeadroomWire.of(figures.headroom()))
+            .setObserved(ObservedHealthWire.of(readings.node().health(), System.nanoTime()))
+            .addAllChecks(
+                Health.ready(readings).stream()
+                    .map(
+                        check ->
+                            HealthCheck.newBuilder()
+                                .setName(check.name())
+                                .setPassed(check.passed())
+                                .setDetail(check.detail())
+                                .build())
+                    .toList());
+    leadership
+        .leadsSinceNanos()
+        .ifPresent(since -> response.setLeadingMillis((System.nanoTime() - since) / 1_000_000));
+    StateComparison compared = replica.lastComparison();
+    if (compared != null && status.role() == RoleName.LEADER) {
+      response.setCompared(wire(compared));
+    }
+    Membership membership = replica.membership();
+    response
+        .addAllMembers(members(membership))
+        .setJoint(membership.isJoint())
+        .addAllEvictions(evictions.states())
+        .setFeatureLevel(membership.featureLevel())
+        .setSupportedFeatureLevel(FeatureLevel.newest())
+        .addAllRetired(membership.retired().stream().map(NodeId::value).toList());
+    for (Status.Peer peer : status.peers()) {
+      response.addPeers(
+          PeerProgress.newBuilder()
+              .setNode(peer.node().value())
+              .setState(peer.progress())
+              .setMatchIndex(peer.matchIndex())
+              .setNextIndex(peer.nextIndex()));
+    }
+    return response.build();
+  }
+
+  private static ComparedStates wire(StateComparison compared) {
+    return ComparedStates.newBuilder()
+        .setIndex(compared.at().index())
+        .addAllEqual(compared.equal().stream().map(NodeId::value).toList())
+        .addAllDifferent(compared.different().stream().map(NodeId::value).toList())
+        .addAllUnknown(compared.unknown().stream().map(NodeId::value).toList())
+        .build();
+  }
+
+  /** Runs between two batches of the applier. */
+  private void look(StreamObserver<?> observer, Runnable looked) {
+    replica.readForObserver(
+        new ObserverRead(
+            System.nanoTime() + LOOK_TIMEOUT_NANOS,
+            looked,
+            () ->
+                observer.onError(
+                    ErrorStatus.of(
+                        WireErrors.deadline(
+                            "the state was busy for too long",
+                            dev.palisade.proto.kv.Error.Outcome.REFUSED)))));
+  }
+}

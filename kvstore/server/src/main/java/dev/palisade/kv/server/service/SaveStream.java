@@ -1,0 +1,165 @@
+package dev.palisade.kv.server.service;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.kv.state.store.StateStorage;
+import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.SaveSnapshotHeader;
+import dev.palisade.proto.kv.SaveSnapshotResponse;
+import dev.palisade.raft.replica.spi.SnapshotStore;
+import dev.palisade.raft.replica.spi.SnapshotStore.Part;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends one snapshot to an operator, as fast as the client reads it, on a thread of its own. */
+final class SaveStream {
+  /** The source of the snapshot. */
+  record Source(
+      ServerConfig config, String reference, StateStorage storage, SnapshotStore snapshots) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.snapshots");
+  private static final int CHUNK_BYTES = 256 << 10;
+
+  /** A client that reads more slowly than this, 1 Mbit/s, uses up its patience. */
+  private static final long LEAST_BYTES_A_SECOND = 128 << 10;
+
+  private final ServerCallStreamObserver<SaveSnapshotResponse> observer;
+  private final ClientLoop clients;
+  private final long patienceMillis;
+  private final Runnable ended;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  /** How long the client may still let this stream wait; only for the thread that sends. */
+  private long patienceNanos;
+
+  /**
+   * Must be created before the call's method returns.
+   *
+   * @param patienceMillis a client that reads nothing for this long counts as gone, and so does one
+   *     that is this late at the least speed
+   */
+  SaveStream(
+      ServerCallStreamObserver<SaveSnapshotResponse> observer,
+      ClientLoop clients,
+      long patienceMillis,
+      Runnable ended) {
+    this.observer = observer;
+    this.clients = clients;
+    this.patienceMillis = patienceMillis;
+    patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+    this.ended = ended;
+    observer.setOnReadyHandler(this::signal);
+    observer.setOnCancelHandler(this::signal);
+  }
+
+  void refuse(Error error) {
+    ended.run();
+    clients.run(() -> observer.onError(ErrorStatus.of(error)));
+  }
+
+  void start(Source source, StateStorage.Pin pin) {
+    Thread.ofVirtual()
+        .name("save-" + source.reference())
+        .start(
+            () -> {
+              try (pin) {
+                send(source);
+                clients.run(observer::onCompleted);
+              } catch (IOException | StoreException e) {
+                LOG.warn("snapshot {} was not saved: {}", source.reference(), e.getMessage());
+                clients.run(
+                    () ->
+                        observer.onError(
+                            Status.ABORTED.withDescription(e.getMessage()).asRuntimeException()));
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              } finally {
+                ended.run();
+              }
+            });
+  }
+
+  private void send(Source source) throws IOException, InterruptedException {
+    String reference = source.reference();
+    List<Part> parts =
+        source
+            .snapshots()
+            .parts(reference)
+            .orElseThrow(() -> new IOException("the snapshot was damaged; save it again"));
+    ByteBuffer manifest = source.storage().manifest(reference).orElseThrow(SaveStream::gone);
+    next(
+        SaveSnapshotResponse.newBuilder()
+            .setHeader(
+                SaveSnapshotHeader.newBuilder()
+                    .setManifest(ByteString.copyFrom(manifest))
+                    .setClusterId(source.config().clusterId())
+                    .setNode(source.config().self().value())
+                    .setCreatedMillis(System.currentTimeMillis()))
+            .build());
+    for (Part part : parts) {
+      for (long at = 0; at < part.bytes(); ) {
+        ByteBuffer bytes =
+            source
+                .snapshots()
+                .read(reference, part.name(), at, CHUNK_BYTES)
+                .orElseThrow(SaveStream::gone);
+        if (!bytes.hasRemaining()) {
+          throw new IOException(part.name() + " ends at " + at + " of " + part.bytes() + " bytes");
+        }
+        at += bytes.remaining();
+        next(
+            SaveSnapshotResponse.newBuilder()
+                .setChunk(UnsafeByteOperations.unsafeWrap(bytes))
+                .build());
+      }
+    }
+  }
+
+  private static IOException gone() {
+    return new IOException("the snapshot is gone; save it again");
+  }
+
+  private void next(SaveSnapshotResponse response) throws IOException, InterruptedException {
+    lock.lock();
+    try {
+      while (!observer.isReady() && !observer.isCancelled()) {
+        if (patienceNanos <= 0) {
+          throw new IOException(
+              "the client reads too slowly: it is %d ms late at %d KiB/s"
+                  .formatted(patienceMillis, LEAST_BYTES_A_SECOND >> 10));
+        }
+        patienceNanos = changed.awaitNanos(patienceNanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (observer.isCancelled()) {
+      throw new IOException("the client closed the call");
+    }
+    observer.onNext(response);
+    long earned = response.getChunk().size() * TimeUnit.SECONDS.toNanos(1) / LEAST_BYTES_A_SECOND;
+    patienceNanos = Math.min(patienceNanos + earned, TimeUnit.MILLISECONDS.toNanos(patienceMillis));
+  }
+
+  private void signal() {
+    lock.lock();
+    try {
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package dev.palisade.kv.server.service;
+
+import dev.palisade.kv.edge.Leadership;
+import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.port.ClientConnection;
+import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.store.StateStorage;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.SaveSnapshotRequest;
+import dev.palisade.proto.kv.SaveSnapshotResponse;
+import dev.palisade.proto.kv.SnapshotsGrpc;
+import dev.palisade.proto.kv.TakeSnapshotRequest;
+import dev.palisade.proto.kv.TakeSnapshotResponse;
+import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.Shares;
+import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingRead;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.spi.SnapshotStore;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Takes snapshots of this node's state and sends them to operators. */
+public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
+  private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final int MOST_TAKES = 16;
+  private static final int MOST_SAVES = 2;
+  private static final long PATIENCE_MILLIS = 30_000;
+
+  private final ServerConfig config;
+  private final Replica<Outcome> replica;
+  private final NodeStorage state;
+  private final Leadership leadership;
+  private final ClientLoop clients;
+
+  /** By the network that the calls come from. */
+  private final Shares<String> takes = new Shares<>(MOST_TAKES);
+
+  /** The networks that save a snapshot now. */
+  private final Set<String> saving = new HashSet<>();
+
+  public SnapshotService(
+      ServerConfig config,
+      Replica<Outcome> replica,
+      NodeStorage state,
+      Leadership leadership,
+      ClientLoop clients) {
+    this.config = config;
+    this.replica = replica;
+    this.state = state;
+    this.leadership = leadership;
+    this.clients = clients;
+  }
+
+  @Override
+  public void take(TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> caller) {
+    LoopObserver<TakeSnapshotResponse> observer = new LoopObserver<>(caller, clients);
+    String network = ClientConnection.current().network();
+    if (!takes.take(network, 1)) {
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.overloaded(
+                  "%d calls are already waiting for a snapshot".formatted(takes.taken()))));
+      return;
+    }
+    long began = System.nanoTime();
+    replica
+        .snapshotter()
+        .takeNow(
+            snapshot -> {
+              takes.giveBack(network, 1);
+              long bytes = state.snapshotBytes(snapshot.reference());
+              observer.answer(
+                  TakeSnapshotResponse.newBuilder()
+                      .setIndex(snapshot.index())
+                      .setTerm(snapshot.lastIncluded().term())
+                      .setBytes(bytes)
+                      .setMillis((System.nanoTime() - began) / 1_000_000)
+                      .build());
+            });
+  }
+
+  @Override
+  public void save(SaveSnapshotRequest request, StreamObserver<SaveSnapshotResponse> observer) {
+    String network = ClientConnection.current().network();
+    if (!beginSave(network)) {
+      observer.onError(
+          ErrorStatus.of(
+              WireErrors.overloaded(
+                  "this node sends %d snapshots at once, and one to each address; try again later"
+                      .formatted(MOST_SAVES))));
+      return;
+    }
+    SaveStream stream =
+        new SaveStream(
+            (ServerCallStreamObserver<SaveSnapshotResponse>) observer,
+            clients,
+            PATIENCE_MILLIS,
+            () -> endSave(network));
+    if (request.getStale()) {
+      takeFor(stream);
+    } else {
+      replica.read(new Barrier(stream));
+    }
+  }
+
+  /** The calls that wait for a snapshot, and those that save one. */
+  public List<QueueUse> queues() {
+    synchronized (saving) {
+      return List.of(
+          new QueueUse("snapshot_takes", takes.taken(), MOST_TAKES),
+          new QueueUse("snapshot_saves", saving.size(), MOST_SAVES));
+    }
+  }
+
+  private boolean beginSave(String network) {
+    synchronized (saving) {
+      return saving.size() < MOST_SAVES && saving.add(network);
+    }
+  }
+
+  private void endSave(String network) {
+    synchronized (saving) {
+      saving.remove(network);
+    }
+  }
+
+  private void takeFor(SaveStream stream) {
+    replica.snapshotter().takeNow(snapshot -> give(snapshot, stream));
+  }
+
+  /**
+   * This runs on the turn that took the snapshot, so that it is pinned before it can be deleted.
+   */
+  private void give(Snapshot snapshot, SaveStream stream) {
+    StateStorage.Pin pin = state.storage().pin(snapshot.reference());
+    SnapshotStore snapshots = state.snapshots();
+    stream.start(
+        new SaveStream.Source(config, snapshot.reference(), state.storage(), snapshots), pin);
+  }
+
+  /** When this read is ready, everything acknowledged before it is applied here. */
+  private final class Barrier implements PendingRead {
+    private final SaveStream stream;
+    private final long deadlineNanos = System.nanoTime() + READ_TIMEOUT_NANOS;
+
+    Barrier(SaveStream stream) {
+      this.stream = stream;
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return deadlineNanos;
+    }
+
+    @Override
+    public void ready() {
+      takeFor(stream);
+    }
+
+    @Override
+    public void refused(Refusal reason) {
+      stream.refuse(leadership.refusal(System.nanoTime()));
+    }
+
+    @Override
+    public void expired() {
+      stream.refuse(WireErrors.noQuorum("no majority answered in time", Error.Outcome.REFUSED));
+    }
+  }
+}

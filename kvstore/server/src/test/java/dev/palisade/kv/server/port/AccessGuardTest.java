@@ -1,0 +1,66 @@
+package dev.palisade.kv.server.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.edge.AuditTrail;
+import dev.palisade.kv.server.RecordedCall;
+import dev.palisade.proto.kv.DiagnosticsGrpc;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+class AccessGuardTest {
+  private static Policy policyOf(String... roles) throws Exception {
+    String digest =
+        HexFormat.of()
+            .formatHex(
+                MessageDigest.getInstance("SHA-256")
+                    .digest("secret".getBytes(StandardCharsets.UTF_8)));
+    Principal ann = new Principal("ann", List.of(roles), List.of(new Credential.Token(1, digest)));
+    TreeMap<String, Principal> principals = new TreeMap<>();
+    principals.put("ann", ann);
+    return new Policy(true, new TreeMap<>(), principals);
+  }
+
+  @Test
+  void aStreamEndsIfItsCallerLosesItsRightWhileItBegins() throws Exception {
+    AtomicReference<Policy> policy = new AtomicReference<>(policyOf("root"));
+    Policy later = policyOf();
+    EmbeddedChannel socket = new EmbeddedChannel();
+    try (Passwords passwords = new Passwords(policy::get)) {
+      ClientLoop clients = new ClientLoop(socket.eventLoop(), broken -> {});
+      AccessGuard guard =
+          new AccessGuard(policy::get, () -> true, passwords, clients, AuditTrail.NONE);
+      Metadata headers = new Metadata();
+      headers.put(
+          Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer secret");
+
+      Context.current()
+          .withValue(ClientConnection.KEY, new ClientConnection(socket, 0))
+          .call(
+              () ->
+                  guard.interceptCall(
+                      new RecordedCall<>(DiagnosticsGrpc.getFollowMethod()),
+                      headers,
+                      (call, given) -> {
+                        policy.set(later);
+                        guard.endRevoked(); // On its own thread, it can come at any moment.
+                        return new ServerCall.Listener<>() {};
+                      }));
+      guard.endRevoked();
+
+      assertThat(socket.isOpen()).isFalse();
+    }
+  }
+}

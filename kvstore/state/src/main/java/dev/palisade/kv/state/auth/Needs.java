@@ -1,0 +1,220 @@
+package dev.palisade.kv.state.auth;
+
+import dev.palisade.kv.access.Interval;
+import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Request;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lists everything that a caller must be allowed to do for an operation, by one walk over the
+ * decoded operation with all of its parts. Callers are checked against this list and nothing else.
+ * A new kind of operation does not compile until this class defines what it needs. Stateless,
+ * thread-safe.
+ */
+public final class Needs {
+  private final List<Need> found = new ArrayList<>();
+
+  private Needs() {}
+
+  /** The needs of a request to change the state. */
+  public static List<Need> of(Request request) {
+    Needs needs = new Needs();
+    if (request.once() != null) {
+      needs.found.add(new Need.UseOfSession(request.once().session()));
+    }
+    needs.walk(request.command());
+    return needs.found;
+  }
+
+  /** The needs of a read. */
+  public static List<Need> of(Query query) {
+    Needs needs = new Needs();
+    switch (query) {
+      case Query.Get(var key, var at) -> {
+        needs.keys(Verb.READ, Interval.of(key));
+        needs.moment(at);
+      }
+      case Query.Range(var range, var at) -> {
+        needs.keys(Verb.READ, range.range());
+        needs.moment(at);
+      }
+      case Query.PastOfFence(var fence) -> needs.fence(Verb.READ, fence);
+      case Query.CheckFence(var fence, _) -> needs.fence(Verb.READ, fence);
+      case Query.ListFences _ -> {
+        needs.found.add(new Need.OfFences(Verb.READ, Interval.ALL));
+        needs.keys(Verb.READ, Interval.ALL); // It shows the protected prefixes too.
+      }
+    }
+    return needs.found;
+  }
+
+  /** The needs of a read that carries tokens: a refusal shows who holds the fence. */
+  public static List<Need> ofTokens(List<Guard> tokens) {
+    return tokens.stream().map(token -> Need.ofFence(Verb.READ, token.fence())).toList();
+  }
+
+  /** A read as of a token shows until when the token was live, which is data of the fence. */
+  private void moment(Query.At at) {
+    if (at instanceof Query.At.Token(var token)) {
+      fence(Verb.READ, token.fence());
+    }
+  }
+
+  /**
+   * The needs of a watch. Previous values need the right to read, because the changes do not
+   * contain them.
+   */
+  public static List<Need> ofWatch(KeyRange range, boolean wantsPrevious, List<Guard> untilFenced) {
+    Needs needs = new Needs();
+    needs.keys(Verb.WATCH, range);
+    if (wantsPrevious) {
+      needs.keys(Verb.READ, range);
+    }
+    needs.found.addAll(ofTokens(untilFenced));
+    return needs.found;
+  }
+
+  /** The needs of renewing leases, or reading their time. */
+  public static List<Need> ofLeases(List<Long> leases) {
+    Needs needs = new Needs();
+    needs.cluster(Verb.LEASE);
+    leases.forEach(lease -> needs.found.add(new Need.UseOfLease(lease)));
+    return needs.found;
+  }
+
+  /** The needs of seeing who holds a lock, and who waits for it. */
+  public static List<Need> ofLock(String lock) {
+    return List.of(Need.ofFence(Verb.READ, lock));
+  }
+
+  private void walk(Command command) {
+    switch (command) {
+      case Command.Put(var key, _, var guards, var returnPrevious, var lease) -> {
+        put(key, returnPrevious, lease);
+        guards(guards);
+      }
+      case Command.Delete(var range, var guards, var returnPrevious) -> {
+        delete(range, returnPrevious);
+        guards(guards);
+      }
+      case Command.Txn(var compares, var success, var failure, var guards) -> {
+        compares.forEach(this::walk);
+        success.forEach(this::walk);
+        failure.forEach(this::walk);
+        guards(guards);
+      }
+      case Command.Grant(var fence, _, _, var parent) -> {
+        fence(Verb.FENCE_GRANT, fence);
+        guards(parent == null ? List.of() : List.of(parent));
+      }
+      case Command.Release(var guard) -> fence(Verb.FENCE_RELEASE, guard.fence());
+      case Command.DeclareExternal(var fence, _) -> fence(Verb.FENCE_GRANT, fence);
+      case Command.Protect(var prefix, var fence) -> {
+        keys(Verb.PROTECT, Interval.ofPrefix(prefix));
+        fence(Verb.READ, fence);
+      }
+      case Command.Unprotect(var prefix, var guards) -> {
+        keys(Verb.PROTECT, Interval.ofPrefix(prefix));
+        guards(guards);
+      }
+      case Command.OpenSession _ -> {} // Every principal may.
+      case Command.CloseSession(var session) -> found.add(new Need.UseOfSession(session));
+      case Command.ExpireSessions _,
+          Command.NoteRefusals _,
+          Command.DropAnswers _,
+          Command.EndIdleSessions _ ->
+          found.add(new Need.LeaderOnly());
+      case Command.LeaseCommand lease -> walk(lease);
+      case Command.LockCommand lock -> walk(lock);
+      case Command.Compact _,
+          Command.AccessCommand _,
+          Command.QuotaCommand _,
+          Command.DeleteFence _,
+          Command.EndHoldings _ ->
+          cluster(Verb.ADMIN);
+    }
+  }
+
+  private void walk(Command.LeaseCommand command) {
+    switch (command) {
+      case Command.GrantLease _ -> cluster(Verb.LEASE);
+      case Command.RenewLeases(var leases) -> found.addAll(ofLeases(leases));
+      case Command.RevokeLease(var lease) -> useLease(lease);
+      case Command.CheckpointLeases _, Command.ExpireLeases _ -> found.add(new Need.LeaderOnly());
+    }
+  }
+
+  private void walk(Command.LockCommand command) {
+    switch (command) {
+      case Command.Acquire acquire -> {
+        fence(Verb.FENCE_GRANT, acquire.lock());
+        useLease(acquire.lease());
+      }
+      case Command.Leave(var lock, _) -> fence(Verb.FENCE_RELEASE, lock);
+      case Command.Proclaim(var guard, _) -> fence(Verb.FENCE_GRANT, guard.fence());
+    }
+  }
+
+  private void walk(Compare compare) {
+    keys(Verb.READ, Interval.of(compare.key()));
+  }
+
+  private void walk(TxnOp op) {
+    switch (op) {
+      case TxnOp.Put(var key, _, var returnPrevious, var lease) -> put(key, returnPrevious, lease);
+      case TxnOp.Delete(var range, var returnPrevious) -> delete(range, returnPrevious);
+      case TxnOp.Get(var key) -> keys(Verb.READ, Interval.of(key));
+      case TxnOp.Range(var query) -> keys(Verb.READ, query.range());
+    }
+  }
+
+  private void put(byte[] key, boolean returnPrevious, long lease) {
+    keys(Verb.WRITE, Interval.of(key));
+    if (returnPrevious) {
+      keys(Verb.READ, Interval.of(key));
+    }
+    if (lease != 0) {
+      useLease(lease);
+    }
+  }
+
+  private void delete(KeyRange range, boolean returnPrevious) {
+    keys(Verb.WRITE, range);
+    if (returnPrevious) {
+      keys(Verb.READ, range);
+    }
+  }
+
+  private void useLease(long lease) {
+    cluster(Verb.LEASE);
+    found.add(new Need.UseOfLease(lease));
+  }
+
+  /** A guard can raise the mark of an external fence, and its refusal shows who holds the fence. */
+  private void guards(List<Guard> guards) {
+    guards.forEach(guard -> fence(Verb.WRITE, guard.fence()));
+  }
+
+  private void keys(Verb verb, KeyRange range) {
+    keys(verb, new Interval(range.from(), range.toExclusive()));
+  }
+
+  private void keys(Verb verb, Interval keys) {
+    found.add(new Need.OfKeys(verb, keys));
+  }
+
+  private void fence(Verb verb, String name) {
+    found.add(Need.ofFence(verb, name));
+  }
+
+  private void cluster(Verb verb) {
+    found.add(new Need.OfCluster(verb));
+  }
+}

@@ -1,0 +1,290 @@
+package dev.palisade.kv.state.command;
+
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Role;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.FeatureLevel;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command of the key-value state machine: the content of a log entry of kind COMMAND. Byte arrays
+ * are never changed after construction.
+ */
+public sealed interface Command {
+  /**
+   * Whether it reads the past or leased keys from the store, so that the changes of all earlier
+   * commands must be there.
+   */
+  default boolean readsRows() {
+    return this instanceof Compact
+        || this instanceof ExpireLeases
+        || this instanceof RevokeLease
+        || this instanceof EndHoldings;
+  }
+
+  /** The feature level from which the log may contain it. */
+  default int featureLevel() {
+    return this instanceof Freeing ? FeatureLevel.DRAINING : FeatureLevel.OLDEST;
+  }
+
+  /**
+   * Sets one key.
+   *
+   * @param lease to which the key is attached; 0 for none
+   */
+  record Put(byte[] key, byte[] value, List<Guard> guards, boolean returnPrevious, long lease)
+      implements Command {
+    /** Without a lease. */
+    public Put(byte[] key, byte[] value, List<Guard> guards, boolean returnPrevious) {
+      this(key, value, guards, returnPrevious, 0);
+    }
+  }
+
+  /** Deletes the keys of a range. */
+  record Delete(KeyRange range, List<Guard> guards, boolean returnPrevious) implements Command {}
+
+  /** Compares, then runs one of two lists. */
+  record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failure, List<Guard> guards)
+      implements Command {}
+
+  /** Drops versions that no read at or after {@code revision} can see. */
+  record Compact(long revision) implements Command {}
+
+  /**
+   * Mints a token.
+   *
+   * @param parent a live token; when it ends, the new one ends too; null for none
+   */
+  record Grant(String fence, String holder, boolean onlyIfFree, @Nullable Guard parent)
+      implements Command {
+    /** Without a parent. */
+    public Grant(String fence, String holder, boolean onlyIfFree) {
+      this(fence, holder, onlyIfFree, null);
+    }
+  }
+
+  /** Ends a grant. */
+  record Release(Guard guard) implements Command {}
+
+  /** Declares an external fence, whose tokens another system issues. */
+  record DeclareExternal(String fence, long mark) implements Command {}
+
+  /** Protects a prefix: writes below it need a token of the fence. */
+  record Protect(byte[] prefix, String fence) implements Command {}
+
+  /** Ends a protection. */
+  record Unprotect(byte[] prefix, List<Guard> guards) implements Command {}
+
+  /**
+   * Records tokens that reads presented and the leader refused, because reads are not in the log.
+   * It skips those that are live by now.
+   */
+  record NoteRefusals(List<Guard> tokens) implements Command {}
+
+  /** Opens a session; its id is the entry's index. */
+  record OpenSession(long ttlMillis) implements Command {}
+
+  /** Closes a session; does nothing if it does not exist. */
+  record CloseSession(long session) implements Command {}
+
+  /** Expires sessions that were silent for longer than their time to live. */
+  record ExpireSessions(List<Long> sessions) implements Command {}
+
+  /** The commands that free what others have left behind. */
+  sealed interface Freeing extends Command {}
+
+  /**
+   * Removes a fence with its history; does nothing if it does not exist.
+   *
+   * @param evenIfLive also if it is external, or has a live token without a lease
+   */
+  record DeleteFence(String fence, boolean evenIfLive) implements Freeing {}
+
+  /** Drops the answers that clients have acknowledged outside of a mutation. */
+  record DropAnswers(List<Acknowledged> sessions) implements Freeing {}
+
+  /** The client of a session needs no answer below this sequence. */
+  record Acknowledged(long session, long belowSequence) {}
+
+  /** Ends those of these sessions that no entry after this index has used. */
+  record EndIdleSessions(List<Long> sessions, long unusedSinceIndex) implements Freeing {}
+
+  /** Ends the sessions of a principal, and as many of its leases as one command may. */
+  record EndHoldings(String principal) implements Freeing {}
+
+  /** The commands of leases. */
+  sealed interface LeaseCommand extends Command {}
+
+  /** Begins a lease; its id derives from the entry's index. */
+  record GrantLease(long ttlMillis) implements LeaseCommand {}
+
+  /**
+   * Renews leases through the log. Most renewals are not in the log; these are, because another
+   * entry in flight could end the lease, or because a checkpoint shortened it.
+   */
+  record RenewLeases(List<Long> leases) implements LeaseCommand {}
+
+  /**
+   * Records the remaining time of leases that were not renewed for a while, so that repeated
+   * elections do not keep them forever. It has no effect in another term.
+   *
+   * @param leases by id, ascending
+   */
+  record CheckpointLeases(long term, List<Remaining> leases) implements LeaseCommand {}
+
+  /**
+   * Ends leases that were not renewed in time. It has no effect in another term, because the new
+   * leader has restarted the time of every lease. It also has none on a lease that was renewed
+   * through the log since.
+   *
+   * @param leases by id, ascending
+   */
+  record ExpireLeases(long term, List<Expiring> leases) implements LeaseCommand {}
+
+  /** Ends a lease; does nothing if it does not exist. */
+  record RevokeLease(long lease) implements LeaseCommand {}
+
+  /**
+   * A lease of a checkpoint.
+   *
+   * @param renewals as the leader knew them when it decided
+   */
+  record Remaining(long lease, long renewals, long remainingMillis) {}
+
+  /**
+   * A lease to end.
+   *
+   * @param renewals as the leader knew them when it decided
+   */
+  record Expiring(long lease, long renewals) {}
+
+  /** The commands of locks. */
+  sealed interface LockCommand extends Command {}
+
+  /**
+   * Takes a lock, or a place at the end of its queue. The ticket derives from the entry's index.
+   */
+  record Acquire(String lock, long lease, String holder, LockShare share, boolean onlyIfFree)
+      implements LockCommand {}
+
+  /** Gives up a place; does nothing if it does not exist. */
+  record Leave(String lock, long ticket) implements LockCommand {}
+
+  /** Publishes a value of the holder of a lock, for those who observe the lock. */
+  record Proclaim(Guard guard, byte[] value) implements LockCommand {}
+
+  /** The commands that change who may do what. */
+  sealed interface AccessCommand extends Command {}
+
+  /** Defines a role, or replaces it. */
+  record PutRole(Role role) implements AccessCommand {}
+
+  /** Takes a role from all principals, and drops it. */
+  record DropRole(String role) implements AccessCommand {}
+
+  /** Adds a principal, or replaces its roles. */
+  record PutPrincipal(String principal, List<String> roles) implements AccessCommand {}
+
+  /** Drops a principal with its credentials. */
+  record DropPrincipal(String principal) implements AccessCommand {}
+
+  /** Adds a credential; its id derives from the entry's index. */
+  record AddCredential(String principal, Credential credential) implements AccessCommand {}
+
+  /** Revokes the credential with this id. */
+  record DropCredential(String principal, long credential) implements AccessCommand {}
+
+  /** Starts or stops enforcing roles. */
+  record EnforceRoles(boolean enforced) implements AccessCommand {}
+
+  /** The commands of quotas. */
+  sealed interface QuotaCommand extends Command {
+    /** The prefix of the keys that the quota counts; empty for all keys. */
+    byte[] prefix();
+  }
+
+  /**
+   * Limits the bytes of all keys with a prefix, and of their values. If the prefix has many keys,
+   * each command counts only some of them: repeat it until the outcome says that all are counted.
+   */
+  record SetQuota(byte[] prefix, long limitBytes) implements QuotaCommand {}
+
+  /** Ends a quota. */
+  record RemoveQuota(byte[] prefix) implements QuotaCommand {}
+
+  /** A token that a write presents. */
+  record Guard(String fence, long token) {}
+
+  /**
+   * Keys [from, toExclusive).
+   *
+   * @param toExclusive null for the end of the key space
+   */
+  record KeyRange(byte[] from, byte @Nullable [] toExclusive) {
+    /** Just one key. */
+    public static KeyRange ofKey(byte[] key) {
+      byte[] end = Arrays.copyOf(key, key.length + 1);
+      return new KeyRange(key, end);
+    }
+  }
+
+  /** A condition of a transaction. */
+  sealed interface Compare {
+    byte[] key();
+
+    Operator operator();
+
+    /** Compares the value; a missing key is neither equal, greater nor less. */
+    record Value(byte[] key, Operator operator, byte[] value) implements Compare {}
+
+    /** Compares a number of the key, which is 0 for a missing key. */
+    record Number(byte[] key, Operator operator, Field field, long number) implements Compare {}
+
+    /** What to compare. */
+    enum Field {
+      VERSION,
+      CREATE_REVISION,
+      MOD_REVISION
+    }
+
+    /** How. */
+    enum Operator {
+      EQUAL,
+      NOT_EQUAL,
+      GREATER,
+      LESS
+    }
+  }
+
+  /** An operation of a transaction. */
+  sealed interface TxnOp {
+    record Put(byte[] key, byte[] value, boolean returnPrevious, long lease) implements TxnOp {
+      /** Without a lease. */
+      public Put(byte[] key, byte[] value, boolean returnPrevious) {
+        this(key, value, returnPrevious, 0);
+      }
+    }
+
+    record Delete(KeyRange range, boolean returnPrevious) implements TxnOp {}
+
+    record Get(byte[] key) implements TxnOp {}
+
+    record Range(RangeQuery query) implements TxnOp {}
+  }
+
+  /**
+   * What to read of a range.
+   *
+   * @param limit at most this many pairs, at least 1
+   */
+  record RangeQuery(KeyRange range, int limit, Store.Direction direction, Shape shape) {
+    /** How much of each pair to return. */
+    public enum Shape {
+      PAIRS,
+      KEYS,
+      COUNT
+    }
+  }
+}

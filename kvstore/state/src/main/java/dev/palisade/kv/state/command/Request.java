@@ -1,0 +1,45 @@
+package dev.palisade.kv.state.command;
+
+import dev.palisade.kv.access.Caller;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command, with the data that makes it take effect only once.
+ *
+ * @param once null for a command that may take effect again if it is sent again
+ * @param caller its roles must allow the command when it is applied
+ */
+public record Request(@Nullable Once once, Command command, Answer answer, Caller caller) {
+  /** How much the command may read and answer. */
+  public enum Answer {
+    /** As much as {@link Limits} allow. */
+    WHOLE,
+    /**
+     * {@link Limits#SMALL_ANSWER_BYTES}, from {@link Limits#SHORT_RANGE_KEYS} keys of ranges. If it
+     * needs more, the command does nothing, and its outcome is {@link Outcome.AnswerNotShort}.
+     */
+    SHORT
+  }
+
+  /** A copy that asks for a short answer. */
+  public Request shortly() {
+    return new Request(once, command, Answer.SHORT, caller);
+  }
+
+  /** A copy from this caller. */
+  public Request by(Caller whom) {
+    return new Request(once, command, answer, whom);
+  }
+
+  /** A request of a stranger that allows an answer of any length. */
+  public Request(@Nullable Once once, Command command) {
+    this(once, command, Answer.WHOLE, Caller.STRANGER);
+  }
+
+  /**
+   * @param session id of the session
+   * @param sequence number of the command within its session, from 1
+   * @param acknowledgedBelow the state machine may drop answers below this sequence
+   */
+  public record Once(long session, long sequence, long acknowledgedBelow) {}
+}

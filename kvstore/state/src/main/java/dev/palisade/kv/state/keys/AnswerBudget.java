@@ -1,0 +1,174 @@
+package dev.palisade.kv.state.keys;
+
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Outcome.RangeResult;
+import dev.palisade.kv.state.command.Request;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How much one command may still read and answer. Sizes are known before values are read, so a
+ * command that is refused for them costs little. Not thread-safe.
+ */
+public final class AnswerBudget {
+  private final long limitBytes;
+  private long leftBytes;
+
+  /** Only a short answer is allowed: a longer one ends the command instead of being cut. */
+  private final boolean isShort;
+
+  /** Keys that the ranges of a transaction may still read or count. */
+  private int leftKeys;
+
+  private final Bounds.Rules rules;
+  private boolean isExceeded;
+
+  /** The rest of {@link Limits#ANSWER_BYTES}. */
+  public AnswerBudget() {
+    this(Limits.ANSWER_BYTES);
+  }
+
+  AnswerBudget(long limitBytes) {
+    this(limitBytes, Limits.TXN_RANGE_KEYS, false, Bounds.Rules.CURRENT);
+  }
+
+  private AnswerBudget(long limitBytes, int mostKeys, boolean isShort, Bounds.Rules rules) {
+    this.rules = rules;
+    this.limitBytes = limitBytes;
+    this.isShort = isShort;
+    leftBytes = limitBytes;
+    leftKeys = mostKeys;
+  }
+
+  /** Creates the budget of this request, whose session has room for this many bytes. */
+  public static AnswerBudget of(Request request, long roomBytes, Bounds.Rules rules) {
+    if (rules == Bounds.Rules.FORMAT_2) {
+      return new AnswerBudget(roomBytes, Integer.MAX_VALUE, false, rules);
+    }
+    return switch (request.answer()) {
+      case WHOLE -> new AnswerBudget(roomBytes);
+      case SHORT ->
+          new AnswerBudget(
+              Math.min(roomBytes, Limits.SMALL_ANSWER_BYTES), Limits.SHORT_RANGE_KEYS, true, rules);
+    };
+  }
+
+  /** A small answer from any number of keys; a command that needs more changes nothing. */
+  public static AnswerBudget smallOrNothing() {
+    return new AnswerBudget(
+        Limits.SMALL_ANSWER_BYTES, Limits.TXN_RANGE_KEYS, true, Bounds.Rules.CURRENT);
+  }
+
+  long limitBytes() {
+    return limitBytes;
+  }
+
+  /** The size of the answer so far. */
+  public long takenBytes() {
+    return limitBytes - leftBytes;
+  }
+
+  /** Whether the command needs more than the short answer that its request asked for. */
+  public boolean isTooShort() {
+    return isShort && isExceeded;
+  }
+
+  /** Reserves room for a pair with its value; returns false if there is not enough. */
+  boolean take(Version version) {
+    return take(version, version.valueBytes());
+  }
+
+  private boolean take(Version version, int valueBytes) {
+    long bytes = (long) version.key().length + valueBytes + Limits.PAIR_OVERHEAD_BYTES;
+    if (bytes > leftBytes) {
+      isExceeded = true;
+      return false;
+    }
+    leftBytes -= bytes;
+    return true;
+  }
+
+  /** Reserves room for a value that a transaction compares by order; false if there is none. */
+  boolean takeCompared(Version version) {
+    return rules == Bounds.Rules.FORMAT_2 || take(version);
+  }
+
+  /** How long the keys that a command deletes may be together. */
+  long bytesToDelete() {
+    return rules == Bounds.Rules.FORMAT_2 ? Long.MAX_VALUE : Limits.DELETED_KEY_BYTES;
+  }
+
+  /** How many keys a deletion may read. */
+  long keysToDelete(long most) {
+    return isShort ? Math.min(most, leftKeys) : most;
+  }
+
+  /** A deletion has read this many keys. */
+  void deleted(int keys) {
+    if (isShort) {
+      isExceeded |= keys > leftKeys;
+      leftKeys = Math.max(0, leftKeys - keys);
+    }
+  }
+
+  /** Reads the first piece of a range: {@link Limits#RANGE_BYTES}, or one pair that is larger. */
+  public static RangeResult readPiece(VersionScan scan, RangeQuery query) {
+    return query.shape() == Shape.COUNT
+        ? new RangeResult(List.of(), count(scan, Long.MAX_VALUE), false)
+        : new AnswerBudget(Limits.RANGE_BYTES).read(scan, query, query.limit(), 1);
+  }
+
+  /**
+   * Reads a range within a transaction, which every replica does when it applies it. The result
+   * ends at the limit of the range or when the transaction has no room left, and {@code more} says
+   * so. There is no count if it would be incomplete.
+   */
+  RangeResult readWithin(VersionScan scan, RangeQuery query) {
+    if (query.shape() == Shape.COUNT) {
+      long count = count(scan, leftKeys + 1L);
+      boolean isCut = count > leftKeys;
+      isExceeded |= isCut;
+      leftKeys -= isCut ? leftKeys : (int) count;
+      return new RangeResult(List.of(), isCut ? -1 : count, isCut);
+    }
+    RangeResult result = read(scan, query, Math.min(query.limit(), leftKeys), 0);
+    isExceeded |= result.more() && result.pairs().size() == leftKeys && leftKeys < query.limit();
+    leftKeys -= result.pairs().size();
+    return result;
+  }
+
+  private RangeResult read(VersionScan scan, RangeQuery query, int mostPairs, int leastPairs) {
+    List<KeyValue> pairs = new ArrayList<>();
+    for (Version version = scan.next(); version != null; version = scan.next()) {
+      if (pairs.size() == mostPairs) {
+        return new RangeResult(pairs, -1, true);
+      }
+      boolean isWhole = query.shape() != Shape.KEYS;
+      if (!take(version, isWhole ? version.valueBytes() : 0)) {
+        if (pairs.size() >= leastPairs) {
+          return new RangeResult(pairs, -1, true);
+        }
+        leftBytes = 0; // This pair is larger than a piece, and the only one in it.
+      }
+      pairs.add(version.pair(isWhole ? scan.valueOf(version) : Version.NO_VALUE));
+    }
+    return new RangeResult(pairs, -1, false);
+  }
+
+  /** The result for a range that cannot contain a key. */
+  public static RangeResult nothing(Shape shape) {
+    return new RangeResult(List.of(), shape == Shape.COUNT ? 0 : -1, false);
+  }
+
+  private static long count(VersionScan scan, long most) {
+    long count = 0;
+    while (count < most && scan.next() != null) {
+      count++;
+    }
+    return count;
+  }
+}

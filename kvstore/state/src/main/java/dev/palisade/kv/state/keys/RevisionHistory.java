@@ -1,0 +1,153 @@
+package dev.palisade.kv.state.keys;
+
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.FenceHistory;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.Refused;
+import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.fence.FenceHistoryRow;
+import dev.palisade.kv.state.store.AppliedPosition;
+import dev.palisade.kv.state.store.Epochs;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.Invariant;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revisions that can still be read, and their timestamps. It reads the store, which must
+ * contain everything applied so far. Not thread-safe.
+ */
+public final class RevisionHistory {
+  private final Store store;
+  private final AppliedPosition position;
+  private final Epochs epochs;
+
+  public RevisionHistory(Store store, AppliedPosition position, Epochs epochs) {
+    this.store = store;
+    this.position = position;
+    this.epochs = epochs;
+  }
+
+  /** A revision, or why it cannot be read. */
+  public sealed interface Resolved {
+    record At(long revision) implements Resolved {}
+
+    record Unreadable(Refused reason) implements Resolved {}
+  }
+
+  /** Which revision to read. */
+  public Resolved resolve(At at) {
+    return switch (at) {
+      case At.Newest() -> new Resolved.At(position.revision);
+      case At.Revision(var revision) -> {
+        if (revision > position.revision) {
+          yield new Resolved.Unreadable(
+              new Outcome.Invalid(
+                  "revision "
+                      + revision
+                      + " does not exist yet: the newest is "
+                      + position.revision));
+        }
+        if (revision < position.compactedRevision) {
+          yield compacted();
+        }
+        Outcome.Invalid never = refusalIfSkipped(revision);
+        yield never == null ? new Resolved.At(revision) : new Resolved.Unreadable(never);
+      }
+      case At.Hlc(var hlc) -> lastNotLaterThan(hlc);
+      case At.Token(var token) -> lastOf(token);
+    };
+  }
+
+  /** The last revision at which a token and all of its parents were live. */
+  private Resolved lastOf(Guard token) {
+    long last = position.revision;
+    for (Guard at = token; at != null; ) {
+      FenceHistory.Tenure tenure = FenceHistoryRow.read(store, at.fence()).find(at.token());
+      if (tenure == null) {
+        return new Resolved.Unreadable(
+            new Outcome.Invalid(
+                String.format(
+                    Locale.ROOT,
+                    "token %d of fence '%s' was never minted, is not among its newest %d, or its fence was forgotten; read"
+                        + " at a revision or a time instead",
+                    at.token(),
+                    at.fence(),
+                    FenceHistory.KEPT)));
+      }
+      last = Math.min(last, tenure.hasEnded() ? tenure.lastRevision() : last);
+      last = Math.min(last, epochs.lastOfEpoch(at.token(), last)); // No token outlives a restore.
+      at = tenure.parent();
+    }
+    return last < position.compactedRevision ? compacted() : new Resolved.At(last);
+  }
+
+  /** Why this state never had this revision; null if it has or had it. */
+  public Outcome.@Nullable Invalid refusalIfSkipped(long revision) {
+    Epochs.Epoch epoch = epochs.skipping(revision);
+    return epoch == null
+        ? null
+        : new Outcome.Invalid(
+            "revision "
+                + revision
+                + " does not exist here: the cluster was restored from a backup of revision "
+                + epoch.lastBefore()
+                + " and continued at revision "
+                + epoch.firstRevision());
+  }
+
+  /** Timestamps rise with revisions, so a binary search finds the last one that is not later. */
+  private Resolved lastNotLaterThan(long hlc) {
+    long low = Math.max(position.compactedRevision, 1);
+    if (Long.compareUnsigned(hlcOf(low), hlc) > 0) {
+      return compacted();
+    }
+    long high = position.revision;
+    while (low < high) {
+      long middle = low + (high - low + 1) / 2;
+      if (Long.compareUnsigned(hlcOf(epochs.lastUpTo(middle)), hlc) <= 0) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return new Resolved.At(epochs.lastUpTo(low));
+  }
+
+  private Resolved compacted() {
+    return new Resolved.Unreadable(new Outcome.RevisionCompacted(position.compactedRevision));
+  }
+
+  /** The timestamp of a revision; 0 for the first one, the empty store. */
+  private long hlcOf(long revision) {
+    if (revision == 1) {
+      return 0;
+    }
+    if (revision == position.compactedRevision) {
+      return position.compactedHlc;
+    }
+    Epochs.Epoch epoch = epochs.beginningAt(revision);
+    return epoch == null ? ChangeRow.at(store, revision).hlcOf(revision) : epoch.hlc();
+  }
+
+  /** The number of revisions that all restores of this state skipped. */
+  public long skippedRevisions() {
+    return epochs.skipped();
+  }
+
+  /** Decides a compaction; once the decision is stored, {@link Sweep} drops the versions. */
+  public void compact(long revision) {
+    Invariant.check(
+        revision > position.compactedRevision,
+        "P4: the compacted revision rises: %d after %d",
+        revision,
+        position.compactedRevision);
+    Invariant.check(
+        revision <= position.revision,
+        "P1: only existing revisions are compacted: %d of %d",
+        revision,
+        position.revision);
+    position.compactedHlc = hlcOf(revision);
+    position.compactedRevision = revision;
+  }
+}

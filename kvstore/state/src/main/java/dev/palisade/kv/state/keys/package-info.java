@@ -1,0 +1,11 @@
+/**
+ * Keys with their versions and revisions: puts, deletes and transactions, scans of the present and
+ * the past, the changes that watches read, compaction and quotas. Start with {@code Keyspace}.
+ *
+ * <p>Imports {@code fence} to guard writes, {@code lease} to attach keys, {@code command} and
+ * {@code store}. {@code RevisionsTest} and {@code TransactionsTest} show the rules.
+ */
+@NullMarked
+package dev.palisade.kv.state.keys;
+
+import org.jspecify.annotations.NullMarked;

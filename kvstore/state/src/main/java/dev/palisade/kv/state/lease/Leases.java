@@ -1,0 +1,170 @@
+package dev.palisade.kv.state.lease;
+
+import dev.palisade.kv.state.command.Shares;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.Invariant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All leases, by id. They are in memory, and each batch writes the changes. No clock decides
+ * anything here: a lease ends with a command. Not thread-safe.
+ */
+public final class Leases {
+  private final StateHash hash;
+  private final Shares shares;
+  private final TreeMap<Long, Lease> leases = new TreeMap<>();
+  private final TreeSet<Long> changed = new TreeSet<>();
+
+  /** For other threads. */
+  private volatile boolean isEmpty = true;
+
+  /** Allows at most {@code most} leases. */
+  public Leases(StateHash hash, int most) {
+    this.hash = hash;
+    shares = new Shares(most);
+  }
+
+  /** Reads all leases of the store. */
+  public void load(Store store) {
+    byte[] from = {Layout.LEASES};
+    try (Store.Cursor rows =
+        store.scan(from, Layout.endOf(Layout.LEASES), Store.Direction.ASCENDING)) {
+      for (; rows.valid(); rows.next()) {
+        RowDamage.requireLength("the key of a lease", rows.key(), 1 + Long.BYTES);
+        long id = BigEndian.getLong(rows.key(), 1);
+        Lease lease = Lease.ofRow(id, rows.value());
+        leases.put(id, lease);
+        shares.add(lease.owner, 1);
+      }
+    }
+    isEmpty = leases.isEmpty();
+  }
+
+  public @Nullable Lease find(long id) {
+    return leases.get(id);
+  }
+
+  /** How many leases each principal has. */
+  public Shares shares() {
+    return shares;
+  }
+
+  /** Up to this many leases of a principal, ascending. */
+  public List<Lease> of(String owner, int limit) {
+    return leases.values().stream()
+        .filter(lease -> lease.owner.equals(owner))
+        .limit(Math.min(limit, shares.of(owner)))
+        .toList();
+  }
+
+  /** Whether there is none. Any thread. */
+  public boolean isEmpty() {
+    return isEmpty;
+  }
+
+  public int count() {
+    return leases.size();
+  }
+
+  /** Up to this many leases with higher ids than this one, ascending. */
+  public List<LeaseView> after(long id, int limit) {
+    List<LeaseView> found = new ArrayList<>();
+    for (Lease lease : leases.tailMap(id, false).values()) {
+      if (found.size() == limit) {
+        break;
+      }
+      found.add(lease.view());
+    }
+    return found;
+  }
+
+  /** Begins a lease of a principal; with an empty name, everybody may use it. */
+  public void grant(long id, long ttlMillis, long term, String owner) {
+    Lease lease = new Lease(id, ttlMillis, term);
+    lease.owner = owner.intern(); // One principal can have many leases.
+    leases.put(id, lease);
+    shares.add(owner, 1);
+    changed.add(id);
+    isEmpty = false;
+  }
+
+  /** Gives a lease its full time again, also under later leaders. */
+  public void renew(Lease lease, long term) {
+    change(lease);
+    lease.term = term;
+    lease.remainingMillis = lease.ttlMillis;
+    lease.renewals++;
+  }
+
+  /** Records how long a lease still lives if it is not renewed. */
+  public void checkpoint(Lease lease, long remainingMillis, long term) {
+    change(lease);
+    lease.term = term;
+    lease.remainingMillis = Math.clamp(remainingMillis, 0, lease.remainingMillis);
+  }
+
+  /** Counts a key that was attached to the lease; with sign -1, one that no longer is. */
+  void countKey(Lease lease, byte[] key, int sign) {
+    change(lease);
+    lease.keys += sign;
+    lease.keyBytes += (long) sign * key.length;
+    Invariant.check(lease.keys >= 0, "lease %d has %d keys", lease.id, lease.keys);
+    Invariant.check(lease.keyBytes >= 0, "lease %d has %d bytes of keys", lease.id, lease.keyBytes);
+  }
+
+  /** All places in locks have ended. */
+  public void forgetPlaces() {
+    for (Lease lease : leases.values()) {
+      if (lease.placeCount() > 0) {
+        lease.places().clear();
+      }
+    }
+  }
+
+  /** Removes a lease without keys. */
+  public void remove(Lease lease) {
+    Invariant.check(lease.keys == 0, "E2: lease %d ends with %d keys", lease.id, lease.keys);
+    change(lease);
+    leases.remove(lease.id);
+    shares.add(lease.owner, -1);
+    isEmpty = leases.isEmpty();
+  }
+
+  /** Adds the changes since the last batch. */
+  public void write(Batch batch) {
+    if (changed.isEmpty()) {
+      return;
+    }
+    for (long id : changed) {
+      byte[] key = Layout.key(Layout.LEASES, id);
+      Lease lease = leases.get(id);
+      if (lease == null) {
+        batch.delete(key);
+      } else {
+        byte[] row = lease.row();
+        hash.add(Layout.LEASES, key, row);
+        lease.isHashed = true;
+        batch.put(key, row);
+      }
+    }
+    changed.clear();
+  }
+
+  /** Call this before the row of a lease changes; {@link #write} adds the new one. */
+  private void change(Lease lease) {
+    if (lease.isHashed) {
+      hash.subtract(Layout.LEASES, Layout.key(Layout.LEASES, lease.id), lease.row());
+      lease.isHashed = false;
+    }
+    changed.add(lease.id);
+  }
+}

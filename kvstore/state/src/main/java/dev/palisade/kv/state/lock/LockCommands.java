@@ -1,0 +1,274 @@
+package dev.palisade.kv.state.lock;
+
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.FenceKind;
+import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Outcome.Fenced;
+import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.keys.Revisions;
+import dev.palisade.kv.state.lease.Lease;
+import dev.palisade.kv.state.lease.Leases;
+import dev.palisade.kv.state.store.RowDamage;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the commands of locks. A lock is the queue of the fence with the same name. Not
+ * thread-safe.
+ *
+ * <p>Q1: if the first in the queue could hold the lock, it does, or {@link Locks#toPassOn} names
+ * the lock: whatever ends a place passes the lock on before the next command. But one command
+ * grants a limited number of locks to those who wait, because each costs every replica time. A
+ * later renewal or checkpoint grants the others, and the leader proposes one soon. Q2: nobody
+ * overtakes the first in the queue. For both, a waiter whose lease is nearly over does not count
+ * until the lease is renewed: it is probably gone.
+ */
+public final class LockCommands {
+  private final Fences fences;
+  private final FenceRoom room;
+  private final Leases leases;
+  private final Locks locks;
+  private final Revisions revisions;
+
+  /** How many locks the current command may still grant to those who wait. */
+  private int grantsLeft;
+
+  public LockCommands(
+      Fences fences, FenceRoom room, Leases leases, Locks locks, Revisions revisions) {
+    this.fences = fences;
+    this.room = room;
+    this.leases = leases;
+    this.locks = locks;
+    this.revisions = revisions;
+  }
+
+  /** Another command runs now. */
+  public void begin() {
+    grantsLeft = locks.mostHandovers();
+  }
+
+  /** Runs a command; a place that it creates gets this ticket. */
+  public Outcome run(Command.LockCommand command, long ticket) {
+    return switch (command) {
+      case Command.Acquire acquire -> acquire(acquire, ticket);
+      case Command.Leave(var lock, var left) -> leave(lock, left);
+      case Command.Proclaim(var guard, var value) -> proclaim(guard, value);
+    };
+  }
+
+  private Outcome acquire(Command.Acquire acquire, long ticket) {
+    Lease lease = leases.find(acquire.lease());
+    if (lease == null) {
+      return new Outcome.LeaseEnded(acquire.lease());
+    }
+    String name = acquire.lock();
+    FenceState before = fences.find(name);
+    Place place = Place.waiting(ticket, acquire);
+    boolean isFree = isFree(place);
+    if (before != null && acquire.onlyIfFree() && before.kind() == FenceKind.MINTED && !isFree) {
+      return held(before);
+    }
+    Outcome.Refused refusal = room.refusalWithoutForgetting(name);
+    refusal = refusal != null ? refusal : refusalOf(place, lease, before);
+    refusal = refusal != null ? refusal : room.make(name);
+    if (refusal != null) {
+      return refusal;
+    }
+    locks.add(place);
+    lease.places().put(ticket, name);
+    if (isFree) {
+      grant(place);
+    }
+    Lock lock = locks.find(name);
+    Place now = lock == null ? null : lock.find(ticket);
+    FenceState state = fences.find(name);
+    if (lock == null || now == null || state == null) {
+      throw RowDamage.missing("fence '" + name + "'", "its lock is held");
+    }
+    return new Outcome.Acquired(
+        ticket, now.token(), lock.positionOf(ticket), locks.withLiveHolder(state));
+  }
+
+  /** The refusal of a client that wants a fence only if it is free. */
+  public Fenced held(FenceState fence) {
+    return new Fenced(Fenced.Reason.HELD, 0, locks.withLiveHolder(fence));
+  }
+
+  /** Whether somebody waits for a lock. */
+  public boolean isAwaited(String name) {
+    Lock lock = locks.find(name);
+    return lock != null && !lock.waiters().isEmpty();
+  }
+
+  /** Whether somebody holds a lock with a lease, or waits for it. */
+  public boolean hasPlaces(String name) {
+    return locks.find(name) != null;
+  }
+
+  private Outcome.@Nullable Refused refusalOf(
+      Place place, Lease lease, @Nullable FenceState before) {
+    String invalid = whyInvalid(place, lease, before);
+    if (invalid != null) {
+      return new Outcome.Invalid(invalid);
+    }
+    Lock lock = locks.find(place.lock());
+    if (lock != null && lock.waiters().size() >= Limits.WAITERS) {
+      return new Outcome.NoRoom(
+          String.format(
+              Locale.ROOT,
+              "limit of %,d waiters reached for lock '%s'; try again later",
+              Limits.WAITERS,
+              place.lock()));
+    }
+    return locks.refusalOf(place, place.costBytes());
+  }
+
+  private @Nullable String whyInvalid(Place place, Lease lease, @Nullable FenceState before) {
+    if (before != null && before.kind() == FenceKind.EXTERNAL) {
+      return String.format(
+          Locale.ROOT,
+          "fence '%s' is external and cannot be a lock: its tokens are issued elsewhere",
+          place.lock());
+    }
+    if (before != null && before.parent() != null && fences.hasLiveToken(place.lock())) {
+      return String.format(
+          Locale.ROOT,
+          "fence '%s' is held by a token with a parent, and clients cannot queue for such a token;"
+              + " try again later",
+          place.lock());
+    }
+    if (lease.placeCount() >= Limits.LEASE_PLACES) {
+      return String.format(
+          Locale.ROOT,
+          "lease %d has %,d places in locks, the limit; use another lease",
+          lease.id,
+          Limits.LEASE_PLACES);
+    }
+    return null;
+  }
+
+  /** Whether a place at the end of the queue could hold its lock now. Keeps Q2. */
+  private boolean isFree(Place place) {
+    Lock lock = locks.find(place.lock());
+    return (lock == null || lock.waiters().stream().allMatch(this::isProbablyGone))
+        && fits(place, lock);
+  }
+
+  /** Depends only on the log, so that every replica skips the same places. */
+  private boolean isProbablyGone(Place waiter) {
+    Lease lease = leases.find(waiter.lease());
+    return lease == null || lease.isNearlyOver();
+  }
+
+  private boolean fits(Place place, @Nullable Lock lock) {
+    // If no holder has a place, a live token comes from a grant without a lease.
+    return lock == null || lock.holders().isEmpty()
+        ? !fences.hasLiveToken(place.lock())
+        : lock.hasRoomFor(place.share());
+  }
+
+  /** The first in the queue gets the lock, and a token of its own. */
+  private void grant(Place first) {
+    Lock lock = locks.find(first.lock());
+    if (lock != null && !lock.holders().isEmpty()) {
+      fences.share(first.lock(), lock.newestHolder().token());
+    }
+    long token = revisions.next();
+    fences.mint(first.lock(), first.holder(), token, revisions.hlc());
+    locks.grant(first, token, revisions.hlc());
+    locks.holderChanged(first.lock());
+  }
+
+  /** Grants the lock to the first in its queue, and to those who can share it. Keeps Q1. */
+  public void passOn(String name) {
+    Lock lock = locks.find(name);
+    for (int at = 0; lock != null && at < lock.waiters().size(); lock = locks.find(name)) {
+      Place next = lock.waiters().get(at);
+      if (grantsLeft == 0) {
+        locks.passOnLater(name);
+        return;
+      } else if (isProbablyGone(next)) {
+        at++;
+      } else if (fits(next, lock)) {
+        grantsLeft--;
+        grant(next);
+      } else {
+        break;
+      }
+    }
+    locks.passedOn(name);
+  }
+
+  /** The token was released: its holder leaves the lock. The caller passes it on. */
+  public void released(Guard guard) {
+    Lock lock = locks.find(guard.fence());
+    Place holder = lock == null ? null : lock.holding(guard.token());
+    if (holder != null) {
+      remove(holder);
+    }
+    locks.holderChanged(guard.fence());
+  }
+
+  /** A grant without a lease takes the lock away from its holders. The queue keeps waiting. */
+  public void takenAway(String name) {
+    Lock lock = locks.find(name);
+    if (lock != null) {
+      List.copyOf(lock.holders()).forEach(this::remove);
+    }
+    fences.endShared(name);
+    locks.holderChanged(name);
+  }
+
+  private void remove(Place place) {
+    Lease lease = leases.find(place.lease());
+    if (lease != null) {
+      lease.places().remove(place.ticket());
+    }
+    locks.remove(place);
+  }
+
+  private Outcome leave(String name, long ticket) {
+    Place place = locks.find(name, ticket);
+    if (place == null) {
+      return new Outcome.Left(false, 0, revisions.newest());
+    }
+    remove(place);
+    if (place.isHeld()) {
+      fences.release(new Guard(name, place.token()));
+      revisions.next();
+      locks.holderChanged(name);
+    }
+    long revision = revisions.newest();
+    passOn(name);
+    return new Outcome.Left(true, place.token(), revision);
+  }
+
+  private Outcome proclaim(Guard guard, byte[] value) {
+    Fenced refusal = fences.check(guard);
+    if (refusal != null) {
+      return refusal;
+    }
+    Lock lock = locks.find(guard.fence());
+    Place holder = lock == null ? null : lock.holding(guard.token());
+    if (holder == null) {
+      return new Outcome.Invalid(
+          String.format(
+              Locale.ROOT,
+              "token %d of fence '%s' was not acquired with a lease, so it cannot have a value",
+              guard.token(),
+              guard.fence()));
+    }
+    Outcome full = locks.refusalOf(holder, value.length - holder.value().length);
+    if (full != null) {
+      return full;
+    }
+    long revision = revisions.next();
+    locks.replace(holder, holder.proclaimed(value, revision));
+    locks.holderChanged(guard.fence());
+    return new Outcome.Proclaimed(revision, revisions.hlc());
+  }
+}

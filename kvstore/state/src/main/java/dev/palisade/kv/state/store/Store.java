@@ -1,0 +1,70 @@
+package dev.palisade.kv.state.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ordered map of bytes to bytes with atomic batches: everything that the state machine needs of
+ * a storage engine, as a port. Keys are ordered as unsigned bytes. One thread writes; any thread
+ * may read. A read sees only complete batches.
+ */
+public interface Store extends AutoCloseable {
+  /** The value, or null. The caller owns the array. */
+  byte @Nullable [] get(byte[] key);
+
+  /** The values of several keys, null for those that have none, in the order of the keys. */
+  default List<byte @Nullable []> getAll(List<byte[]> keys) {
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    keys.forEach(key -> values.add(get(key)));
+    return values;
+  }
+
+  /** The current pairs of [from, toExclusive), ascending or descending. */
+  Cursor scan(byte[] from, byte[] toExclusive, Direction direction);
+
+  /**
+   * A view of the current pairs, which any one thread can read while this store continues to
+   * change. The caller must close it. Closing this store waits for that, and reads of the view fail
+   * in the meantime.
+   *
+   * @throws StoreException if this store is being closed
+   */
+  Store snapshot();
+
+  /** Applies the batch atomically, in order. */
+  void write(Batch batch);
+
+  /** Makes everything written so far durable. */
+  void flush();
+
+  @Override
+  void close();
+
+  /** Which way a scan goes. */
+  enum Direction {
+    ASCENDING,
+    DESCENDING
+  }
+
+  /** A position among pairs; starts on the first pair. Not thread-safe. */
+  interface Cursor extends AutoCloseable {
+    /** Whether the cursor is on a pair. */
+    boolean valid();
+
+    byte[] key();
+
+    byte[] value();
+
+    void next();
+
+    /**
+     * Moves to the pair with this key, or if there is none, to the next one in the direction of the
+     * cursor. The key must be within the bounds of the scan.
+     */
+    void seek(byte[] key);
+
+    @Override
+    void close();
+  }
+}

@@ -1,0 +1,142 @@
+package dev.palisade.raft.replica.health;
+
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.detect.DetectorSettings;
+import dev.palisade.raft.detect.Detectors;
+import dev.palisade.raft.detect.Detectors.Tick;
+import dev.palisade.raft.detect.Health;
+import dev.palisade.raft.detect.Moment;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.health.WaitingBeats.Arrival;
+import dev.palisade.raft.replica.spi.ReplicaListener;
+import dev.palisade.raft.replica.spi.Transport;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Runs the failure detectors of a replica ten times a second, beside its other actors. It reads the
+ * replica's status and figures, tells its hybrid clock the time of the majority, and can ask for a
+ * leadership transfer as an operator can; there is no other way from the detectors to the
+ * algorithm. A passive actor: only its own thread calls {@link #runOnce}; any thread may call the
+ * other methods.
+ */
+public final class HealthMonitor {
+  private final Replica<?> replica;
+  private final Transport transport;
+  private final TimeSource time;
+  private final ReplicaListener listener;
+  private final Detectors detectors;
+  private final WaitingBeats arrivals = new WaitingBeats();
+  private final AtomicInteger failedCanaries = new AtomicInteger();
+  private volatile Health health;
+  private volatile long nextNanos;
+
+  /**
+   * @param transport sends the beats
+   * @param run identifies this process; another number after each start
+   */
+  public HealthMonitor(
+      Replica<?> replica,
+      Transport transport,
+      TimeSource time,
+      ReplicaListener listener,
+      DetectorSettings settings,
+      long run) {
+    this.replica = replica;
+    this.transport = transport;
+    this.time = time;
+    this.listener = listener;
+    detectors = new Detectors(replica.self(), settings, run);
+    health = detectors.health();
+    nextNanos = time.monotonicNanos();
+  }
+
+  /** What this node knows about the health of the cluster. */
+  public Health health() {
+    return health;
+  }
+
+  /**
+   * A beat of a peer arrived. Its time counts, not when the next turn handles it. Beats of nodes
+   * that are not members are ignored.
+   */
+  public void received(NodeId from, Beat beat) {
+    if (replica.membership().isMember(from)) {
+      arrivals.add(new Arrival(from, beat, now()));
+    }
+  }
+
+  /** A check of this node through the path of its clients got an answer, whatever it was. */
+  public void canaryAnswered() {
+    failedCanaries.set(0);
+  }
+
+  /** Such a check got no answer in time. */
+  public void canaryTimedOut() {
+    failedCanaries.incrementAndGet();
+  }
+
+  /** The beats that wait for a turn, counted by the links in their reports. */
+  public QueueUse queue() {
+    return arrivals.use();
+  }
+
+  /** When the next turn is due, in monotonic nanoseconds. */
+  public long nextDeadlineNanos() {
+    return nextNanos;
+  }
+
+  /**
+   * Runs a turn if one is due.
+   *
+   * @return whether one was due
+   */
+  public boolean runOnce() {
+    Moment now = now();
+    if (now.nanos() - nextNanos < 0) {
+      return false;
+    }
+    detectors.wakeUp(now.nanos());
+    for (Arrival next = arrivals.next(); next != null; next = arrivals.next()) {
+      detectors.received(next.from(), next.beat(), next.at());
+    }
+    Membership membership = replica.membership();
+    List<NodeId> members = membership.members().stream().sorted().toList();
+    detectors.canariesFailed(failedCanaries.get());
+    Tick tick =
+        detectors.tick(
+            now,
+            replica.work().sample(now.nanos(), members, transport::errors),
+            members,
+            membership.voters());
+    detectors.agreedOriginMillis(now).ifPresent(replica.clock()::agree);
+    tick.beats().forEach(each -> transport.beat(each.to(), each.beat()));
+    health = detectors.health();
+    nextNanos = detectors.dueNanos();
+    tell(tick);
+    return true;
+  }
+
+  private void tell(Tick tick) {
+    for (Detectors.Change change : tick.changes()) {
+      if (change.holds()) {
+        listener.failureFound(change.verdict());
+      } else {
+        listener.failureEnded(change.verdict());
+      }
+    }
+    NodeId to = tick.handOverTo();
+    if (to != null && tick.why() != null) {
+      listener.evacuating(to, tick.why());
+      replica.transfer(to, (_, _) -> {}); // If it fails, the next advice comes seconds later.
+    }
+  }
+
+  private Moment now() {
+    return new Moment(time.monotonicNanos(), time.wallMillis());
+  }
+}

@@ -1,0 +1,25 @@
+package dev.palisade.raft.replica.roster;
+
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
+import java.util.List;
+
+/** The messages between {@link RosterKeeper}s. The link adds the id of the sender's folder. */
+public sealed interface RosterMessage {
+  /** My folder is empty: which nodes have run? */
+  record Question() implements RosterMessage {}
+
+  /**
+   * The sender's roster: as an answer, or unasked.
+   *
+   * @param askedBy the folder whose question this answers, so that an answer to an earlier folder
+   *     does not count; {@link Roster#UNKNOWN_FOLDER} if nobody asked
+   * @param voters of the sender's configuration
+   * @param roster has the sender itself unless it is still asking
+   */
+  record Known(long askedBy, List<NodeId> voters, Roster roster) implements RosterMessage {
+    public Known {
+      voters = List.copyOf(voters);
+    }
+  }
+}

@@ -1,0 +1,324 @@
+package dev.palisade.raft.replica.roster;
+
+import static dev.palisade.raft.replica.roster.Keepers.ofVoters;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.palisade.raft.EntryId;
+import dev.palisade.raft.HardState;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
+import dev.palisade.raft.core.Message;
+import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.log.FaultDisk;
+import dev.palisade.raft.log.Loss;
+import dev.palisade.raft.log.PowerLost;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Every first start succeeds, and a node with an empty folder stops if a peer knows its id. */
+class RosterKeeperTest {
+  private static final NodeId ONE = new NodeId(1);
+  private static final NodeId TWO = new NodeId(2);
+  private static final NodeId THREE = new NodeId(3);
+  private static final HardState USED_LOG = new HardState(3, null);
+  private static final Message PRE_VOTE = new Message.PreVote(1, EntryId.ZERO);
+
+  /** Enough for questions and answers, and far less than the wait for missing peers. */
+  private static final long MOMENT = 200;
+
+  private static final long LONG = 10_000;
+
+  private final Keepers nodes = new Keepers(1, 2, 3);
+
+  @Test
+  void aSingleNodeBeginsBeforeItsFirstTurn() throws IOException {
+    Keepers single = new Keepers(1);
+    single.start(1);
+    assertThat(single.takingPart()).containsExactly(1);
+  }
+
+  @Test
+  void nodesBeginAtOnceWhenAllHaveAnswered() throws IOException {
+    nodes.start(1, 2, 3);
+    nodes.runMillis(MOMENT);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void twoOfThreeWaitAWhileForTheThirdAndThenBegin() throws IOException {
+    nodes.start(1);
+    nodes.runMillis(LONG);
+    nodes.start(2);
+    nodes.runMillis(1_900);
+    assertThat(nodes.takingPart()).isEmpty();
+    nodes.runMillis(300);
+    assertThat(nodes.takingPart()).containsExactly(1, 2);
+  }
+
+  @Test
+  void theThirdBeginsMuchLaterAlsoWhileAnotherIsDown() throws IOException {
+    run(1, 2);
+    nodes.stop(1);
+    run(3);
+    assertThat(nodes.takingPart()).containsExactly(2, 3);
+  }
+
+  @Test
+  void aNodeJoinsThoughItsSettingsNameMostlyFormerMembers() throws IOException {
+    run(1, 2, 3);
+    nodes.startWithSettings(4, ofVoters(3, 8, 9));
+    nodes.change(ofVoters(1, 2, 3, 4));
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3, 4);
+  }
+
+  @Test
+  void aSpareThatWasNeverAddedMayStartEmptyAgain() throws IOException {
+    run(1, 2, 3, 4);
+    nodes.wipe(4);
+    run(4);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3, 4);
+  }
+
+  @Test
+  void aFirstStartSurvivesAPowerLossAtEveryOperation() throws IOException {
+    run(1, 2, 3);
+    for (int operation = 1; operation <= nodes.disk(2).operations(); operation++) {
+      for (Loss loss : List.of(Loss.everything(), Loss.nothing(), Loss.random(operation))) {
+        Keepers crashing = new Keepers(1, 2, 3);
+        crashing.disk(2).losePowerAt(operation);
+        crashing.start(1, 3);
+        assertThatThrownBy(
+                () -> {
+                  crashing.start(2);
+                  crashing.runMillis(LONG);
+                })
+            .isInstanceOf(PowerLost.class);
+        crashing.mount(2, crashing.disk(2).afterPowerLoss(loss));
+        crashing.start(2);
+        crashing.runMillis(MOMENT);
+        assertThat(crashing.takingPart()).as("%d, %s", operation, loss).containsExactly(1, 2, 3);
+      }
+    }
+  }
+
+  @Test
+  void aWipedNodeIsRefusedByOnePeerThatHasRestarted() throws IOException {
+    run(1, 2, 3);
+    nodes.stop(1, 3);
+    nodes.wipe(2);
+    run(2, 3);
+    assertThat(nodes.refused()).containsExactly(2);
+  }
+
+  @Test
+  void aWipedNodeIsRefusedByAPeerThatOnlyHeardOfIt() throws IOException {
+    run(1, 2);
+    nodes.wipe(2);
+    run(3);
+    nodes.stop(1);
+    run(2);
+    assertThat(nodes.refused()).containsExactly(2);
+  }
+
+  @Test
+  void aWipedNodeWithoutAMajorityNeitherSendsNorTakesAnything() throws IOException {
+    Keepers five = new Keepers(1, 2, 3, 4, 5);
+    five.start(1, 2);
+    five.runMillis(LONG);
+    assertThat(five.takingPart()).isEmpty();
+    assertThat(five.keeper(1).admits(TWO, five.keeper(2).folder(), PRE_VOTE)).isFalse();
+  }
+
+  @Test
+  void twoWipedNodesAreRefusedByAThirdThatIsASecondLate() throws IOException {
+    run(1, 2, 3);
+    nodes.stop(1);
+    nodes.wipe(2, 3);
+    nodes.start(2, 3);
+    nodes.runMillis(1_000);
+    assertThat(nodes.takingPart()).isEmpty();
+    run(1);
+    assertThat(nodes.refused()).containsExactly(2, 3);
+  }
+
+  @Test
+  void anAnswerToAnotherFolderDoesNotCount() throws IOException {
+    nodes.start(2);
+    long other = nodes.keeper(2).folder() + 4;
+    RosterMessage late = new RosterMessage.Known(other, List.of(ONE, TWO, THREE), Roster.EMPTY);
+    nodes.keeper(2).received(ONE, 77, late);
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).isEmpty();
+  }
+
+  @Test
+  void aRefusedFolderStaysRefusedAndTheRightOneStillWorks() throws IOException {
+    run(1, 2, 3);
+    FaultDisk right = nodes.disk(2);
+    nodes.wipe(2);
+    run(2);
+
+    assertThatThrownBy(() -> nodes.start(2))
+        .isInstanceOf(IdHasRunException.class)
+        .hasMessageContaining("palisade member replace 2 ");
+    nodes.mount(2, right);
+    run(2);
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3);
+    assertThat(admits(1, 2)).isTrue();
+  }
+
+  /** Nodes 2 and 3 see exactly what they would see at the first start of a cluster. */
+  @Test
+  void aWipedNodeThatBeganUnrecognizedIsIgnoredAndStoppedByThePeerThatKnowsIt() throws IOException {
+    run(1, 2);
+    nodes.stop(1);
+    nodes.wipe(2);
+    run(2, 3);
+    assertThat(nodes.takingPart()).containsExactly(2, 3);
+
+    nodes.start(1);
+    assertThat(admits(1, 2)).isFalse();
+    nodes.runMillis(MOMENT);
+    assertThat(nodes.refused()).containsExactly(2);
+    assertThatThrownBy(() -> nodes.startWithLog(2, USED_LOG)).isInstanceOf(IdHasRunException.class);
+  }
+
+  @Test
+  void aWipedFounderWhoseSettingsNameNobodyElseStopsWhenAPeerReachesIt() throws IOException {
+    run(1, 2, 3);
+    nodes.wipe(1);
+    nodes.startWithSettings(1, ofVoters(1));
+    nodes.runMillis(1_100);
+    assertThat(nodes.refused()).containsExactly(1);
+  }
+
+  @Test
+  void neitherAMemberNorAStrangerCanStopAnEstablishedNode() throws IOException {
+    run(1, 2, 3);
+    Roster wrong = Roster.EMPTY.with(TWO, 99, ofVoters(2));
+    RosterMessage lie = new RosterMessage.Known(0, List.of(TWO), wrong);
+
+    nodes.keeper(2).received(ONE, nodes.keeper(1).folder(), lie);
+    nodes.keeper(2).received(new NodeId(9), 9, lie);
+    nodes.runMillis(MOMENT);
+    nodes.start(2);
+    nodes.keeper(2).received(ONE, nodes.keeper(1).folder(), lie);
+    nodes.runMillis(MOMENT);
+
+    assertThat(nodes.takingPart()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aMembersMessagesAreTakenOnlyOnceItsRecordIsDurable() throws IOException {
+    nodes.startWithLog(1, USED_LOG);
+    assertThat(nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE)).isFalse();
+    nodes.runMillis(MOMENT);
+    assertThat(nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE)).isTrue();
+
+    nodes.mount(1, nodes.disk(1).afterPowerLoss(Loss.everything()));
+    nodes.startWithLog(1, USED_LOG);
+    run(2);
+    assertThat(nodes.refused()).containsExactly(2);
+  }
+
+  @Test
+  void aLogWithoutARosterProvesThatTheVotersHaveRunIfItsLevelRose() throws IOException {
+    nodes.change(ofVoters(1, 2, 3).atFeatureLevel(2));
+    nodes.startWithLog(1, USED_LOG);
+    nodes.startWithLog(3, USED_LOG);
+    run(2);
+    assertThat(nodes.refused()).containsExactly(2);
+    assertThat(admits(1, 3)).isTrue();
+  }
+
+  @Test
+  void atTheFirstLevelItProvesThatOnlyOfItsCandidate() throws IOException {
+    nodes.startWithLog(1, new HardState(1, TWO));
+    run(2, 3);
+    assertThat(nodes.refused()).containsExactly(2);
+    assertThat(nodes.takingPart()).containsExactly(1, 3);
+  }
+
+  @Test
+  void aNodeThatLostOnlyItsRosterOrRunsAnOlderProgramIsStillAdmitted() throws IOException {
+    run(1, 2, 3);
+    nodes.wipe(2);
+    nodes.startWithLog(2, USED_LOG);
+    nodes.runMillis(LONG);
+    assertThat(admits(1, 2)).isTrue();
+    assertThat(nodes.keeper(1).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE)).isTrue();
+  }
+
+  @Test
+  void aNewNodeBeginsBesideALeaderWithoutARoster() throws IOException {
+    nodes.startWithSettings(4, ofVoters(7, 8, 9));
+    nodes.keeper(4).admits(ONE, Roster.UNKNOWN_FOLDER, new Message.Heartbeat(5, 0, 1));
+    nodes.keeper(4).received(ONE, beat(null, ONE));
+    nodes.runMillis(1_900);
+    assertThat(nodes.takingPart()).isEmpty();
+    nodes.runMillis(300);
+    assertThat(nodes.takingPart()).containsExactly(4);
+  }
+
+  @Test
+  void aNewNodeJoinsThoughOnlyTheLeaderKeepsARoster() throws IOException {
+    nodes.startWithLog(1, USED_LOG);
+    nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, PRE_VOTE);
+    nodes.keeper(1).admits(THREE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
+    nodes.startWithSettings(4, ofVoters(1, 2, 3));
+    nodes.runMillis(1_900);
+    assertThat(nodes.takingPart()).containsExactly(1);
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).containsExactly(1, 4);
+  }
+
+  @Test
+  void aNewNodeFoundsAClusterWithAPeerWithoutARoster() throws IOException {
+    nodes.start(2);
+    nodes.keeper(2).admits(ONE, Roster.UNKNOWN_FOLDER, PRE_VOTE);
+    nodes.runMillis(LONG);
+    assertThat(nodes.takingPart()).containsExactly(2);
+  }
+
+  @Test
+  void peersWithoutARosterRevealAWipedNodeByHeartbeatsEchoesAndReports() throws IOException {
+    nodes.start(1, 2, 3);
+    nodes.keeper(1).admits(TWO, Roster.UNKNOWN_FOLDER, new Message.Heartbeat(5, 1, 1));
+    nodes.keeper(2).received(ONE, beat(new Beat.Echo(1, 0, 0, 0, 0), ONE));
+    nodes.keeper(3).received(ONE, beat(null, THREE));
+    nodes.runMillis(MOMENT);
+    assertThat(nodes.refused()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aFullRosterForgetsAFormerMemberForANewOne() {
+    Roster roster = Roster.EMPTY;
+    for (int id = 1; id <= Roster.MOST_NODES + 1; id++) {
+      roster = roster.with(new NodeId(id), 10 + id, ofVoters(1, id));
+    }
+    assertThat(roster.folders())
+        .hasSize(Roster.MOST_NODES)
+        .containsKeys(ONE, new NodeId(Roster.MOST_NODES + 1))
+        .doesNotContainKey(TWO);
+  }
+
+  private void run(int... started) throws IOException {
+    nodes.start(started);
+    nodes.runMillis(LONG);
+  }
+
+  private boolean admits(int at, int from) {
+    return nodes.keeper(at).admits(new NodeId(from), nodes.keeper(from).folder(), PRE_VOTE);
+  }
+
+  private static Beat beat(Beat.@Nullable Echo echo, NodeId reportedBy) {
+    TreeMap<NodeId, Long> known = new TreeMap<>();
+    known.put(reportedBy, 1L);
+    return new Beat(1, 1, 0, 0, echo, known, List.of());
+  }
+}
