@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,25 @@ class KubernetesIT {
         if [ "$1" != exec ]; then command kubectl --cache-dir cache "$@"; return; fi
         pod=${2#replicaset/}; shift 3; sh kubelet/$pod "$@"
       }
+      """;
+
+  /** The steps of release 0.1.0, whose certificates name the namespace {@code default}. */
+  private static final String OLD_INSTALL =
+      """
+      palisade certs init --cluster-id 4711
+      files=--from-file=ca.crt=.palisade/certs/node-1/ca.crt
+      for n in 1 2 3; do
+        palisade certs node $n palisade-$((n-1)).palisade palisade-$((n-1)).palisade.default.svc
+        for kind in crt key; do
+          files="$files --from-file=node-$n.$kind=.palisade/certs/node-$n/tls.$kind"
+        done
+      done
+      palisade certs client billing
+      kubectl create secret generic palisade-tls $files
+      kubectl apply -f old.yaml
+      kubectl wait statefulset palisade --for=jsonpath='{.status.readyReplicas}'=3 --timeout=3m
+      kubectl exec palisade-0 -- palisade put greeting hello --tls /tls/node-1 \
+        --endpoints palisade-0.palisade:7002 --timeout 30s
       """;
 
   /** One machine more than the nodes need, and volumes that every machine can mount. */
@@ -145,6 +165,19 @@ class KubernetesIT {
 
     loseTheVolumeOfNodeTwo();
     follow("### Replace a node that has lost its volume");
+    follow("### Restart the pods");
+    assertThat(kubelet().preStops()).hasSize(4).allSatisfy(Outcome::ok);
+    assertThat(
+            shell("kubectl exec palisade-1 -- palisade member list --timeout 30s")
+                .ok()
+                .lines()
+                .skip(1))
+        .map(line -> line.strip().replaceAll(" +(\\w+) .* ", " $1 "))
+        .containsExactly(
+            "1 yes " + name("palisade-0") + ":7002",
+            "3 yes " + name("palisade-2") + ":7002",
+            "4 yes " + name("palisade-1") + ":7002");
+    assertThat(foreign("palisade get greeting " + allEndpoints()).ok()).isEqualTo("hello");
   }
 
   @Test
@@ -191,6 +224,25 @@ class KubernetesIT {
         .ok();
     empty.start();
     assertThat(lastWords(empty)).contains("knows that it has run before");
+  }
+
+  @Test
+  void theStatefulSetOfTheFirstReleaseMovesWithItsData() throws Exception {
+    startWithAKubelet();
+    try (InputStream old = KubernetesIT.class.getResourceAsStream("kubernetes-0.1.0.yaml")) {
+      Files.copy(old, folder.resolve("old.yaml"));
+    }
+    shell(OLD_INSTALL).ok();
+
+    follow("### Move from the StatefulSet of 0.1.0");
+
+    assertThat(shell("kubectl get pods -o name").ok().lines())
+        .hasSize(3)
+        .allMatch(pod -> pod.matches("pod/palisade-[012]-\\w+"));
+    shell("cp -r .palisade/certs/client-billing billing").ok();
+    assertThat(foreign("palisade get greeting " + allEndpoints()).ok()).isEqualTo("hello");
+    assertThat(shell("kubectl exec palisade-0 -- palisade member list --timeout 30s").ok())
+        .contains("palisade-0.palisade:7002");
   }
 
   private void startTheControlPlane() throws Exception {
