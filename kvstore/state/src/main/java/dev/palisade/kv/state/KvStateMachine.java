@@ -11,7 +11,6 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Query;
-import dev.palisade.kv.state.command.QuotaLimits;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.command.Usage;
@@ -234,7 +233,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     limits.add(used(Usage.Limit.LEASES, ownership.leases().shares()));
     limits.add(used(Usage.Limit.PLACE_BYTES, ownership.locks().bytes()));
     limits.addAll(access.usage());
-    limits.add(new Usage.Used(Usage.Limit.QUOTAS, keyspace.quotas().size(), QuotaLimits.QUOTAS));
+    limits.add(new Usage.Used(Usage.Limit.QUOTAS, keyspace.quotas().size(), Limits.QUOTAS));
     return new Usage(List.copyOf(limits));
   }
 

@@ -8,7 +8,6 @@ import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.access.Role;
 import dev.palisade.kv.state.command.AccessCodec;
-import dev.palisade.kv.state.command.AccessLimits;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
@@ -51,7 +50,7 @@ public final class Access {
   private final LongSupplier revision;
   private final WatchRights watchRights;
 
-  /** Of all roles and principals, as {@link AccessLimits#costOf} counts them. */
+  /** Of all roles and principals, as {@link AccessBounds#costOf} counts them. */
   private long bytes;
 
   private volatile Policy policy = Policy.OPEN;
@@ -105,9 +104,9 @@ public final class Access {
   /** How much of its limits is used. The built-in role does not count. */
   public List<Usage.Used> usage() {
     return List.of(
-        new Usage.Used(Usage.Limit.ROLES, policy.roles().size() - 1L, AccessLimits.ROLES),
-        new Usage.Used(Usage.Limit.PRINCIPALS, policy.principals().size(), AccessLimits.PRINCIPALS),
-        new Usage.Used(Usage.Limit.ROLE_BYTES, bytes, AccessLimits.BYTES));
+        new Usage.Used(Usage.Limit.ROLES, policy.roles().size() - 1L, AccessBounds.ROLES),
+        new Usage.Used(Usage.Limit.PRINCIPALS, policy.principals().size(), AccessBounds.PRINCIPALS),
+        new Usage.Used(Usage.Limit.ROLE_BYTES, bytes, AccessBounds.BYTES));
   }
 
   /** The first revision at which a caller that may watch these keys may start. */
@@ -131,7 +130,7 @@ public final class Access {
     }
     Change change = changeBy(command, id);
     long growth = growthBy(change);
-    if (growth > AccessLimits.BYTES - bytes) {
+    if (growth > AccessBounds.BYTES - bytes) {
       return new Outcome.Invalid(
           String.format(
               Locale.ROOT,
@@ -139,7 +138,7 @@ public final class Access {
                   + " drop those that nobody uses, or give roles fewer rules",
               growth,
               bytes,
-              AccessLimits.BYTES));
+              AccessBounds.BYTES));
     }
     Policy next = policy.with(change.isEnforced, change.roles, change.principals);
     if (next.isEnforced() && !next.canBeChanged()) {
@@ -167,9 +166,9 @@ public final class Access {
                   Locale.ROOT,
                   "the role '%s' allows everything and cannot change; choose another name",
                   role.name())
-              : policy.roles().size() > AccessLimits.ROLES && policy.role(role.name()) == null
+              : policy.roles().size() > AccessBounds.ROLES && policy.role(role.name()) == null
                   ? String.format(
-                      Locale.ROOT, "limit of %,d roles reached; drop one first", AccessLimits.ROLES)
+                      Locale.ROOT, "limit of %,d roles reached; drop one first", AccessBounds.ROLES)
                   : null;
       case Command.DropRole(var role) ->
           role.equals(Role.ROOT.name())
@@ -187,12 +186,12 @@ public final class Access {
             yield String.format(Locale.ROOT, "there is no role '%s'; define it first", name);
           }
         }
-        yield policy.principals().size() >= AccessLimits.PRINCIPALS
+        yield policy.principals().size() >= AccessBounds.PRINCIPALS
                 && policy.principal(principal) == null
             ? String.format(
                 Locale.ROOT,
                 "limit of %,d principals reached; drop one first",
-                AccessLimits.PRINCIPALS)
+                AccessBounds.PRINCIPALS)
             : null;
       }
       case Command.DropPrincipal(var principal) -> missing(principal);
@@ -236,11 +235,11 @@ public final class Access {
     if (known instanceof Caller.Known(var owner, _)) {
       return String.format(Locale.ROOT, "this credential already belongs to principal '%s'", owner);
     }
-    return with(credential, principal).credentials().size() > AccessLimits.CREDENTIALS
+    return with(credential, principal).credentials().size() > AccessBounds.CREDENTIALS
         ? String.format(
             Locale.ROOT,
             "limit of %,d credentials of principal '%s' reached; revoke one first",
-            AccessLimits.CREDENTIALS,
+            AccessBounds.CREDENTIALS,
             principal.name())
         : null;
   }
@@ -273,7 +272,7 @@ public final class Access {
       case Command.PutPrincipal(var name, var roles) -> {
         Principal before = policy.principal(name);
         List<Credential> credentials = before == null ? List.of() : before.credentials();
-        change.principals.put(name, new Principal(name, AccessLimits.sorted(roles), credentials));
+        change.principals.put(name, new Principal(name, AccessBounds.sorted(roles), credentials));
       }
       case Command.DropPrincipal(var name) -> change.principals.put(name, null);
       case Command.AddCredential(var name, var credential) ->
@@ -306,12 +305,12 @@ public final class Access {
   private long growthBy(Change change) {
     long growth = 0;
     for (var each : change.roles.entrySet()) {
-      growth += AccessLimits.costOf(each.getValue());
-      growth -= AccessLimits.costOf(policy.role(each.getKey()));
+      growth += AccessBounds.costOf(each.getValue());
+      growth -= AccessBounds.costOf(policy.role(each.getKey()));
     }
     for (var each : change.principals.entrySet()) {
-      growth += AccessLimits.costOf(each.getValue());
-      growth -= AccessLimits.costOf(policy.principal(each.getKey()));
+      growth += AccessBounds.costOf(each.getValue());
+      growth -= AccessBounds.costOf(policy.principal(each.getKey()));
     }
     return growth;
   }

@@ -1,31 +1,19 @@
 package dev.palisade.kv.state.command;
 
-import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Role;
 import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.access.Verb;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link RequestCodec} and of the state's rows for roles and principals. Stateless,
- * thread-safe.
+ * The bytes of roles, principals and credentials, which are the same in log entries and in rows.
+ * Stateless, thread-safe.
  */
 public final class AccessCodec {
   // On disk and on the wire: never renumber.
-  private static final int PUT_ROLE = 40;
-  private static final int DROP_ROLE = 41;
-  private static final int PUT_PRINCIPAL = 42;
-  private static final int DROP_PRINCIPAL = 43;
-  private static final int ADD_CREDENTIAL = 44;
-  private static final int DROP_CREDENTIAL = 45;
-  private static final int ENFORCE_ROLES = 46;
-
   private static final int CERTIFICATE = 0;
   private static final int PASSWORD = 1;
   private static final int TOKEN = 2;
@@ -35,53 +23,6 @@ public final class AccessCodec {
 
   private AccessCodec() {}
 
-  static void write(PayloadWriter writer, Command.AccessCommand command) {
-    switch (command) {
-      case Command.PutRole(var role) -> {
-        writer.number8(PUT_ROLE);
-        writer.text(role.name());
-        writeRules(writer, role);
-      }
-      case Command.DropRole(var role) -> writeText(writer, DROP_ROLE, role);
-      case Command.PutPrincipal(var principal, var roles) -> {
-        writeText(writer, PUT_PRINCIPAL, principal);
-        writeNames(writer, roles);
-      }
-      case Command.DropPrincipal(var principal) -> writeText(writer, DROP_PRINCIPAL, principal);
-      case Command.AddCredential(var principal, var credential) -> {
-        writeText(writer, ADD_CREDENTIAL, principal);
-        write(writer, credential);
-      }
-      case Command.DropCredential(var principal, var credential) -> {
-        writeText(writer, DROP_CREDENTIAL, principal);
-        writer.varint(credential);
-      }
-      case Command.EnforceRoles(var enforced) -> {
-        writer.number8(ENFORCE_ROLES);
-        writer.bool(enforced);
-      }
-    }
-  }
-
-  /** Reads a command with this code; null if it is not one of these. */
-  static Command.@Nullable AccessCommand readCommand(int code, PayloadReader reader) {
-    return switch (code) {
-      case PUT_ROLE -> new Command.PutRole(readRole(reader.text(), reader));
-      case DROP_ROLE -> new Command.DropRole(reader.text());
-      case PUT_PRINCIPAL -> new Command.PutPrincipal(reader.text(), readNames(reader));
-      case DROP_PRINCIPAL -> new Command.DropPrincipal(reader.text());
-      case ADD_CREDENTIAL -> new Command.AddCredential(reader.text(), readCredential(reader));
-      case DROP_CREDENTIAL -> new Command.DropCredential(reader.text(), reader.varint());
-      case ENFORCE_ROLES -> new Command.EnforceRoles(reader.bool());
-      default -> null;
-    };
-  }
-
-  /** Reads a principal as the caller. For other callers, the flags of the request are enough. */
-  static Caller readPrincipal(PayloadReader reader) {
-    return new Caller.Known(reader.text(), reader.varint());
-  }
-
   public static byte[] rowOf(Role role) {
     PayloadWriter row = new PayloadWriter(64);
     writeRules(row, role);
@@ -89,7 +30,7 @@ public final class AccessCodec {
   }
 
   public static Role readRole(String name, PayloadReader reader) {
-    List<Rule> rules = readList(reader, 2, AccessCodec::readRule);
+    List<Rule> rules = reader.list(2, () -> readRule(reader));
     return new Role(name, rules);
   }
 
@@ -102,24 +43,19 @@ public final class AccessCodec {
   }
 
   public static Principal readPrincipalRow(String name, PayloadReader reader) {
-    return new Principal(name, readNames(reader), readList(reader, 3, AccessCodec::readCredential));
+    return new Principal(name, readNames(reader), reader.list(3, () -> readCredential(reader)));
   }
 
-  private static void writeText(PayloadWriter writer, int code, String text) {
-    writer.number8(code);
-    writer.text(text);
-  }
-
-  private static void writeNames(PayloadWriter writer, List<String> names) {
+  static void writeNames(PayloadWriter writer, List<String> names) {
     writer.varint(names.size());
     names.forEach(writer::text);
   }
 
-  private static List<String> readNames(PayloadReader reader) {
-    return readList(reader, 1, PayloadReader::text);
+  static List<String> readNames(PayloadReader reader) {
+    return reader.list(1, reader::text);
   }
 
-  private static void writeRules(PayloadWriter writer, Role role) {
+  static void writeRules(PayloadWriter writer, Role role) {
     writer.varint(role.rules().size());
     for (Rule rule : role.rules()) {
       writer.varint(Verb.bitsOf(rule.verbs()));
@@ -166,7 +102,7 @@ public final class AccessCodec {
     return new Interval(from, reader.bool() ? reader.bytes() : null);
   }
 
-  private static void write(PayloadWriter writer, Credential credential) {
+  static void write(PayloadWriter writer, Credential credential) {
     switch (credential) {
       case Credential.Certificate(var id, var name) -> {
         writer.number8(CERTIFICATE);
@@ -188,7 +124,7 @@ public final class AccessCodec {
     }
   }
 
-  private static Credential readCredential(PayloadReader reader) {
+  static Credential readCredential(PayloadReader reader) {
     int kind = reader.number8();
     return switch (kind) {
       case CERTIFICATE -> new Credential.Certificate(reader.varint(), reader.text());
@@ -198,15 +134,5 @@ public final class AccessCodec {
       case TOKEN -> new Credential.Token(reader.varint(), reader.text());
       default -> throw reader.malformed("kind of credential " + kind);
     };
-  }
-
-  private static <T> List<T> readList(
-      PayloadReader reader, int leastBytesEach, Function<PayloadReader, T> item) {
-    int count = reader.count(leastBytesEach);
-    List<T> items = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      items.add(item.apply(reader));
-    }
-    return List.copyOf(items);
   }
 }

@@ -1,5 +1,10 @@
 package dev.palisade.kv.state.command;
 
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Interval;
+import dev.palisade.kv.access.Rights;
+import dev.palisade.kv.access.Role;
+import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
@@ -7,6 +12,8 @@ import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +111,31 @@ public final class Limits {
 
   public static final int PROCLAIMED_BYTES = 4_096;
 
+  public static final int QUOTAS = 1_000;
+
+  /** Quotas that may count the same key: each costs every write of that key. */
+  public static final int NESTED_QUOTAS = 8;
+
+  /** Keys that one command may count. */
+  public static final int QUOTA_KEYS_COUNTED = 10_000;
+
+  private static final int QUOTA_PREFIX_BYTES = 256;
+
+  private static final int RULES = 64;
+  private static final int ROLES_OF_PRINCIPAL = 32;
+  private static final int CERTIFICATE_NAME_BYTES = 512;
+  private static final int LEAST_ITERATIONS = 100_000;
+
+  /** Checking any password takes as long as checking the slowest one. */
+  private static final int MOST_ITERATIONS = 1_000_000;
+
+  private static final int HASH_BYTES = 64;
+
+  /** No colon, which separates a name from its password, and no comma, which separates names. */
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@/-]{1,128}");
+
+  private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
+
   private Limits() {}
 
   /**
@@ -195,11 +227,11 @@ public final class Limits {
           tooMany("sessions", sessions.size(), EXPIRED_SESSIONS);
       case Command.EndIdleSessions(var sessions, _) ->
           tooMany("sessions", sessions.size(), EXPIRED_SESSIONS);
-      case Command.EndHoldings(var principal) -> AccessLimits.checkName("principal", principal);
-      case Command.LeaseCommand lease -> OwnershipLimits.check(lease);
-      case Command.LockCommand lock -> OwnershipLimits.check(lock);
-      case Command.AccessCommand access -> AccessLimits.check(access);
-      case Command.QuotaCommand quota -> QuotaLimits.check(quota);
+      case Command.EndHoldings(var principal) -> checkName("principal", principal);
+      case Command.LeaseCommand lease -> check(lease);
+      case Command.LockCommand lock -> check(lock);
+      case Command.AccessCommand access -> check(access);
+      case Command.QuotaCommand quota -> check(quota);
     };
   }
 
@@ -322,7 +354,7 @@ public final class Limits {
    * The bounds of a range may be empty, and the end may be one byte longer than a key, to be
    * directly after it.
    */
-  static @Nullable Breach checkRange(KeyRange range) {
+  private static @Nullable Breach checkRange(KeyRange range) {
     byte[] toExclusive = range.toExclusive();
     int longest = Math.max(range.from().length, toExclusive == null ? 0 : toExclusive.length - 1);
     return longest > KEY_BYTES
@@ -361,14 +393,14 @@ public final class Limits {
     return breach;
   }
 
-  static @Nullable Breach checkGuard(Guard guard) {
+  private static @Nullable Breach checkGuard(Guard guard) {
     return guard.token() < 1
         ? new Breach.Malformed(
             "invalid token " + guard.token() + " of '" + guard.fence() + "'; tokens begin at 1")
         : checkFenceName(guard.fence());
   }
 
-  static @Nullable Breach checkFenceName(String name) {
+  private static @Nullable Breach checkFenceName(String name) {
     if (name.isEmpty()) {
       return new Breach.Malformed(
           "fence name is empty; give 1 to " + FENCE_NAME_BYTES + " bytes of UTF-8");
@@ -376,11 +408,204 @@ public final class Limits {
     return checkText("fence name", name, FENCE_NAME_BYTES);
   }
 
-  static @Nullable Breach checkHolder(String holder) {
+  private static @Nullable Breach checkHolder(String holder) {
     return checkText("holder", holder, HOLDER_BYTES);
   }
 
-  static @Nullable Breach checkText(String what, String text, int limit) {
+  /** How the command exceeds the limits, or null. */
+  private static @Nullable Breach check(Command.LeaseCommand command) {
+    return switch (command) {
+      case Command.GrantLease(var ttlMillis) ->
+          ttlMillis < 1 || ttlMillis > MOST_LEASE_MILLIS
+              ? new Breach.Malformed(
+                  String.format(
+                      Locale.ROOT,
+                      "invalid lease of %d ms; expected 1 to %d ms",
+                      ttlMillis,
+                      MOST_LEASE_MILLIS))
+              : null;
+      case Command.RenewLeases(var leases) -> tooManyLeases(leases.size());
+      case Command.CheckpointLeases(_, var leases) ->
+          first(
+              tooManyLeases(leases.size()),
+              checkOrder(leases.stream().map(Command.Remaining::lease).toList()));
+      case Command.ExpireLeases(_, var leases) ->
+          first(
+              tooManyLeases(leases.size()),
+              checkOrder(leases.stream().map(Command.Expiring::lease).toList()));
+      case Command.RevokeLease(_) -> null;
+    };
+  }
+
+  /** How the command exceeds the limits, or null. */
+  private static @Nullable Breach check(Command.LockCommand command) {
+    return switch (command) {
+      case Command.Acquire acquire -> {
+        Breach breach = first(checkFenceName(acquire.lock()), checkHolder(acquire.holder()));
+        yield first(breach, checkShare(acquire.share()));
+      }
+      case Command.Leave(var lock, _) -> checkFenceName(lock);
+      case Command.Proclaim(var guard, var value) ->
+          value.length > PROCLAIMED_BYTES
+              ? tooLarge(
+                  "value",
+                  value.length,
+                  PROCLAIMED_BYTES,
+                  "proclaimed value of " + value.length + " bytes; store it under a key")
+              : checkGuard(guard);
+    };
+  }
+
+  private static @Nullable Breach checkShare(LockShare share) {
+    long permits = share.permits();
+    long limit = share.limit();
+    if (share.mode() != LockShare.Mode.PERMITS) {
+      return permits != 0 || limit != 0
+          ? new Breach.Malformed(
+              String.format(
+                  Locale.ROOT,
+                  "%d of %d permits for a lock that is not a semaphore; leave both out",
+                  permits,
+                  limit))
+          : null;
+    }
+    return permits < 1 || permits > limit
+        ? new Breach.Malformed(
+            String.format(
+                Locale.ROOT,
+                "%d of %d permits; give a limit, and 1 to that many permits",
+                permits,
+                limit))
+        : null;
+  }
+
+  private static @Nullable Breach tooManyLeases(int leases) {
+    return tooMany("leases", leases, LEASES_AT_ONCE);
+  }
+
+  /** A lease must not occur twice. */
+  private static @Nullable Breach checkOrder(List<Long> leases) {
+    long before = 0;
+    for (long lease : leases) {
+      if (lease <= before) {
+        return new Breach.Malformed(
+            "lease " + lease + " comes after lease " + before + "; expected ascending ids");
+      }
+      before = lease;
+    }
+    return null;
+  }
+
+  /** How the command exceeds the limits, or null. */
+  private static @Nullable Breach check(Command.AccessCommand command) {
+    return switch (command) {
+      case Command.PutRole(var role) -> first(checkName("role", role.name()), check(role));
+      case Command.DropRole(var role) -> checkName("role", role);
+      case Command.PutPrincipal(var principal, var roles) -> {
+        Breach breach =
+            first(
+                checkName("principal", principal),
+                tooMany("roles", roles.size(), ROLES_OF_PRINCIPAL));
+        for (int i = 0; breach == null && i < roles.size(); i++) {
+          breach = checkName("role", roles.get(i));
+        }
+        yield breach;
+      }
+      case Command.DropPrincipal(var principal) -> checkName("principal", principal);
+      case Command.AddCredential(var principal, var credential) ->
+          first(checkName("principal", principal), check(credential));
+      case Command.DropCredential(var principal, _) -> checkName("principal", principal);
+      case Command.EnforceRoles _ -> null;
+    };
+  }
+
+  private static @Nullable Breach checkName(String what, String name) {
+    return NAME.matcher(name).matches()
+        ? null
+        : new Breach.Malformed(
+            String.format(
+                Locale.ROOT,
+                "invalid %s name %s; expected 1 to 128 letters, digits or . _ @ / -",
+                what,
+                Keys.show(Rights.nameBytes(name))));
+  }
+
+  private static @Nullable Breach check(Role role) {
+    Breach breach = tooMany("rules", role.rules().size(), RULES);
+    for (int i = 0; breach == null && i < role.rules().size(); i++) {
+      Rule rule = role.rules().get(i);
+      breach =
+          rule.verbs().isEmpty()
+              ? new Breach.Malformed(
+                  String.format(
+                      Locale.ROOT,
+                      "rule %d of role '%s' has no verb; give one of read, write, watch, lease,"
+                          + " fence.grant, fence.release, protect, member, snapshot, admin",
+                      i + 1,
+                      role.name()))
+              : first(check(rule.keys()), check(rule.fences()));
+    }
+    return breach;
+  }
+
+  private static @Nullable Breach check(@Nullable Interval interval) {
+    if (interval == null) {
+      return null;
+    }
+    return interval.isEmpty()
+        ? new Breach.Malformed(
+            String.format(
+                Locale.ROOT,
+                "the range from %s is empty; its end must come after its beginning",
+                Keys.show(interval.from())))
+        : checkRange(new Command.KeyRange(interval.from(), interval.toExclusive()));
+  }
+
+  private static @Nullable Breach check(Credential credential) {
+    return switch (credential) {
+      case Credential.Certificate(_, var name) ->
+          name.isBlank()
+              ? new Breach.Malformed("the name in the certificate is empty")
+              : checkText("certificate name", name, CERTIFICATE_NAME_BYTES);
+      case Credential.Password(_, var iterations, var salt, var hash) -> {
+        boolean isStrong = iterations >= LEAST_ITERATIONS && iterations <= MOST_ITERATIONS;
+        boolean isWhole = hash.length == HASH_BYTES && salt.length >= 16 && salt.length <= 64;
+        yield isStrong && isWhole
+            ? null
+            : new Breach.Malformed(
+                String.format(
+                    Locale.ROOT,
+                    "password hash of %d bytes, with a salt of %d bytes and %d iterations; expected"
+                        + " %d bytes of PBKDF2 with HMAC-SHA512, a salt of 16 to 64 bytes, and %d"
+                        + " to %d iterations",
+                    hash.length,
+                    salt.length,
+                    iterations,
+                    HASH_BYTES,
+                    LEAST_ITERATIONS,
+                    MOST_ITERATIONS));
+      }
+      case Credential.Token(_, var digest) ->
+          DIGEST.matcher(digest).matches()
+              ? null
+              : new Breach.Malformed(
+                  "the digest of a token must have 64 hexadecimal digits, in lower case");
+    };
+  }
+
+  /** How the command exceeds the limits, or null. */
+  private static @Nullable Breach check(Command.QuotaCommand command) {
+    int bytes = command.prefix().length;
+    if (bytes > QUOTA_PREFIX_BYTES) {
+      return tooLarge(
+          "prefix", bytes, QUOTA_PREFIX_BYTES, "quota for a prefix of " + bytes + " bytes");
+    }
+    return command instanceof Command.SetQuota(_, var limitBytes) && limitBytes < 0
+        ? new Breach.Malformed("quota of " + limitBytes + " bytes; give 0 or more")
+        : null;
+  }
+
+  private static @Nullable Breach checkText(String what, String text, int limit) {
     // A character takes at most three bytes of UTF-8, so most texts need not be encoded to check
     // their size.
     if (text.length() <= limit / 3) {
@@ -392,15 +617,15 @@ public final class Limits {
         : null;
   }
 
-  static @Nullable Breach tooMany(String what, int actual, int limit) {
+  private static @Nullable Breach tooMany(String what, int actual, int limit) {
     return actual > limit ? tooLarge(what, actual, limit, actual + " " + what) : null;
   }
 
-  static Breach tooLarge(String what, long actual, long limit, String sentence) {
+  private static Breach tooLarge(String what, long actual, long limit, String sentence) {
     return new Breach.TooLarge(what, actual, limit, sentence + "; the limit is " + limit);
   }
 
-  static @Nullable Breach first(@Nullable Breach one, @Nullable Breach other) {
+  private static @Nullable Breach first(@Nullable Breach one, @Nullable Breach other) {
     return one != null ? one : other;
   }
 }

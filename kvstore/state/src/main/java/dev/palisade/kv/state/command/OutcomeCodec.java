@@ -36,9 +36,24 @@ public final class OutcomeCodec {
   private static final int SESSION_GONE = 17;
   private static final int ANSWER_NOT_SHORT = 18;
   private static final int LEASE_ENDED = 19;
+  private static final int LEASE_GRANTED = 20;
+  private static final int LEASES_RENEWED = 21;
+  private static final int LEASES_CHECKPOINTED = 22;
+  private static final int LEASES_EXPIRED = 23;
+  private static final int LEASE_REVOKED = 24;
+  private static final int ACQUIRED = 25;
+  private static final int LEFT = 26;
+  private static final int PROCLAIMED = 27;
   private static final int REFUSALS_NOTED = 28;
   private static final int ACCESS_CHANGED = 40;
   private static final int DENIED = 41;
+  private static final int QUOTA_SET = 50;
+  private static final int QUOTA_REMOVED = 51;
+  private static final int OVER_QUOTA = 52;
+  private static final int FENCE_DELETED = 60;
+  private static final int ANSWERS_DROPPED = 61;
+  private static final int HOLDINGS_ENDED = 62;
+  private static final int NO_ROOM = 63;
 
   private static final int RESULT_PUT = 0;
   private static final int RESULT_DELETE = 1;
@@ -112,14 +127,14 @@ public final class OutcomeCodec {
       case Outcome.SessionClosed() -> writer.number8(SESSION_CLOSED);
       case Outcome.SessionsExpired(var count) -> writeNumber(writer, SESSIONS_EXPIRED, count);
       case Outcome.RefusalsNoted(var count) -> writeNumber(writer, REFUSALS_NOTED, count);
-      case Outcome.FenceDeleted deleted -> FreeingCodec.write(writer, deleted);
-      case Outcome.AnswersDropped() -> writer.number8(FreeingCodec.ANSWERS_DROPPED);
-      case Outcome.HoldingsEnded ended -> FreeingCodec.write(writer, ended);
-      case Outcome.OfLease lease -> OwnershipCodec.write(writer, lease);
-      case Outcome.OfLock lock -> OwnershipCodec.write(writer, lock);
+      case Outcome.FenceDeleted deleted -> write(writer, deleted);
+      case Outcome.AnswersDropped() -> writer.number8(ANSWERS_DROPPED);
+      case Outcome.HoldingsEnded ended -> write(writer, ended);
+      case Outcome.OfLease lease -> write(writer, lease);
+      case Outcome.OfLock lock -> write(writer, lock);
       case Outcome.AccessChanged(var id) -> writeNumber(writer, ACCESS_CHANGED, id);
-      case Outcome.QuotaSet set -> QuotaCodec.write(writer, set);
-      case Outcome.QuotaRemoved() -> writer.number8(QuotaCodec.WAS_REMOVED);
+      case Outcome.QuotaSet set -> write(writer, set);
+      case Outcome.QuotaRemoved() -> writer.number8(QUOTA_REMOVED);
       case Outcome.Refused refused -> writeRefusal(writer, refused);
     }
   }
@@ -138,7 +153,7 @@ public final class OutcomeCodec {
         writer.bytes(prefix);
         writer.text(fence);
       }
-      case Outcome.OverQuota over -> QuotaCodec.write(writer, over);
+      case Outcome.OverQuota over -> write(writer, over);
       case Outcome.Denied(var reason, var message) -> {
         writer.number8(DENIED);
         writer.bool(reason == Outcome.Denied.Reason.NOT_ALLOWED);
@@ -149,7 +164,7 @@ public final class OutcomeCodec {
         writer.text(message);
       }
       case Outcome.NoRoom(var message) -> {
-        writer.number8(FreeingCodec.NO_ROOM);
+        writer.number8(NO_ROOM);
         writer.text(message);
       }
       case Outcome.RevisionCompacted(var compactedRevision) ->
@@ -189,22 +204,112 @@ public final class OutcomeCodec {
       case ANSWER_NOT_SHORT -> new Outcome.AnswerNotShort();
       case LEASE_ENDED -> new Outcome.LeaseEnded(reader.varint());
       case ACCESS_CHANGED -> new Outcome.AccessChanged(reader.varint());
-      case FreeingCodec.FENCE_DELETED -> new Outcome.FenceDeleted(reader.bool(), reader.varint());
-      case FreeingCodec.ANSWERS_DROPPED -> new Outcome.AnswersDropped();
-      case FreeingCodec.HOLDINGS_ENDED ->
+      case FENCE_DELETED -> new Outcome.FenceDeleted(reader.bool(), reader.varint());
+      case ANSWERS_DROPPED -> new Outcome.AnswersDropped();
+      case HOLDINGS_ENDED ->
           new Outcome.HoldingsEnded(reader.smallNumber(), reader.smallNumber(), reader.varint());
-      case FreeingCodec.NO_ROOM -> new Outcome.NoRoom(reader.text());
-      case QuotaCodec.WAS_SET -> new Outcome.QuotaSet(reader.varint(), reader.bool());
-      case QuotaCodec.WAS_REMOVED -> new Outcome.QuotaRemoved();
-      case QuotaCodec.OVER -> QuotaCodec.readOver(reader);
+      case NO_ROOM -> new Outcome.NoRoom(reader.text());
+      case QUOTA_SET -> new Outcome.QuotaSet(reader.varint(), reader.bool());
+      case QUOTA_REMOVED -> new Outcome.QuotaRemoved();
+      case OVER_QUOTA -> readOverQuota(reader);
       case DENIED ->
           new Outcome.Denied(
               reader.bool()
                   ? Outcome.Denied.Reason.NOT_ALLOWED
                   : Outcome.Denied.Reason.UNKNOWN_CALLER,
               reader.text());
-      default -> OwnershipCodec.readOutcome(code, reader);
+      default -> readOwnership(code, reader);
     };
+  }
+
+  private static void write(PayloadWriter writer, Outcome.OfLease outcome) {
+    switch (outcome) {
+      case Outcome.LeaseGranted(var lease, var ttlMillis) -> {
+        writeNumber(writer, LEASE_GRANTED, lease);
+        writer.varint(ttlMillis);
+      }
+      case Outcome.LeasesRenewed(var ended) -> {
+        writeNumber(writer, LEASES_RENEWED, ended.size());
+        ended.forEach(writer::varint);
+      }
+      case Outcome.LeasesCheckpointed(var count) -> writeNumber(writer, LEASES_CHECKPOINTED, count);
+      case Outcome.LeasesExpired(var count) -> writeNumber(writer, LEASES_EXPIRED, count);
+      case Outcome.LeaseRevoked(var existed, var deletedKeys, var revision) -> {
+        writer.number8(LEASE_REVOKED);
+        writer.bool(existed);
+        writer.varint(deletedKeys);
+        writer.varint(revision);
+      }
+    }
+  }
+
+  private static void write(PayloadWriter writer, Outcome.OfLock outcome) {
+    switch (outcome) {
+      case Outcome.Acquired(var ticket, var token, var position, var state) -> {
+        writeNumber(writer, ACQUIRED, ticket);
+        writer.varint(token);
+        writer.varint(position);
+        writeFence(writer, state);
+      }
+      case Outcome.Left(var existed, var token, var revision) -> {
+        writer.number8(LEFT);
+        writer.bool(existed);
+        writer.varint(token);
+        writer.varint(revision);
+      }
+      case Outcome.Proclaimed(var revision, var hlc) -> {
+        writeNumber(writer, PROCLAIMED, revision);
+        writer.number64(hlc);
+      }
+    }
+  }
+
+  private static Outcome readOwnership(int code, PayloadReader reader) {
+    return switch (code) {
+      case LEASE_GRANTED -> new Outcome.LeaseGranted(reader.varint(), reader.varint());
+      case LEASES_RENEWED -> new Outcome.LeasesRenewed(reader.list(1, reader::varint));
+      case LEASES_CHECKPOINTED -> new Outcome.LeasesCheckpointed(reader.smallNumber());
+      case LEASES_EXPIRED -> new Outcome.LeasesExpired(reader.smallNumber());
+      case LEASE_REVOKED ->
+          new Outcome.LeaseRevoked(reader.bool(), reader.varint(), reader.varint());
+      case ACQUIRED ->
+          new Outcome.Acquired(
+              reader.varint(), reader.varint(), reader.varint(), readFence(reader));
+      case LEFT -> new Outcome.Left(reader.bool(), reader.varint(), reader.varint());
+      case PROCLAIMED -> new Outcome.Proclaimed(reader.varint(), reader.number64());
+      default -> throw reader.malformed("outcome code " + code);
+    };
+  }
+
+  private static void write(PayloadWriter writer, Outcome.QuotaSet set) {
+    writer.number8(QUOTA_SET);
+    writer.varint(set.usedBytes());
+    writer.bool(set.counted());
+  }
+
+  private static void write(PayloadWriter writer, Outcome.OverQuota over) {
+    writer.number8(OVER_QUOTA);
+    writer.bytes(over.prefix());
+    writer.varint(over.usedBytes());
+    writer.varint(over.limitBytes());
+    writer.varint(over.addedBytes());
+  }
+
+  private static Outcome.OverQuota readOverQuota(PayloadReader reader) {
+    return new Outcome.OverQuota(reader.bytes(), reader.varint(), reader.varint(), reader.varint());
+  }
+
+  private static void write(PayloadWriter writer, Outcome.FenceDeleted deleted) {
+    writer.number8(FENCE_DELETED);
+    writer.bool(deleted.existed());
+    writer.varint(deleted.revision());
+  }
+
+  private static void write(PayloadWriter writer, Outcome.HoldingsEnded ended) {
+    writer.number8(HOLDINGS_ENDED);
+    writer.varint(ended.sessions());
+    writer.varint(ended.leases());
+    writer.varint(ended.leasesLeft());
   }
 
   private static Outcome.TxnDone readTxnDone(PayloadReader reader) {
@@ -312,7 +417,7 @@ public final class OutcomeCodec {
   }
 
   /** A fence's state with its name; also the evidence in a refusal. */
-  static void writeFence(PayloadWriter writer, FenceState state) {
+  private static void writeFence(PayloadWriter writer, FenceState state) {
     writer.text(state.fence());
     writer.number8(Codes.of(state.kind()));
     writer.varint(state.currentToken());
@@ -327,7 +432,7 @@ public final class OutcomeCodec {
     }
   }
 
-  static FenceState readFence(PayloadReader reader) {
+  private static FenceState readFence(PayloadReader reader) {
     return new FenceState(
         reader.text(),
         Codes.fenceKind(reader),

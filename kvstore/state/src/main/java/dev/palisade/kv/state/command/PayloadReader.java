@@ -3,7 +3,10 @@ package dev.palisade.kv.state.command;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reads the output of {@link PayloadWriter}. Every method throws {@link MalformedPayloadException}
@@ -112,5 +115,15 @@ public final class PayloadReader {
     if (source.remaining() < bytes) {
       throw malformed("the end where " + bytes + " bytes were expected");
     }
+  }
+
+  /** A count, and that many items of at least this size. */
+  <T> List<T> list(int leastBytesEach, Supplier<T> item) {
+    int count = count(leastBytesEach);
+    List<T> items = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      items.add(item.get());
+    }
+    return List.copyOf(items);
   }
 }

@@ -36,8 +36,29 @@ public final class RequestCodec {
   private static final int CLOSE_SESSION = 11;
   private static final int EXPIRE_SESSIONS = 12;
   private static final int PUT_WITH_LEASE = 13;
+  private static final int GRANT_LEASE = 14;
+  private static final int RENEW_LEASES = 15;
+  private static final int CHECKPOINT_LEASES = 16;
+  private static final int EXPIRE_LEASES = 17;
+  private static final int REVOKE_LEASE = 18;
+  private static final int ACQUIRE = 19;
+  private static final int LEAVE = 20;
+  private static final int PROCLAIM = 21;
   private static final int GRANT_CHILD = 22;
   private static final int NOTE_REFUSALS = 23;
+  private static final int PUT_ROLE = 40;
+  private static final int DROP_ROLE = 41;
+  private static final int PUT_PRINCIPAL = 42;
+  private static final int DROP_PRINCIPAL = 43;
+  private static final int ADD_CREDENTIAL = 44;
+  private static final int DROP_CREDENTIAL = 45;
+  private static final int ENFORCE_ROLES = 46;
+  private static final int SET_QUOTA = 50;
+  private static final int REMOVE_QUOTA = 51;
+  private static final int DELETE_FENCE = 60;
+  private static final int DROP_ANSWERS = 61;
+  private static final int END_IDLE_SESSIONS = 62;
+  private static final int END_HOLDINGS = 63;
 
   private static final int COMPARE_VALUE = 0;
   private static final int COMPARE_NUMBER = 1;
@@ -100,7 +121,7 @@ public final class RequestCodec {
     Request.Answer answer =
         (flags & SHORT_ANSWER) != 0 ? Request.Answer.SHORT : Request.Answer.WHOLE;
     Caller stranger = (flags & OF_NODE) != 0 ? Caller.NODE : Caller.STRANGER;
-    Caller caller = (flags & OF_PRINCIPAL) != 0 ? AccessCodec.readPrincipal(reader) : stranger;
+    Caller caller = (flags & OF_PRINCIPAL) != 0 ? readPrincipal(reader) : stranger;
     Request request = new Request(once, readCommand(reader), answer, caller);
     reader.requireEnd();
     return request;
@@ -172,11 +193,11 @@ public final class RequestCodec {
         writer.varint(sessions.size());
         sessions.forEach(writer::varint);
       }
-      case Command.Freeing freeing -> FreeingCodec.write(writer, freeing);
-      case Command.LeaseCommand lease -> OwnershipCodec.write(writer, lease);
-      case Command.LockCommand lock -> OwnershipCodec.write(writer, lock);
-      case Command.AccessCommand access -> AccessCodec.write(writer, access);
-      case Command.QuotaCommand quota -> QuotaCodec.write(writer, quota);
+      case Command.Freeing freeing -> write(writer, freeing);
+      case Command.LeaseCommand lease -> write(writer, lease);
+      case Command.LockCommand lock -> write(writer, lock);
+      case Command.AccessCommand access -> write(writer, access);
+      case Command.QuotaCommand quota -> write(writer, quota);
     }
   }
 
@@ -202,18 +223,194 @@ public final class RequestCodec {
       case OPEN_SESSION -> new Command.OpenSession(reader.varint());
       case CLOSE_SESSION -> new Command.CloseSession(reader.varint());
       case EXPIRE_SESSIONS -> new Command.ExpireSessions(readSessions(reader));
-      case FreeingCodec.DELETE_FENCE -> new Command.DeleteFence(reader.text(), reader.bool());
-      case FreeingCodec.DROP_ANSWERS -> FreeingCodec.readDropAnswers(reader);
-      case FreeingCodec.END_IDLE_SESSIONS ->
-          new Command.EndIdleSessions(readSessions(reader), reader.varint());
-      case FreeingCodec.END_HOLDINGS -> new Command.EndHoldings(reader.text());
-      case QuotaCodec.SET -> new Command.SetQuota(reader.bytes(), reader.varint());
-      case QuotaCodec.REMOVE -> new Command.RemoveQuota(reader.bytes());
-      default -> {
-        Command access = AccessCodec.readCommand(code, reader);
-        yield access != null ? access : OwnershipCodec.readCommand(code, reader);
-      }
+      case DELETE_FENCE -> new Command.DeleteFence(reader.text(), reader.bool());
+      case DROP_ANSWERS -> readDropAnswers(reader);
+      case END_IDLE_SESSIONS -> new Command.EndIdleSessions(readSessions(reader), reader.varint());
+      case END_HOLDINGS -> new Command.EndHoldings(reader.text());
+      case SET_QUOTA -> new Command.SetQuota(reader.bytes(), reader.varint());
+      case REMOVE_QUOTA -> new Command.RemoveQuota(reader.bytes());
+      default -> readAccessCommand(code, reader);
     };
+  }
+
+  private static void write(PayloadWriter writer, Command.LeaseCommand command) {
+    switch (command) {
+      case Command.GrantLease(var ttlMillis) -> writeNumber(writer, GRANT_LEASE, ttlMillis);
+      case Command.RenewLeases(var leases) -> {
+        writeNumber(writer, RENEW_LEASES, leases.size());
+        leases.forEach(writer::varint);
+      }
+      case Command.CheckpointLeases(var term, var leases) -> {
+        writeNumber(writer, CHECKPOINT_LEASES, term);
+        writer.varint(leases.size());
+        for (Command.Remaining each : leases) {
+          writer.varint(each.lease());
+          writer.varint(each.renewals());
+          writer.varint(each.remainingMillis());
+        }
+      }
+      case Command.ExpireLeases(var term, var leases) -> {
+        writeNumber(writer, EXPIRE_LEASES, term);
+        writer.varint(leases.size());
+        for (Command.Expiring each : leases) {
+          writer.varint(each.lease());
+          writer.varint(each.renewals());
+        }
+      }
+      case Command.RevokeLease(var lease) -> writeNumber(writer, REVOKE_LEASE, lease);
+    }
+  }
+
+  private static void write(PayloadWriter writer, Command.LockCommand command) {
+    switch (command) {
+      case Command.Acquire acquire -> {
+        writer.number8(ACQUIRE);
+        writer.text(acquire.lock());
+        writer.varint(acquire.lease());
+        writer.text(acquire.holder());
+        acquire.share().write(writer);
+        writer.bool(acquire.onlyIfFree());
+      }
+      case Command.Leave(var lock, var ticket) -> {
+        writer.number8(LEAVE);
+        writer.text(lock);
+        writer.varint(ticket);
+      }
+      case Command.Proclaim(var guard, var value) -> {
+        writer.number8(PROCLAIM);
+        writer.text(guard.fence());
+        writer.varint(guard.token());
+        writer.bytes(value);
+      }
+    }
+  }
+
+  private static Command readOwnershipCommand(int code, PayloadReader reader) {
+    return switch (code) {
+      case GRANT_LEASE -> new Command.GrantLease(reader.varint());
+      case RENEW_LEASES -> new Command.RenewLeases(reader.list(1, reader::varint));
+      case CHECKPOINT_LEASES ->
+          new Command.CheckpointLeases(
+              reader.varint(),
+              reader.list(
+                  3,
+                  () -> new Command.Remaining(reader.varint(), reader.varint(), reader.varint())));
+      case EXPIRE_LEASES ->
+          new Command.ExpireLeases(
+              reader.varint(),
+              reader.list(2, () -> new Command.Expiring(reader.varint(), reader.varint())));
+      case REVOKE_LEASE -> new Command.RevokeLease(reader.varint());
+      case ACQUIRE ->
+          new Command.Acquire(
+              reader.text(), reader.varint(), reader.text(), LockShare.read(reader), reader.bool());
+      case LEAVE -> new Command.Leave(reader.text(), reader.varint());
+      case PROCLAIM ->
+          new Command.Proclaim(new Guard(reader.text(), reader.varint()), reader.bytes());
+      default -> throw reader.malformed("command code " + code);
+    };
+  }
+
+  private static void write(PayloadWriter writer, Command.AccessCommand command) {
+    switch (command) {
+      case Command.PutRole(var role) -> {
+        writer.number8(PUT_ROLE);
+        writer.text(role.name());
+        AccessCodec.writeRules(writer, role);
+      }
+      case Command.DropRole(var role) -> writeText(writer, DROP_ROLE, role);
+      case Command.PutPrincipal(var principal, var roles) -> {
+        writeText(writer, PUT_PRINCIPAL, principal);
+        AccessCodec.writeNames(writer, roles);
+      }
+      case Command.DropPrincipal(var principal) -> writeText(writer, DROP_PRINCIPAL, principal);
+      case Command.AddCredential(var principal, var credential) -> {
+        writeText(writer, ADD_CREDENTIAL, principal);
+        AccessCodec.write(writer, credential);
+      }
+      case Command.DropCredential(var principal, var credential) -> {
+        writeText(writer, DROP_CREDENTIAL, principal);
+        writer.varint(credential);
+      }
+      case Command.EnforceRoles(var enforced) -> {
+        writer.number8(ENFORCE_ROLES);
+        writer.bool(enforced);
+      }
+    }
+  }
+
+  private static Command readAccessCommand(int code, PayloadReader reader) {
+    return switch (code) {
+      case PUT_ROLE -> new Command.PutRole(AccessCodec.readRole(reader.text(), reader));
+      case DROP_ROLE -> new Command.DropRole(reader.text());
+      case PUT_PRINCIPAL -> new Command.PutPrincipal(reader.text(), AccessCodec.readNames(reader));
+      case DROP_PRINCIPAL -> new Command.DropPrincipal(reader.text());
+      case ADD_CREDENTIAL ->
+          new Command.AddCredential(reader.text(), AccessCodec.readCredential(reader));
+      case DROP_CREDENTIAL -> new Command.DropCredential(reader.text(), reader.varint());
+      case ENFORCE_ROLES -> new Command.EnforceRoles(reader.bool());
+      default -> readOwnershipCommand(code, reader);
+    };
+  }
+
+  /** Reads a principal as the caller. For other callers, the flags of the request are enough. */
+  private static Caller readPrincipal(PayloadReader reader) {
+    return new Caller.Known(reader.text(), reader.varint());
+  }
+
+  private static void writeText(PayloadWriter writer, int code, String text) {
+    writer.number8(code);
+    writer.text(text);
+  }
+
+  private static void write(PayloadWriter writer, Command.QuotaCommand command) {
+    switch (command) {
+      case Command.SetQuota(var prefix, var limitBytes) -> {
+        writer.number8(SET_QUOTA);
+        writer.bytes(prefix);
+        writer.varint(limitBytes);
+      }
+      case Command.RemoveQuota(var prefix) -> {
+        writer.number8(REMOVE_QUOTA);
+        writer.bytes(prefix);
+      }
+    }
+  }
+
+  private static void write(PayloadWriter writer, Command.Freeing command) {
+    switch (command) {
+      case Command.DeleteFence(var fence, var evenIfLive) -> {
+        writer.number8(DELETE_FENCE);
+        writer.text(fence);
+        writer.bool(evenIfLive);
+      }
+      case Command.DropAnswers(var sessions) -> {
+        writer.number8(DROP_ANSWERS);
+        writer.varint(sessions.size());
+        for (Command.Acknowledged each : sessions) {
+          writer.varint(each.session());
+          writer.varint(each.belowSequence());
+        }
+      }
+      case Command.EndIdleSessions(var sessions, var unusedSinceIndex) -> {
+        writer.number8(END_IDLE_SESSIONS);
+        writer.varint(sessions.size());
+        sessions.forEach(writer::varint);
+        writer.varint(unusedSinceIndex);
+      }
+      case Command.EndHoldings(var principal) -> {
+        writer.number8(END_HOLDINGS);
+        writer.text(principal);
+      }
+    }
+  }
+
+  private static Command readDropAnswers(PayloadReader reader) {
+    int count = reader.count(2);
+    List<Command.Acknowledged> sessions = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      sessions.add(new Command.Acknowledged(reader.varint(), reader.varint()));
+    }
+    return new Command.DropAnswers(List.copyOf(sessions));
   }
 
   private static List<Long> readSessions(PayloadReader reader) {

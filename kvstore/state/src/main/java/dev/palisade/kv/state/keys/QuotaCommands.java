@@ -4,8 +4,8 @@ import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.QuotaLimits;
 import dev.palisade.kv.state.store.Store;
 import java.util.Locale;
 
@@ -30,19 +30,19 @@ public final class QuotaCommands {
   private Outcome set(byte[] prefix, long limitBytes) {
     Quota quota = quotas.find(prefix);
     if (quota == null) {
-      if (quotas.size() >= QuotaLimits.QUOTAS) {
+      if (quotas.size() >= Limits.QUOTAS) {
         return new Outcome.Invalid(
             String.format(
-                Locale.ROOT, "limit of %,d quotas reached; remove one first", QuotaLimits.QUOTAS));
+                Locale.ROOT, "limit of %,d quotas reached; remove one first", Limits.QUOTAS));
       }
-      if (quotas.depthWith(prefix) > QuotaLimits.NESTED) {
+      if (quotas.depthWith(prefix) > Limits.NESTED_QUOTAS) {
         return new Outcome.Invalid(
             String.format(
                 Locale.ROOT,
                 "with a quota for prefix %s, some keys would count towards more than %d quotas;"
                     + " remove one of them first",
                 Keys.show(prefix),
-                QuotaLimits.NESTED));
+                Limits.NESTED_QUOTAS));
       }
       quota = new Quota(prefix, limitBytes, 0, prefix);
     }
@@ -61,7 +61,7 @@ public final class QuotaCommands {
     try (VersionScan scan = keyspace.scan(rest, Store.Direction.ASCENDING)) {
       int keys = 0;
       for (Version next = scan.next(); next != null; next = scan.next()) {
-        if (keys++ == QuotaLimits.KEYS_COUNTED) {
+        if (keys++ == Limits.QUOTA_KEYS_COUNTED) {
           return new Quota(quota.prefix(), quota.limitBytes(), used, next.key());
         }
         used += Quota.bytesOf(next);

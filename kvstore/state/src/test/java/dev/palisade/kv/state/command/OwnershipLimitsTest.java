@@ -15,6 +15,6 @@ class OwnershipLimitsTest {
   }
 
   private static boolean isValid(Duration ttl) {
-    return OwnershipLimits.check(new Command.GrantLease(ttl.toMillis())) == null;
+    return Limits.check(new Request(null, new Command.GrantLease(ttl.toMillis()))) == null;
   }
 }
