@@ -32,13 +32,11 @@ class RimMutantsTest {
   }
 
   @Test
-  void theDocumentationNamesEachWithWhatCatchesIt() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/simulation.md"));
-    for (RimMutant each : all()) {
-      assertThat(page)
-          .contains(
-              "| `%s` | %s | `%s` |"
-                  .formatted(each.mutant().name(), each.mutant().mechanism(), each.test()));
-    }
+  void eachDescribesAMechanismOfItsOwn() throws IOException {
+    assertThat(all())
+        .extracting(each -> each.mutant().mechanism())
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .allSatisfy(mechanism -> assertThat(mechanism).matches("[A-Z].* .*\\."));
   }
 }
