@@ -85,7 +85,7 @@ class DocsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/operations.md", "docs/chaos.md", "docs/chaos-runs.md"})
+  @ValueSource(strings = {"README.md", "docs/operations.md", "docs/chaos.md"})
   void everyCommandThatIsNamedExists(String document) throws IOException {
     CommandLine root = Palisade.commandLine(new GlobalOptions(CommandEnvironment.ofThisProcess()));
     List<String> named = commands(read(document));
@@ -117,7 +117,7 @@ class DocsTest {
     CommandLine root = Palisade.commandLine(new GlobalOptions(CommandEnvironment.ofThisProcess()));
     CommandLine chaos = Objects.requireNonNull(root.getSubcommands().get("chaos"));
     CommandLine run = Objects.requireNonNull(chaos.getSubcommands().get("run"));
-    List<String> rows = read("docs/chaos-runs.md").lines().filter(OPTION.asPredicate()).toList();
+    List<String> rows = read("docs/chaos.md").lines().filter(OPTION.asPredicate()).toList();
     for (CommandLine.Model.OptionSpec option : run.getCommandSpec().options()) {
       if (option.inherited() || option.usageHelp() || option.versionHelp()) {
         continue;
