@@ -57,7 +57,8 @@ public record Collector(String endpoint, Map<String, String> headers) {
   }
 
   private static IllegalArgumentException noAddress() {
-    return new IllegalArgumentException("is not an address such as http://collector:4318");
+    return new IllegalArgumentException(
+        "is not an http or https address; it may have a login and a path, but no query");
   }
 
   private static String basic(String login) {

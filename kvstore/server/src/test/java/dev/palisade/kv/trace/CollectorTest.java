@@ -61,7 +61,7 @@ class CollectorTest {
   @ParameterizedTest
   @ValueSource(strings = {"c:4318", "grpc://c", "http://", "http://c?x=1", "http://me:%zz@c"})
   void otherTextIsNoAddress(String text) {
-    assertThatThrownBy(() -> Collector.at(text)).hasMessageContaining("is not an address");
+    assertThatThrownBy(() -> Collector.at(text)).hasMessageContaining("is not an http");
   }
 
   @ParameterizedTest
