@@ -5,6 +5,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.raft.QueueUse;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks passwords. Hashing is slow on purpose: it takes a good part of a second. So one thread
- * does it for all, in the order of {@link PasswordQueue}, and the node remembers the passwords that
- * were right. Thread-safe.
+ * does it for all, in the order of {@link PasswordQueue}, and the node remembers the results.
+ * Thread-safe.
  */
 public final class Passwords implements AutoCloseable {
   private static final int MOST_REMEMBERED = 1_024;
@@ -49,15 +50,13 @@ public final class Passwords implements AutoCloseable {
   private final PasswordQueue waiting = new PasswordQueue();
 
   /** What right passwords prove, by a keyed hash of name and password. Guarded by itself. */
-  private final Map<String, Proof> remembered =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+  private final Map<String, Proof> remembered = recentlyUsed();
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Proof> eldest) {
-          return size() > MOST_REMEMBERED;
-        }
-      };
+  /**
+   * The policy under which a password was wrong. A client that loses patience with a slow check
+   * asks again; without this it would never hear the answer, and fill the queue. Guarded by itself.
+   */
+  private final Map<String, WeakReference<Policy>> wrong = recentlyUsed();
 
   public Passwords(Supplier<Policy> policy) {
     this.policy = policy;
@@ -66,11 +65,29 @@ public final class Passwords implements AutoCloseable {
     key = new SecretKeySpec(random, "HmacSHA256");
   }
 
+  private static <V> Map<String, V> recentlyUsed() {
+    return new LinkedHashMap<>(16, 0.75f, true) {
+      private static final long serialVersionUID = 1L;
+
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
+        return size() > MOST_REMEMBERED;
+      }
+    };
+  }
+
   /** What this proves, if the same was checked before; otherwise null. */
   @Nullable Proof known(String name, String password) {
+    String digest = digest(name, password);
+    synchronized (wrong) {
+      WeakReference<Policy> under = wrong.get(digest);
+      if (under != null && under.refersTo(policy.get())) {
+        return Proof.NOTHING;
+      }
+    }
     Proof proof;
     synchronized (remembered) {
-      proof = remembered.get(digest(name, password));
+      proof = remembered.get(digest);
     }
     return proof != null && policy.get().isKnown(policy.get().callerOf(proof)) ? proof : null;
   }
@@ -106,11 +123,15 @@ public final class Passwords implements AutoCloseable {
     if (known != null) {
       return known; // A client that lost patience has asked several times.
     }
-    List<Credential.Password> work = workFor(policy.get(), name);
+    Policy now = policy.get();
+    List<Credential.Password> work = workFor(now, name);
     Credential.Password expected = work.getFirst();
     boolean fits = MessageDigest.isEqual(hash(password, expected), expected.hash());
     work.stream().skip(1).forEach(filler -> hash(password, filler));
     if (!fits || expected.equals(NOBODY)) {
+      synchronized (wrong) {
+        wrong.put(digest(name, password), new WeakReference<>(now));
+      }
       return Proof.NOTHING;
     }
     Proof proof = new Proof.Password(name, expected.id());

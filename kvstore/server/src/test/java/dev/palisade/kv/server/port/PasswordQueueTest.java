@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.server.port.PasswordQueue.Check;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class PasswordQueueTest {
@@ -99,6 +103,21 @@ class PasswordQueueTest {
                       .isEqualTo(600_000));
     }
     assertThat(Passwords.workFor(policy, "ann").getFirst().id()).isEqualTo(1);
+  }
+
+  @Test
+  void aClientThatAsksAgainHearsAtOnceThatItsPasswordIsWrongUntilRolesChange() throws Exception {
+    AtomicReference<Policy> policy = new AtomicReference<>(Policy.OPEN);
+    try (Passwords passwords = new Passwords(policy::get)) {
+      CompletableFuture<Proof> first = new CompletableFuture<>();
+      passwords.check(new Check("office", "ann", "guess", first::complete));
+      assertThat(first.get(5, TimeUnit.MINUTES)).isEqualTo(Proof.NOTHING);
+
+      assertThat(passwords.known("ann", "guess")).isEqualTo(Proof.NOTHING);
+      assertThat(passwords.known("ann", "another")).isNull();
+      policy.set(new Policy(true, new TreeMap<>(), new TreeMap<>()));
+      assertThat(passwords.known("ann", "guess")).isNull();
+    }
   }
 
   private static Principal withPassword(String name, int iterations) {
