@@ -10,23 +10,29 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class DocsTest {
-  private static final Path SOURCE =
-      Path.of("src/test/java/dev/palisade/client/ReadmeExample.java");
   private static final Pattern REGION =
-      Pattern.compile("    // begin\n(.*)    // end\n", Pattern.DOTALL);
+      Pattern.compile("    // begin\n(.*?)    // end\n", Pattern.DOTALL);
   private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-  private static String example() throws IOException {
-    var region = REGION.matcher(Files.readString(SOURCE));
-    assertThat(region.find()).as("region in " + SOURCE).isTrue();
-    return region.group(1).replaceAll("(?m)^    ", "");
+  /** What stands between the marks in the source of this class. */
+  private static List<String> examples(Class<?> type) throws IOException {
+    Path source = Path.of("src/test/java/dev/palisade/client", type.getSimpleName() + ".java");
+    List<String> regions =
+        REGION
+            .matcher(Files.readString(source))
+            .results()
+            .map(region -> region.group(1).replaceAll("(?m)^    ", ""))
+            .toList();
+    assertThat(regions).as("regions in " + source).isNotEmpty();
+    return regions;
   }
 
   private static List<String> javaBlocks(String document) throws IOException {
@@ -39,24 +45,16 @@ final class DocsTest {
   }
 
   @Test
-  void theDocumentationShowsTheExampleThatIsCompiled() throws IOException {
-    assertThat(javaBlocks("docs/client.md")).first().isEqualTo(example());
-    assertThat(javaBlocks("README.md"))
-        .as("Java in the readme")
-        .allSatisfy(block -> assertThat(block).isEqualTo(example()));
+  void theDocumentationShowsTheExamplesThatAreCompiled() throws IOException {
+    assertThat(javaBlocks("README.md")).isEqualTo(examples(ReadmeExample.class));
+    assertThat(javaBlocks("docs/client.md").subList(0, 1)).isEqualTo(examples(ClientExample.class));
   }
 
   @Test
-  void theGuideToOwnershipShowsExamplesThatAreCompiled() throws IOException {
-    String source =
-        Files.readString(Path.of("src/test/java/dev/palisade/client/OwnershipExample.java"));
-    List<String> compiled =
-        Stream.of(source.split("    // begin\n"))
-            .skip(1)
-            .map(part -> part.substring(0, part.indexOf("    // end\n")))
-            .map(part -> part.replaceAll("(?m)^    ", ""))
-            .toList();
-    assertThat(javaBlocks("docs/ownership.md")).containsExactlyInAnyOrderElementsOf(compiled);
+  void thePagesOnLocksAndFencesShowExamplesThatAreCompiled() throws IOException {
+    List<String> shown = new ArrayList<>(javaBlocks("docs/locks.md"));
+    shown.addAll(javaBlocks("docs/fences.md"));
+    assertThat(shown).containsExactlyInAnyOrderElementsOf(examples(OwnershipExample.class));
   }
 
   @Test
@@ -72,18 +70,26 @@ final class DocsTest {
   }
 
   @Test
-  void theExampleRuns() {
+  void theExampleOfTheReadmeRuns() {
+    assertThat(printedBy(ReadmeExample::run)).containsExactly("fenced: held by worker-2, token 4");
+  }
+
+  @Test
+  void theExampleOfTheClientRuns() {
+    assertThat(printedBy(ClientExample::run)).containsExactly("100", "raised");
+  }
+
+  private static List<String> printedBy(Consumer<String> example) {
     PrintStream console = System.out;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     FakeStore store = new FakeStore();
     try (FakeNode node = FakeNode.leading(store)) {
       System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-      ReadmeExample.run(node.endpoint());
+      example.accept(node.endpoint());
     } finally {
       System.setOut(console);
     }
-    assertThat(printed.toString(StandardCharsets.UTF_8).lines())
-        .containsExactly("fenced: held by worker-2, token 5", "raised");
     assertThat(store.broken()).isEmpty();
+    return printed.toString(StandardCharsets.UTF_8).lines().toList();
   }
 }

@@ -5,7 +5,7 @@ import static java.time.Duration.ofSeconds;
 
 import java.util.Optional;
 
-/** The examples of docs/ownership.md, which shows what stands between the marks. */
+/** The examples of docs/locks.md and docs/fences.md, which show what stands between the marks. */
 final class OwnershipExample {
   private OwnershipExample() {}
 
