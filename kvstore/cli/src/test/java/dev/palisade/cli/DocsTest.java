@@ -3,32 +3,29 @@ package dev.palisade.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.CommandEnvironment;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.harness.workload.Workload;
 import dev.palisade.harness.workload.Workloads;
-import dev.palisade.kv.server.config.ConfigKey;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class DocsTest {
-  private static final Pattern COMMAND =
-      Pattern.compile("(?:\\./scripts/)?palisade ([a-z]+)(?: ([a-z]+))?");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)(?:#[^)]*)?\\)");
-  private static final Pattern CODE = Pattern.compile("```\n(.*?)```|`([^`\n]+)`", Pattern.DOTALL);
+  private static final Pattern ANCHOR = Pattern.compile("\\]\\(([\\w./-]+\\.md)?#([^)]*)\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
   private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -58,58 +55,41 @@ class DocsTest {
   }
 
   @Test
-  void everySettingIsInTheTableAsTheServerKnowsIt() throws IOException {
-    StringBuilder expected = new StringBuilder();
-    for (ConfigKey key : ConfigKey.values()) {
-      expected.append("| `").append(key.key()).append("` | ");
-      expected.append(standard(key));
-      expected.append(" | ").append(key.description()).append(" |\n");
-    }
-    assertThat(read("docs/operations.md")).contains("|---|---|---|\n" + expected + "\n");
-  }
-
-  private static String standard(ConfigKey key) {
-    if (key.standard() == null) {
-      return "must be given";
-    }
-    if (key == ConfigKey.TLS) {
-      return "no TLS";
-    }
-    if (key == ConfigKey.TRACE_TO) {
-      return "no traces";
-    }
-    if (key == ConfigKey.FENCE_COMMAND || key == ConfigKey.TRACE_HEADERS) {
-      return "none";
-    }
-    return key.standard().isEmpty() ? "its address in `members`" : "`" + key.standard() + "`";
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/operations.md", "docs/chaos.md"})
-  void everyCommandThatIsNamedExists(String document) throws IOException {
+  void everyCommandThatIsNamedExistsWithItsFlags() throws IOException {
     CommandLine root = Palisade.commandLine(new GlobalOptions(CommandEnvironment.ofThisProcess()));
-    List<String> named = commands(read(document));
-    assertThat(named).isNotEmpty();
-    for (String command : named) {
-      CommandLine at = root;
-      for (String word : command.split(" ")) {
-        if (at.getSubcommands().isEmpty()) {
-          break; // What follows is an argument.
-        }
-        assertThat(at.getSubcommands())
-            .as("'palisade %s' in %s", command, document)
-            .containsKey(word);
-        at = Objects.requireNonNull(at.getSubcommands().get(word));
+    List<String> wrong = new ArrayList<>();
+    int named = 0;
+    for (Path document : documents()) {
+      for (List<String> command : NamedCommands.in(Files.readString(document))) {
+        named++;
+        NamedCommands.unknown(root, command)
+            .forEach(each -> wrong.add(document.getFileName() + ": " + each));
       }
     }
+    assertThat(wrong).as("commands and flags that do not exist").isEmpty();
+    assertThat(named).isGreaterThan(100);
   }
 
   @Test
-  void everyExitCodeIsExplained() throws Exception {
-    String operations = read("docs/operations.md");
-    for (Field code : ExitCode.class.getFields()) {
-      assertThat(operations).as(code.getName()).contains("\n| " + code.getInt(null) + " | ");
-    }
+  void aCommandOrAFlagThatDoesNotExistIsFound() {
+    CommandLine root = Palisade.commandLine(new GlobalOptions(CommandEnvironment.ofThisProcess()));
+    String document =
+        """
+        Run `palisade member fire 3`, or `./scripts/palisade bench put --quickly`.
+        ```
+        $ token=$(palisade fence grant job --owner a) && palisade put k '--v; w' \\
+            --fence job:$token --twice
+        $ palisade --dir x lock job -- sort --reverse
+        $ install -o palisade -m 0700 folder
+        ```
+        """;
+    assertThat(NamedCommands.in(document))
+        .flatMap(command -> NamedCommands.unknown(root, command))
+        .containsExactly(
+            "palisade member fire",
+            "palisade bench --quickly",
+            "palisade fence grant --owner",
+            "palisade put --twice");
   }
 
   @Test
@@ -161,6 +141,19 @@ class DocsTest {
 
   @ParameterizedTest
   @MethodSource("documents")
+  void everyAnchorOfALinkIsAHeading(Path document) throws IOException {
+    List<String> wrong = new ArrayList<>();
+    for (MatchResult link : ANCHOR.matcher(Files.readString(document)).results().toList()) {
+      Path page = link.group(1) == null ? document : document.resolveSibling(link.group(1));
+      if (!Files.exists(page) || !anchorsOf(page).contains(link.group(2))) {
+        wrong.add(link.group());
+      }
+    }
+    assertThat(wrong).as("links to no heading in " + document).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
   void noMachineOfOursIsNamed(Path document) throws IOException {
     assertThat(Files.readString(document))
         .as(document.toString())
@@ -203,23 +196,14 @@ class DocsTest {
     }
   }
 
-  private static List<String> commands(String document) {
-    List<String> commands = new ArrayList<>();
-    CODE.matcher(document)
+  /** The anchors that GitHub gives to the headings of a page. */
+  private static List<String> anchorsOf(Path page) throws IOException {
+    return HEADING
+        .matcher(Files.readString(page).replaceAll("(?s)```.*?```", ""))
         .results()
-        .map(code -> code.group(1) == null ? code.group(2) : code.group(1))
-        .forEach(
-            code ->
-                code.lines()
-                    .map(line -> line.replaceFirst("^\\$ ", "").strip())
-                    .map(COMMAND::matcher)
-                    .filter(matcher -> matcher.lookingAt())
-                    .map(
-                        matcher ->
-                            matcher.group(1)
-                                + (matcher.group(2) == null ? "" : " " + matcher.group(2)))
-                    .forEach(commands::add));
-    return commands;
+        .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+        .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'))
+        .toList();
   }
 
   private static String read(String document) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manifests and the steps of docs/install.md, against a real control plane. */
+/** The manifests and the steps of docs/kubernetes.md, against a real control plane. */
 @Tag("slow")
 @Timeout(1800)
 class KubernetesIT {
@@ -290,7 +290,7 @@ class KubernetesIT {
   }
 
   private static String commandsUnder(String heading) throws IOException {
-    String manual = Files.readString(Containers.REPOSITORY.resolve("docs/install.md"));
+    String manual = Files.readString(Containers.REPOSITORY.resolve("docs/kubernetes.md"));
     assertThat(manual).contains("\n" + heading + "\n");
     int start = manual.indexOf("```\n", manual.indexOf("\n" + heading + "\n")) + 4;
     return manual.substring(start, manual.indexOf("```", start)).replaceAll("(?m)^\\$ ", "");

@@ -1,6 +1,6 @@
 package dev.palisade.cli.base;
 
-/** What the exit codes mean; docs/operations.md lists them for scripts. Never renumber. */
+/** The exit codes. The table in docs/cli.md is generated from these comments. Never renumber. */
 public final class ExitCode {
   /** Success. */
   public static final int OK = 0;
@@ -14,10 +14,13 @@ public final class ExitCode {
   /** There is no such key or fence, or the compares of a transaction did not hold. */
   public static final int NOT_FOUND = 3;
 
-  /** No quorum answered in time. */
+  /** No quorum answered in time. For a write, the error says whether it may have been applied. */
   public static final int NO_QUORUM = 4;
 
-  /** The cluster is unhealthy: it has no leader, or a node does not answer. */
+  /**
+   * The cluster is unhealthy: it has no leader, or a node does not answer, is not ready or took no
+   * snapshot.
+   */
   public static final int UNHEALTHY = 5;
 
   /** A fence refused the write. */
@@ -26,7 +29,7 @@ public final class ExitCode {
   /** A run or a history violates a guarantee. */
   public static final int VIOLATION = 7;
 
-  /** A run or a history could not be judged, for example within its time or memory. */
+  /** A run or a history is undecided: time or memory ran out, or the run tested too little. */
   public static final int UNDECIDED = 8;
 
   /** The node was removed from its cluster; it must not start again. */
