@@ -14,27 +14,26 @@ import java.util.List;
  * than the applying one makes it.
  */
 final class AccessLookup extends Reading {
+  private final Lookups lookups;
   private final boolean isList;
 
-  AccessLookup(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+  AccessLookup(Operation operation, Arrival arrival, Reads reads, Lookups lookups) {
+    super(operation, arrival, reads);
+    this.lookups = lookups;
     isList = operation.hasListAccess();
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     return isList ? List.of(new Need.OfCluster(Verb.ADMIN)) : List.of();
   }
 
   @Override
-  void read() {
-    Policy policy = parts().policy();
+  protected void read() {
+    Policy policy = state().policy();
     if (isList) {
-      StateView view = parts().state().get().view();
-      parts()
-          .ports()
-          .reader()
-          .run(connection(), view, new ListRead(policy, parts().state().get().holdings()));
+      StateView view = state().view();
+      lookups.readLong(connection(), view, new ListRead(policy, state().holdings()));
     } else if (!hasRoom(true)) {
       end(WireErrors.answersWait());
     } else if (claim()) {
@@ -59,13 +58,13 @@ final class AccessLookup extends Reading {
       } else if (claim()) {
         acknowledge(Result.newBuilder().setListAccess(WireAccess.list(policy, holdings)));
       }
-      parts().ports().turns().run();
+      lookups.longReadEnded();
     }
 
     @Override
     public void failed(String why) {
       end(WireErrors.overloaded(why));
-      parts().ports().turns().run();
+      lookups.longReadEnded();
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.Replica;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdmissionQueue {
   private final Replica<Outcome> replica;
-  private final Ports ports;
+  private final ClientTurns turns;
+  private final TimeSource time;
   private final Pipeline pipeline;
   private final RetryPause pause = new RetryPause();
 
@@ -38,10 +40,11 @@ final class AdmissionQueue {
   // For other threads.
   private volatile int waiting;
 
-  AdmissionQueue(Replica<Outcome> replica, Ports ports) {
+  AdmissionQueue(Replica<Outcome> replica, ClientTurns turns, TimeSource time) {
     this.replica = replica;
-    this.ports = ports;
-    pipeline = new Pipeline(replica::figures, ports.time().monotonicNanos());
+    this.turns = turns;
+    this.time = time;
+    pipeline = new Pipeline(replica::figures, time.monotonicNanos());
     for (WorkClass _ : WorkClass.values()) {
       flows.add(new ArrayDeque<>());
     }
@@ -52,7 +55,7 @@ final class AdmissionQueue {
    *
    * @param proposals collects what the caller must propose
    */
-  void submit(InFlight operation, List<PendingProposal<Outcome>> proposals) {
+  void submit(QueuedOperation operation, List<PendingProposal<Outcome>> proposals) {
     WorkClass kind = operation.workClass();
     if (waiting == 0 && pipeline.hasRoom(kind, operation.cost())) {
       begin(operation, proposals);
@@ -99,7 +102,7 @@ final class AdmissionQueue {
       ArrayDeque<ConnectionQueue> ring, List<PendingProposal<Outcome>> proposals, long nowNanos) {
     ConnectionQueue flow = ring.removeFirst();
     refuseStale(flow, nowNanos);
-    InFlight operation = flow.take();
+    QueuedOperation operation = flow.take();
     if (!flow.isEmpty()) {
       ring.addLast(flow);
     }
@@ -115,20 +118,22 @@ final class AdmissionQueue {
   }
 
   private void refuseStale(ConnectionQueue flow, long nowNanos) {
-    for (InFlight old = flow.takeStale(nowNanos); old != null; old = flow.takeStale(nowNanos)) {
+    for (QueuedOperation old = flow.takeStale(nowNanos);
+        old != null;
+        old = flow.takeStale(nowNanos)) {
       waiting--;
       refused();
       old.refused(Refusal.OVERLOADED);
     }
   }
 
-  private void begin(InFlight operation, List<PendingProposal<Outcome>> proposals) {
+  private void begin(QueuedOperation operation, List<PendingProposal<Outcome>> proposals) {
     pipeline.began(operation.workClass(), operation.cost());
     operation.begin(proposals);
   }
 
   /** An operation left the pipeline. Any thread. */
-  void left(InFlight operation, long tookNanos) {
+  void left(QueuedOperation operation, long tookNanos) {
     pipeline.left(operation.workClass(), operation.cost(), tookNanos);
     if (waiting > 0) {
       requestTurn();
@@ -147,7 +152,7 @@ final class AdmissionQueue {
 
   private void requestTurn() {
     if (isDue.compareAndSet(false, true)) {
-      ports.turns().add(() -> turn(ports.time().monotonicNanos()));
+      turns.add(() -> turn(time.monotonicNanos()));
     }
   }
 
@@ -164,7 +169,7 @@ final class AdmissionQueue {
   void refuseAll() {
     for (ArrayDeque<ConnectionQueue> ring : flows) {
       for (ConnectionQueue flow : ring) {
-        for (InFlight each = flow.take(); each != null; each = flow.take()) {
+        for (QueuedOperation each = flow.take(); each != null; each = flow.take()) {
           each.refused(Refusal.NOT_LEADER);
         }
       }

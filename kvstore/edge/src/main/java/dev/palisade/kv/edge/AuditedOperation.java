@@ -108,8 +108,8 @@ record AuditedOperation(
   }
 
   /** Records how it ended, if that is wanted. */
-  void ended(Result.Builder result, Reply reply, EdgeParts parts) {
-    AuditTrail trail = parts.ports().audit();
+  void ended(
+      Result.Builder result, Connection connection, Proof proof, Policy policy, AuditTrail trail) {
     Error error = result.getError();
     boolean isRefusal =
         result.hasError()
@@ -120,15 +120,15 @@ record AuditedOperation(
     boolean isStranger = result.hasError() && error.getCode() == ErrorCode.UNKNOWN_CALLER;
     Kind as = isStranger ? Kind.STRANGER : isRefusal ? Kind.REFUSAL : kind;
     int length = isStranger ? Math.min(subject.size(), STRANGERS_SUBJECT_BYTES) : subject.size();
-    boolean isCanary = reply.proof() instanceof Proof.Within; // It would fill the log.
+    boolean isCanary = proof instanceof Proof.Within; // It would fill the log.
     if (isCanary || !trail.wants(as)) {
       return;
     }
     trail.add(
         new AuditedAction(
             as,
-            nameOf(reply.proof(), parts.policy()),
-            reply.connection().from(),
+            nameOf(proof, policy),
+            connection.from(),
             operation.name().toLowerCase(Locale.ROOT).replace('_', '-'),
             subject.substring(0, length).toByteArray(),
             others,

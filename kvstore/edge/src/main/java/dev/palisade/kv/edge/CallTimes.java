@@ -49,6 +49,11 @@ final class CallTimes {
     admittedNanos = nowNanos;
   }
 
+  /** When the replica got it. */
+  long begunNanos() {
+    return admittedNanos;
+  }
+
   void proposed(ProposalStages stages) {
     proposal = stages;
   }

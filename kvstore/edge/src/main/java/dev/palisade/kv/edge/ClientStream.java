@@ -142,6 +142,11 @@ public final class ClientStream implements Reply {
   }
 
   @Override
+  public boolean isStream() {
+    return true;
+  }
+
+  @Override
   public synchronized boolean isOver() {
     return closed;
   }

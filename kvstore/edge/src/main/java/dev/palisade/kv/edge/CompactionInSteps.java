@@ -3,9 +3,12 @@ package dev.palisade.kv.edge;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.replica.Replica;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Splits a client's compaction into steps. Each drops a few revisions, so that later writes wait
@@ -13,7 +16,8 @@ import java.util.List;
  * the state would refuse. If the command fails after a step, its outcome is unknown.
  */
 final class CompactionInSteps {
-  private final EdgeParts parts;
+  private final Replica<Outcome> replica;
+  private final Supplier<KvStateMachine> state;
   private final Request request;
   private final long keep;
   private final Mutation last;
@@ -33,8 +37,14 @@ final class CompactionInSteps {
    * @param last the client's own command. It is proposed in any case, even if this node cannot
    *     continue: its answer then tells the client why
    */
-  CompactionInSteps(EdgeParts parts, Request request, long keep, Mutation last) {
-    this.parts = parts;
+  CompactionInSteps(
+      Replica<Outcome> replica,
+      Supplier<KvStateMachine> state,
+      Request request,
+      long keep,
+      Mutation last) {
+    this.replica = replica;
+    this.state = state;
     this.request = request;
     this.keep = keep;
     this.last = last;
@@ -42,9 +52,7 @@ final class CompactionInSteps {
   }
 
   void run() {
-    parts
-        .replica()
-        .readForObserver(new ObserverRead(last.deadlineNanos(), this::step, this::finish));
+    replica.readForObserver(new ObserverRead(last.deadlineNanos(), this::step, this::finish));
   }
 
   /** Whether a step was proposed. Any thread. */
@@ -53,7 +61,7 @@ final class CompactionInSteps {
   }
 
   private void step() {
-    KvStateMachine machine = parts.state().get();
+    KvStateMachine machine = state.get();
     if (revision == 0) { // Revisions that a restore skipped do not count.
       revision = machine.revisionOf(Math.max(1, machine.ordinalOf(machine.revision()) - keep + 1));
     }
@@ -74,10 +82,8 @@ final class CompactionInSteps {
     }
     hasBegun = true;
     Command next = new Command.Compact(machine.revisionOf(from + HistoryCompaction.MOST_AT_ONCE));
-    parts
-        .replica()
-        .propose(
-            List.of(new InternalCommand(next, request.caller(), last.deadlineNanos(), this::run)));
+    replica.propose(
+        List.of(new InternalCommand(next, request.caller(), last.deadlineNanos(), this::run)));
   }
 
   private boolean wouldNotRun(KvStateMachine machine) {

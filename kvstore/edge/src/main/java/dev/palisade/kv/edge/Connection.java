@@ -64,6 +64,11 @@ public abstract class Connection {
     return "";
   }
 
+  /** Its client has announced an eviction, for the next removal of that node. */
+  final void announce(AnnouncedEviction eviction) {
+    announced.set(eviction);
+  }
+
   /** Adds or subtracts bytes of messages that have arrived only in part. */
   public final void holdPartial(long bytes) {
     partialBytes.addAndGet(bytes);

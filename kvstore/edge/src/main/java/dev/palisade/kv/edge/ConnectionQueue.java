@@ -26,7 +26,7 @@ final class ConnectionQueue {
   private static final long LATELY_NANOS = 1_000_000_000;
 
   private final List<Runnable> observers = new ArrayList<>();
-  private final ArrayDeque<InFlight> waiting = new ArrayDeque<>();
+  private final ArrayDeque<QueuedOperation> waiting = new ArrayDeque<>();
   private final CoDel coDel = new CoDel();
   private boolean hasRefusedLately;
   private long refusedNanos;
@@ -38,7 +38,7 @@ final class ConnectionQueue {
     return waiting.isEmpty();
   }
 
-  void add(InFlight operation) {
+  void add(QueuedOperation operation) {
     if (waiting.isEmpty()) {
       coDel.reset();
     }
@@ -62,8 +62,8 @@ final class ConnectionQueue {
   }
 
   /** Removes an operation that has waited for too long; null if there is none. */
-  @Nullable InFlight takeStale(long nowNanos) {
-    InFlight oldest = waiting.peekFirst();
+  @Nullable QueuedOperation takeStale(long nowNanos) {
+    QueuedOperation oldest = waiting.peekFirst();
     if (oldest == null) {
       return null;
     }
@@ -82,7 +82,7 @@ final class ConnectionQueue {
   }
 
   /** Removes the next operation; null if there is none. */
-  @Nullable InFlight take() {
+  @Nullable QueuedOperation take() {
     tellObservers();
     return isGettingLate ? waiting.pollLast() : waiting.pollFirst();
   }

@@ -87,14 +87,13 @@ final class EarlyRequests {
   }
 
   /**
-   * Whether the caller may take the first page of fences for all of them. The early Java client
-   * asks on the stream without a limit; later ones always give one. A unary call without a limit is
-   * how a program for 0.1.0 asks for the first page, so it gets that page.
+   * Whether a caller on a stream may take the first page of fences for all of them. The early Java
+   * client asks on the stream without a limit; later ones always give one. A unary call without a
+   * limit is how a program for 0.1.0 asks for the first page, so it gets that page.
    */
-  static boolean needsWholeList(Operation operation, Reply reply) {
+  static boolean needsWholeListOnStream(Operation operation) {
     ListFencesRequest list = operation.getListFences();
     return operation.hasListFences()
-        && reply instanceof ClientStream
         && list.getLimit() == 0
         && list.getAfterFence().isEmpty()
         && list.getAfterPrefix().isEmpty();

@@ -5,6 +5,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.replica.Replica;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,12 +17,19 @@ import java.util.function.Supplier;
  * the replica or of the applier. Any thread may call the methods other than {@code tick}.
  */
 public final class Edge {
-  private final EdgeParts parts;
+  private final TimeSource time;
+  private final Space space = new Space();
+  private final Admission admission;
+  private final Admission renewals;
+  private final AdmissionQueue queue;
+  private final CallReporter reporter;
+  private final Calls calls;
+  private final LockWaiters lockWaiters;
   private final Operations operations;
   private final AnswerDelivery answering;
   private final Maintenance maintenance;
   private final Watches watches;
-  private final OwnershipRounds ownership;
+  private final LeaseAndLockRounds leasesAndLocks;
 
   /**
    * Serves clients of this replica.
@@ -35,35 +43,43 @@ public final class Edge {
       Leadership leadership,
       Ports ports,
       EdgeSettings settings) {
-    EdgeSettings.Most inFlight = settings.inFlight();
-    parts =
-        new EdgeParts(
-            replica,
-            state,
-            leadership,
-            new Admission(inFlight.operations(), inFlight.bytes(), Connection::use),
-            new Admission(
-                Math.max(8, inFlight.operations() / 8),
-                inFlight.bytes() / 16,
-                Connection::renewalUse),
-            new AdmissionQueue(replica, ports),
-            new InFlightOperations(),
-            new Space(),
-            new AnswerMemory(settings.maxAnswerBytes(), ports.connections()),
-            new SessionExpiry(),
-            new OperationCounts(),
-            new OperationCounts(),
-            new LeaseClock(),
-            new LongPolls(settings.waiting()),
-            new NotableCalls(),
-            new RefusedReads(),
-            ports,
-            settings.maxClockOffsetMillis());
-    operations = new Operations(parts);
-    answering = new AnswerDelivery(ports.turns(), parts.answers(), leadership, parts::lineage);
-    maintenance = new Maintenance(parts, new HistoryCompaction(settings.keepRevisions()));
-    watches = new Watches(parts);
-    ownership = new OwnershipRounds(parts);
+    time = ports.time();
+    ClientTurns turns = ports.turns();
+
+    // What every call passes.
+    EdgeSettings.Most most = settings.inFlight();
+    admission = new Admission(most.operations(), most.bytes(), Connection::use);
+    renewals =
+        new Admission(
+            Math.max(8, most.operations() / 8), most.bytes() / 16, Connection::renewalUse);
+    queue = new AdmissionQueue(replica, turns, time);
+    AnswerMemory memory = new AnswerMemory(settings.maxAnswerBytes(), ports.connections());
+    answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
+    reporter = new CallReporter(replica.self(), ports.calls(), time);
+    Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
+    calls = new Calls(admission, renewals, queue, answers, time);
+    Reads reads = new Reads(calls, replica, state, leadership);
+
+    // The subjects.
+    SessionExpiry sessions = new SessionExpiry();
+    Leases leases = new Leases(reads, replica, state, leadership);
+    lockWaiters = new LockWaiters(settings.waiting().operations(), settings.waiting().bytes());
+    RefusedReads refusedReads = new RefusedReads(leadership);
+    Lookups lookups =
+        new Lookups(
+            calls, reads, ports.reader(), turns, refusedReads, settings.maxClockOffsetMillis());
+    Mutations mutations = new Mutations(calls, replica, state, memory, leases, lockWaiters);
+    Writes writes = new Writes(calls, reads, mutations, state, leadership, space, sessions);
+    watches = new Watches(replica, state, answering, ports.reader(), refusedReads, time);
+
+    // What clients and the clock set off.
+    Readings readings = new Readings(reads, lookups, sessions, leases, lockWaiters);
+    operations = new Operations(calls, writes, lookups, reads, readings, state);
+    HistoryCompaction history = new HistoryCompaction(settings.keepRevisions());
+    maintenance =
+        new Maintenance(
+            replica, state, leadership, sessions, refusedReads, history, time.monotonicNanos());
+    leasesAndLocks = new LeaseAndLockRounds(replica, state, leadership, leases, lockWaiters, time);
   }
 
   /** A client opened a stream; requests its first batch. */
@@ -91,12 +107,12 @@ public final class Edge {
    * must call it every few milliseconds; deadlines are as precise as these calls.
    */
   public void tick() {
-    long now = parts.nowNanos();
-    parts.inFlight().endLate(now);
-    parts.queue().tick(now);
+    long now = time.monotonicNanos();
+    calls.endLate(now);
+    queue.tick(now);
     maintenance.tick(now);
     watches.tick();
-    ownership.tick(now);
+    leasesAndLocks.tick(now);
     answering.turns().run();
   }
 
@@ -108,31 +124,28 @@ public final class Edge {
 
   /** How many operations are in flight. */
   public long inFlight() {
-    return parts.admission().operations()
-        + parts.renewals().operations()
-        + parts.held().room().operations();
+    return admission.operations() + renewals.operations() + lockWaiters.room().operations();
   }
 
   /** Whether there is room for more data; its caller measures the disk. */
   public Space space() {
-    return parts.space();
+    return space;
   }
 
   /** The operations so far, by kind and end. */
   public OperationCounts counts() {
-    return parts.counts();
+    return reporter.counts();
   }
 
   /** What is in flight, and the limits. */
   public EdgeFigures figures() {
-    Admission admission = parts.admission();
     return new EdgeFigures(
         admission.operationsShare(),
         admission.bytesShare(),
-        parts.held().room().operationsShare(),
-        parts.answers().share(),
-        parts.queue().pipelineShare(),
-        parts.queue().waiting(),
+        lockWaiters.room().operationsShare(),
+        answering.memory().share(),
+        queue.pipelineShare(),
+        queue.waiting(),
         watches.figures());
   }
 
@@ -154,10 +167,10 @@ public final class Edge {
    * #stop}, once nothing else runs. Afterwards every admitted operation has ended.
    */
   public void close() {
-    parts.queue().refuseAll();
-    parts.inFlight().endAll();
-    parts.admission().requireNone();
-    parts.renewals().requireNone();
-    parts.held().room().requireNone();
+    queue.refuseAll();
+    calls.endAll();
+    admission.requireNone();
+    renewals.requireNone();
+    lockWaiters.room().requireNone();
   }
 }

@@ -22,14 +22,15 @@ public record EdgeFigures(
   /**
    * How many watches are open.
    *
+   * @param count the open ones, and their limit
    * @param lagging those of them that lack revisions
    * @param started all that have started since the start of the node
    * @param keyBytes the size of the keys that the open ones name
    */
-  public record Watching(long open, long lagging, long started, Share keyBytes) {
-    /** The open ones, and their limit. */
-    public Share count() {
-      return new Share(open, WatchLimits.MOST_OF_NODE);
+  public record Watching(Share count, long lagging, long started, Share keyBytes) {
+    /** How many are open. */
+    public long open() {
+      return count.used();
     }
   }
 

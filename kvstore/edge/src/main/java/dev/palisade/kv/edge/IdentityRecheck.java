@@ -15,25 +15,26 @@ import java.util.List;
 final class IdentityRecheck extends Reading {
   private final Operation operation;
 
-  IdentityRecheck(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+  IdentityRecheck(Operation operation, Arrival arrival, Reads reads) {
+    super(operation, arrival, reads);
+
     this.operation = operation;
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     return List.of();
   }
 
   /** A denial keeps the caller from the answer to an earlier attempt. */
   @Override
-  boolean mayHaveChangedState(Error error) {
+  protected boolean mayHaveChangedState(Error error) {
     return operation.hasOnce() && error.getCode() == ErrorCode.UNKNOWN_CALLER;
   }
 
   @Override
-  void read() {
-    Error refusal = IdentityCheck.refusalOf(operation, parts().lineage());
+  protected void read() {
+    Error refusal = IdentityCheck.refusalOf(operation, state().lineage());
     end(refusal != null ? refusal : WireErrors.overloaded("this node has just caught up"));
   }
 }

@@ -8,29 +8,31 @@ import java.util.List;
 
 /** A sign of life of a session's client: only the leader measures its time to live. */
 final class KeepAlive extends Reading {
+  private final SessionExpiry sessions;
   private final long session;
   private final long acknowledgedBelow;
 
-  KeepAlive(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+  KeepAlive(Operation operation, Arrival arrival, Reads reads, SessionExpiry sessions) {
+    super(operation, arrival, reads);
+    this.sessions = sessions;
     session = operation.getKeepAlive().getSession();
     acknowledgedBelow = operation.getKeepAlive().getAcknowledgedBelow();
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     return List.of(new Need.UseOfSession(session));
   }
 
   @Override
-  void read() {
-    boolean isOpen = parts().state().get().hasSession(session);
+  protected void read() {
+    boolean isOpen = state().hasSession(session);
     if (!claim()) {
       return;
     }
     if (isOpen) {
-      parts().sessions().heard(session, parts().nowNanos());
-      parts().sessions().answers().acknowledged(parts().state().get(), session, acknowledgedBelow);
+      sessions.heard(session, nowNanos());
+      sessions.answers().acknowledged(state(), session, acknowledgedBelow);
       acknowledge(Result.newBuilder().setKeepAlive(KeepAliveResponse.getDefaultInstance()));
     } else {
       answer(Result.newBuilder().setError(WireErrors.sessionExpired(session)));

@@ -15,18 +15,20 @@ import java.util.List;
 
 /** A read of keys or fences. A range is read on another thread than the applying one. */
 final class Lookup extends Reading {
+  private final Lookups lookups;
   private final WireQueries.Lookup lookup;
   private final boolean needsWholeList;
 
   Lookup(
       Operation operation,
       WireQueries.Lookup lookup,
-      long deadlineNanos,
-      Reply reply,
-      EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+      Arrival arrival,
+      Reads reads,
+      Lookups lookups) {
+    super(operation, arrival, reads);
+    this.lookups = lookups;
     this.lookup = lookup;
-    needsWholeList = EarlyRequests.needsWholeList(operation, reply);
+    needsWholeList = arrival.reply().isStream() && EarlyRequests.needsWholeListOnStream(operation);
   }
 
   @Override
@@ -37,11 +39,11 @@ final class Lookup extends Reading {
   @Override
   public void aheadOfClock(long aheadMillis) {
     leavePipeline();
-    end(WireErrors.clockSkew(aheadMillis, parts().maxClockOffsetMillis()));
+    end(lookups.clockSkew(aheadMillis));
   }
 
   @Override
-  Error late() {
+  protected Error late() {
     return lookup.stale() && asOfHlc() != 0
         ? WireErrors.deadline(
             "this node did not reach %s before the deadline; read as of an earlier time, or"
@@ -52,9 +54,9 @@ final class Lookup extends Reading {
   }
 
   @Override
-  void start(List<PendingProposal<Outcome>> proposals) {
+  protected void start(List<PendingProposal<Outcome>> proposals) {
     if (lookup.stale()) {
-      parts().replica().readLocal(this);
+      startLocally();
     } else {
       super.start(proposals);
     }
@@ -67,27 +69,27 @@ final class Lookup extends Reading {
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     List<Need> needs = new ArrayList<>(Needs.of(lookup.query()));
     needs.addAll(Needs.ofTokens(lookup.guards()));
     return needs;
   }
 
   @Override
-  void read() {
+  protected void read() {
     if (hasEnded() || !hasRoom(true)) {
       end(WireErrors.answersWait());
       return;
     }
-    Outcome.Fenced refusal = parts().state().get().refusalOf(lookup.guards());
+    Outcome.Fenced refusal = state().refusalOf(lookup.guards());
     if (refusal != null) {
-      end(parts().refused(refusal));
+      end(lookups.refused(refusal));
       return;
     }
     if (lookup.query() instanceof Query.Scan scan) {
-      parts().ports().reader().run(connection(), parts().state().get().view(), new ScanRead(scan));
+      lookups.readLong(connection(), state().view(), new ScanRead(scan));
     } else {
-      read(parts().state().get().read(lookup.query()));
+      read(state().read(lookup.query()));
     }
   }
 
@@ -100,7 +102,7 @@ final class Lookup extends Reading {
     if (!claim()) {
       return;
     }
-    times().applied(parts().nowNanos());
+    times().applied(nowNanos());
     Result.Builder result = Result.newBuilder();
     WireOutcomes.write(found, lookup.stale(), result);
     Result built = result.build();
@@ -130,11 +132,11 @@ final class Lookup extends Reading {
       } catch (OutOfTime late) {
         endLate();
       }
-      parts().ports().turns().run();
+      lookups.longReadEnded();
     }
 
     private void goOn(Runnable pause) {
-      if (hasEnded() || deadlineNanos() - parts().nowNanos() < 0) {
+      if (hasEnded() || deadlineNanos() - nowNanos() < 0) {
         throw new OutOfTime();
       }
       pause.run();
@@ -143,7 +145,7 @@ final class Lookup extends Reading {
     @Override
     public void failed(String why) {
       end(WireErrors.overloaded(why));
-      parts().ports().turns().run();
+      lookups.longReadEnded();
     }
   }
 

@@ -4,6 +4,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.replica.Replica;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +20,32 @@ final class Maintenance {
   /** Nobody waits for a command of the leader itself: the next round proposes another. */
   private static final long DEADLINE_NANOS = 1_000_000_000;
 
-  private final EdgeParts parts;
+  private final Replica<Outcome> replica;
+  private final Supplier<KvStateMachine> state;
+  private final Leadership leadership;
+  private final SessionExpiry sessions;
+  private final RefusedReads refusedReads;
   private final HistoryCompaction history;
   private long nextSessionRoundNanos;
 
   // Written by the applying thread.
   private volatile long silentSessions;
 
-  Maintenance(EdgeParts parts, HistoryCompaction history) {
-    this.parts = parts;
+  Maintenance(
+      Replica<Outcome> replica,
+      Supplier<KvStateMachine> state,
+      Leadership leadership,
+      SessionExpiry sessions,
+      RefusedReads refusedReads,
+      HistoryCompaction history,
+      long nowNanos) {
+    this.replica = replica;
+    this.state = state;
+    this.leadership = leadership;
+    this.sessions = sessions;
+    this.refusedReads = refusedReads;
     this.history = history;
-    nextSessionRoundNanos = parts.nowNanos() + SESSION_ROUND_NANOS;
+    nextSessionRoundNanos = nowNanos + SESSION_ROUND_NANOS;
   }
 
   /** How many silent sessions this node has proposed to expire. */
@@ -38,18 +54,18 @@ final class Maintenance {
   }
 
   void tick(long nowNanos) {
-    if (!parts.leadership().isHere()) {
+    if (!leadership.isHere()) {
       return;
     }
     if (nowNanos - nextSessionRoundNanos >= 0) {
       nextSessionRoundNanos = nowNanos + SESSION_ROUND_NANOS;
       proposeWhatIsDue(nowNanos, () -> expiry(nowNanos));
       proposeWhatIsDue(nowNanos, () -> proposalOf(endOfIdleSessions(), nowNanos));
-      if (!parts.refusedReads().isEmpty()) {
+      if (!refusedReads.isEmpty()) {
         proposeWhatIsDue(nowNanos, () -> refusals(nowNanos));
       }
     }
-    KeptAnswers answers = parts.sessions().answers();
+    KeptAnswers answers = sessions.answers();
     if (answers.hasAcknowledged()) {
       proposeWhatIsDue(nowNanos, () -> proposalOf(answers.takeAcknowledged(), nowNanos));
     }
@@ -68,17 +84,14 @@ final class Maintenance {
         () -> {
           PendingProposal<Outcome> call = due.get();
           if (call != null) {
-            parts.replica().propose(List.of(call));
+            replica.propose(List.of(call));
           }
         };
-    parts.replica().readForObserver(new ObserverRead(nowNanos + DEADLINE_NANOS, propose, () -> {}));
+    replica.readForObserver(new ObserverRead(nowNanos + DEADLINE_NANOS, propose, () -> {}));
   }
 
   private @Nullable PendingProposal<Outcome> expiry(long nowNanos) {
-    List<Long> silent =
-        parts
-            .sessions()
-            .silent(parts.state().get().sessions(), parts.leadership().term(), nowNanos);
+    List<Long> silent = sessions.silent(state.get().sessions(), leadership.term(), nowNanos);
     if (silent.isEmpty()) {
       return null;
     }
@@ -87,7 +100,7 @@ final class Maintenance {
   }
 
   private @Nullable Command endOfIdleSessions() {
-    return parts.sessions().answers().endOfIdle(parts.state().get(), parts.leadership().term());
+    return sessions.answers().endOfIdle(state.get(), leadership.term());
   }
 
   private static @Nullable PendingProposal<Outcome> proposalOf(
@@ -98,12 +111,12 @@ final class Maintenance {
   }
 
   private PendingProposal<Outcome> refusals(long nowNanos) {
-    Command note = new Command.NoteRefusals(parts.refusedReads().take());
+    Command note = new Command.NoteRefusals(refusedReads.take());
     return new InternalCommand(note, nowNanos + DEADLINE_NANOS, () -> {});
   }
 
   private @Nullable PendingProposal<Outcome> compaction(long nowNanos) {
-    KvStateMachine machine = parts.state().get();
+    KvStateMachine machine = state.get();
     return history.next(
         machine.ordinalOf(machine.revision()),
         machine.ordinalOf(machine.compactedRevision()),

@@ -24,6 +24,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   /** Replaces a payload that the replica no longer needs. */
   private static final ByteBuffer TAKEN = ByteBuffer.allocate(0);
 
+  private final Mutations mutations;
   private final long readBytes;
 
   /** The steps before a client's compaction; null for everything else. */
@@ -43,12 +44,13 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   private long reservedBytes;
 
   Mutation(
-      Operation operation, long deadlineNanos, ProposalPlan plan, Reply reply, EdgeParts parts) {
-    super(operation.getId(), deadlineNanos, plan.countedBytes(), reply, parts);
+      Operation operation, ProposalPlan plan, Arrival arrival, Calls calls, Mutations mutations) {
+    super(operation, plan.countedBytes(), arrival, calls);
+    this.mutations = mutations;
     readBytes = plan.readBytes();
     steps =
         operation.hasCompact()
-            ? new CompactionInSteps(parts, plan.request(), operation.getCompact().getKeep(), this)
+            ? mutations.stepsBefore(this, plan.request(), operation.getCompact().getKeep())
             : null;
     once = plan.request().once();
     whole = plan.beginsShort() ? plan.request() : null;
@@ -56,7 +58,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   }
 
   @Override
-  void start(List<PendingProposal<Outcome>> proposals) {
+  protected void start(List<PendingProposal<Outcome>> proposals) {
     if (steps != null) {
       steps.run();
     } else {
@@ -67,12 +69,12 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   /** Proposes it as this request, after the steps before it. */
   void proposeAs(Request request) {
     payload = RequestCodec.encode(request);
-    parts().replica().propose(List.of(this));
+    mutations.propose(this);
   }
 
   @Override
-  boolean mayHaveChangedState(Error error) {
-    return (steps != null && steps.hasBegun()) || Recheck.hidesAnswer(error, once, parts());
+  protected boolean mayHaveChangedState(Error error) {
+    return (steps != null && steps.hasBegun()) || mutations.hidesAnswer(error, once);
   }
 
   /**
@@ -85,7 +87,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
         "O3: an operation reserves room for one answer: reserved %d, needed %d",
         reservedBytes,
         readBytes);
-    if (!parts().answers().reserve(connection(), readBytes)) {
+    if (!mutations.reserve(connection(), readBytes)) {
       end(WireErrors.answersWait());
       return false;
     }
@@ -94,7 +96,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   }
 
   private void unreserve() {
-    parts().answers().unreserve(connection(), reservedBytes);
+    mutations.unreserve(connection(), reservedBytes);
     reservedBytes = 0;
   }
 
@@ -126,17 +128,16 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     }
     unreserve();
     leavePipeline();
-    times().applied(parts().nowNanos());
+    times().applied(nowNanos());
     if (claim()) {
       Result.Builder result = Result.newBuilder();
       WireOutcomes.write(outcome, result);
       acknowledge(result);
     }
     if (outcome instanceof Outcome.LeaseGranted) {
-      long term = parts().leadership().leadingTerm();
-      parts().leases().granted(parts().ownership(), term, parts().nowNanos());
+      mutations.leaseGranted(nowNanos());
     }
-    parts().held().answerChanged();
+    mutations.answerLockWaiters();
   }
 
   /** The first proposal changed nothing; this one allows an answer of any length. */
@@ -174,7 +175,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   }
 
   @Override
-  Error late() {
+  protected Error late() {
     return WireErrors.deadline(
         "the deadline passed while the operation was being replicated: it may or may not be"
             + " applied",

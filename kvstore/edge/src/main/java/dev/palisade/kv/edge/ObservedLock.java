@@ -9,16 +9,16 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 
 /** Waits until a lock has another holder, none, or one that proclaimed another value. */
-final class ObservedLock extends LongPoll {
+final class ObservedLock extends LockWaiter {
   private final ObserveRequest request;
 
-  ObservedLock(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
+  ObservedLock(Operation operation, Arrival arrival, Reads reads, LockWaiters waiters) {
     super(
         operation,
         Integer.toUnsignedLong(operation.getObserve().getAtMostMillis()),
-        deadlineNanos,
-        reply,
-        parts);
+        arrival,
+        reads,
+        waiters);
     request = operation.getObserve();
   }
 
@@ -54,12 +54,10 @@ final class ObservedLock extends LongPoll {
     response
         .setToken(fence.currentToken())
         .setHeld(state.isHeld(lock()))
-        .setState(WireOutcomes.fence(fence));
+        .setState(WireValues.fence(fence));
     Place holder = state.currentHolder(lock());
     if (holder != null) {
-      response
-          .setValue(WireOutcomes.bytes(holder.value()))
-          .setValueRevision(holder.valueRevision());
+      response.setValue(WireValues.bytes(holder.value())).setValueRevision(holder.valueRevision());
     }
     return response;
   }

@@ -10,25 +10,25 @@ import java.util.List;
 
 /** Reads all quotas. */
 final class QuotaLookup extends Reading {
-  QuotaLookup(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+  QuotaLookup(Operation operation, Arrival arrival, Reads reads) {
+    super(operation, arrival, reads);
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     return List.of(new Need.OfCluster(Verb.ADMIN));
   }
 
   @Override
-  void read() {
+  protected void read() {
     if (!hasRoom(false)) {
       end(WireErrors.answersWait());
     } else if (claim()) {
       ListQuotasResponse.Builder list = ListQuotasResponse.newBuilder();
-      for (Quota quota : parts().state().get().quotas()) {
+      for (Quota quota : state().quotas()) {
         list.addQuotas(
             dev.palisade.proto.kv.Quota.newBuilder()
-                .setPrefix(WireOutcomes.bytes(quota.prefix()))
+                .setPrefix(WireValues.bytes(quota.prefix()))
                 .setLimitBytes(quota.limitBytes())
                 .setUsedBytes(quota.usedBytes())
                 .setCounted(quota.isCounted()));

@@ -12,23 +12,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The common part of lookups and keep-alives. They change nothing, so they are simply refused after
- * their deadline.
+ * An operation that reads the state. It changes nothing, so it is simply refused after its
+ * deadline.
  */
 abstract class Reading extends InFlight implements PendingRead {
-  Reading(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation.getId(), deadlineNanos, operation.getSerializedSize(), reply, parts);
+  private final Reads reads;
+
+  protected Reading(Operation operation, Arrival arrival, Reads reads) {
+    super(operation, operation.getSerializedSize(), arrival, reads.calls());
+    this.reads = reads;
   }
 
   /** What the caller must be allowed to do. */
-  abstract List<Need> needs();
+  protected abstract List<Need> needs();
 
   /** The state may be read now. Runs on the applying thread. */
-  abstract void read();
+  protected abstract void read();
+
+  /** The current state machine, which a snapshot may replace. */
+  protected final KvStateMachine state() {
+    return reads.state();
+  }
 
   /** Why the caller may not have the answer now; null if it may. Only for the applying thread. */
   final @Nullable Error denial() {
-    KvStateMachine machine = parts().state().get();
+    KvStateMachine machine = state();
     if (!machine.policy().isEnforced()) {
       return null;
     }
@@ -38,8 +46,13 @@ abstract class Reading extends InFlight implements PendingRead {
 
   /** Asks the leader. */
   @Override
-  void start(List<PendingProposal<Outcome>> proposals) {
-    parts().replica().read(this);
+  protected void start(List<PendingProposal<Outcome>> proposals) {
+    reads.confirm(this);
+  }
+
+  /** Instead of {@link #start}: reads what this node has applied, whether it leads or not. */
+  protected final void startLocally() {
+    reads.readLocal(this);
   }
 
   @Override
@@ -57,13 +70,11 @@ abstract class Reading extends InFlight implements PendingRead {
   public void confirmed(long term) {
     ledIn(term);
     counts().confirmed(ageNanos());
-    times().confirmed(parts().nowNanos());
+    times().confirmed(nowNanos());
   }
 
   @Override
-  Error late() {
-    return parts().leadership().isKnown()
-        ? WireErrors.deadline("the deadline passed before the read began", Error.Outcome.REFUSED)
-        : WireErrors.noQuorum("no majority answered in time", Error.Outcome.REFUSED);
+  protected Error late() {
+    return reads.late();
   }
 }

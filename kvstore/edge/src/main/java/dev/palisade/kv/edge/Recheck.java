@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Outcome.Denied;
@@ -20,34 +21,35 @@ final class Recheck extends Reading {
   private final Request.@Nullable Once once;
   private final List<Need> needs;
 
-  Recheck(Operation operation, Request request, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+  Recheck(Operation operation, Request request, Arrival arrival, Reads reads) {
+    super(operation, arrival, reads);
+
     once = request.once();
     needs = Needs.of(request);
   }
 
   @Override
-  boolean mayHaveChangedState(Error error) {
-    return hidesAnswer(error, once, parts());
+  protected boolean mayHaveChangedState(Error error) {
+    return hidesAnswer(error, once, state());
   }
 
   /**
    * Whether this error is a denial that kept the caller from the answer to an earlier attempt. Only
    * the applying thread denies an admitted operation, so this may read the state.
    */
-  static boolean hidesAnswer(Error error, Request.@Nullable Once once, EdgeParts parts) {
+  static boolean hidesAnswer(Error error, Request.@Nullable Once once, KvStateMachine state) {
     boolean isDenial =
         error.getCode() == ErrorCode.UNKNOWN_CALLER || error.getCode() == ErrorCode.NOT_ALLOWED;
-    return isDenial && once != null && parts.state().get().mayHaveApplied(once);
+    return isDenial && once != null && state.mayHaveApplied(once);
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     return needs;
   }
 
   @Override
-  void read() {
+  protected void read() {
     end(WireErrors.overloaded("the roles have just changed"));
   }
 

@@ -2,6 +2,8 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.kv.Error;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,13 +14,26 @@ import java.util.Set;
  * Thread-safe.
  */
 final class RefusedReads {
+  private final Leadership leadership;
   private final Set<Guard> tokens = new LinkedHashSet<>();
+
+  RefusedReads(Leadership leadership) {
+    this.leadership = leadership;
+  }
+
+  /** The error for a read or a watch with this token; a leader records the refusal. */
+  Error refused(Outcome.Fenced refusal) {
+    if (leadership.isHere()) {
+      add(new Guard(refusal.state().fence(), refusal.presentedToken()));
+    }
+    return WireErrors.of(refusal);
+  }
 
   /**
    * Ignores tokens beyond the limit of one command: a client that still uses them will be refused
    * again.
    */
-  synchronized void add(Guard token) {
+  private synchronized void add(Guard token) {
     if (tokens.size() < Limits.NOTED_REFUSALS) {
       tokens.add(token);
     }

@@ -12,7 +12,9 @@ import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.replica.Replica;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,8 @@ import java.util.TreeSet;
  * cannot record go through the log.
  */
 final class Renewal extends Reading implements PendingProposal<Outcome> {
+  private final LeaseClock clock;
+  private final Replica<Outcome> replica;
   private final TreeSet<Long> leases;
   private final RenewLeasesResponse.Builder response = RenewLeasesResponse.newBuilder();
   private ByteBuffer payload = ByteBuffer.allocate(0);
@@ -31,8 +35,15 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   /**
    * @throws IllegalArgumentException if it names too many leases
    */
-  Renewal(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
+  Renewal(
+      Operation operation,
+      Arrival arrival,
+      Reads reads,
+      LeaseClock clock,
+      Replica<Outcome> replica) {
+    super(operation, arrival, reads);
+    this.clock = clock;
+    this.replica = replica;
     int count = operation.getRenewLeases().getLeasesCount();
     if (count > Limits.LEASES_AT_ONCE) {
       throw new IllegalArgumentException(
@@ -42,32 +53,32 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   }
 
   @Override
-  List<Need> needs() {
+  protected List<Need> needs() {
     return Needs.ofLeases(List.copyOf(leases));
   }
 
   @Override
-  void read() {
+  protected void read() {
     if (hasEnded()) {
       return;
     }
-    long now = parts().nowNanos();
+    long now = nowNanos();
     List<Long> throughLog = new ArrayList<>(0);
     for (long id : leases) {
-      LeaseView lease = parts().ownership().lease(id);
+      LeaseView lease = state().ownership().lease(id);
       if (lease == null) {
         response.addEnded(id);
-      } else if (!parts().leases().renew(lease, now)) {
+      } else if (!clock.renew(lease, now)) {
         throughLog.add(id);
       }
     }
     if (throughLog.isEmpty()) {
       answer();
     } else {
-      Caller caller = parts().policy().callerOf(proof());
+      Caller caller = state().policy().callerOf(proof());
       payload =
           RequestCodec.encode(new Request(null, new Command.RenewLeases(throughLog)).by(caller));
-      parts().replica().propose(List.of(this));
+      replica.propose(List.of(this));
     }
   }
 
@@ -85,7 +96,7 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   @Override
   public void done(Outcome outcome) {
     if (outcome instanceof Outcome.LeasesRenewed(var ended)) {
-      parts().leases().renewedInLog(parts().ownership(), leases, parts().nowNanos());
+      clock.renewedInLog(state().ownership(), leases, nowNanos());
       response.addAllEnded(ended);
       answer();
     } else if (claim()) {
@@ -99,6 +110,6 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   /** The client can send a renewal again, so it need not know whether this one took effect. */
   @Override
   public void unknown() {
-    end(parts().leadership().refusal(parts().nowNanos()));
+    end(errorOf(Refusal.NOT_LEADER));
   }
 }

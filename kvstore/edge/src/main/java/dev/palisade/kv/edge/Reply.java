@@ -24,6 +24,11 @@ interface Reply {
     return true;
   }
 
+  /** Whether its operations arrive on a stream, and not each in a unary call. */
+  default boolean isStream() {
+    return false;
+  }
+
   /** Whether the caller has gone: nobody gets further results. */
   boolean isOver();
 

@@ -6,7 +6,7 @@ package dev.palisade.kv.edge;
  * operation a few times before its deadline, not a hundred times.
  */
 final class RetryPause {
-  static final long LEAST_MILLIS = 20;
+  static final long LEAST_MILLIS = WireErrors.LEAST_RETRY_MILLIS;
   static final long MOST_MILLIS = 1_000;
 
   private volatile long millis = LEAST_MILLIS;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * start comes either before a compaction or after it, and a watch knows which.
  */
 final class WatchAdmission {
-  private final EdgeParts parts;
+  private final RefusedReads refusedReads;
   private final List<Watch> starting;
   private final List<Watch> guarded;
   private final LinkedHashMap<Watch, Error> refusals = new LinkedHashMap<>();
@@ -31,8 +31,8 @@ final class WatchAdmission {
    *
    * @param guarded watches that end with a token
    */
-  WatchAdmission(EdgeParts parts, List<Watch> starting, List<Watch> guarded) {
-    this.parts = parts;
+  WatchAdmission(RefusedReads refusedReads, List<Watch> starting, List<Watch> guarded) {
+    this.refusedReads = refusedReads;
     this.starting = starting;
     this.guarded = guarded;
   }
@@ -52,7 +52,7 @@ final class WatchAdmission {
       recent.open(newest, news);
     }
     for (Watch watch : guarded) {
-      refuse(watch, refusalOfToken(parts, machine, watch));
+      refuse(watch, refusalOfToken(refusedReads, machine, watch));
     }
     for (Watch watch : starting) {
       Error denial = watch.denialOf(machine.policy());
@@ -66,7 +66,7 @@ final class WatchAdmission {
         refuse(watch, ofOtherCluster);
         continue;
       }
-      Error stale = refusalOfToken(parts, machine, watch);
+      Error stale = refusalOfToken(refusedReads, machine, watch);
       refuse(watch, stale != null ? stale : refusalOfStart(machine, watch.next()));
     }
   }
@@ -81,7 +81,8 @@ final class WatchAdmission {
    * The refusal if the watch has to end because of a token, otherwise null. The tokens that the
    * store mints are revisions, so this node may not have applied the grant of a higher one yet.
    */
-  static @Nullable Error refusalOfToken(EdgeParts parts, KvStateMachine machine, Watch watch) {
+  static @Nullable Error refusalOfToken(
+      RefusedReads refusedReads, KvStateMachine machine, Watch watch) {
     for (Guard token : watch.untilFenced()) {
       if (token.token() > machine.revision() && !isExternal(machine, token.fence())) {
         return WireErrors.deadline(
@@ -91,7 +92,7 @@ final class WatchAdmission {
       }
     }
     Outcome.Fenced refusal = machine.refusalOf(watch.untilFenced());
-    return refusal == null ? null : parts.refused(refusal);
+    return refusal == null ? null : refusedReads.refused(refusal);
   }
 
   /** A node without an identity may only lag, so it leaves the decision to another one. */

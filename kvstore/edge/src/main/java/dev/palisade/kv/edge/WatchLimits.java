@@ -57,6 +57,11 @@ final class WatchLimits {
     return started;
   }
 
+  /** This many open watches, and the limit of the node. */
+  static EdgeFigures.Share shareOf(long open) {
+    return new EdgeFigures.Share(open, MOST_OF_NODE);
+  }
+
   /** The size of the keys that all watches name. */
   EdgeFigures.Share keyBytes() {
     return new EdgeFigures.Share(keyBytes.total(), MOST_KEY_BYTES);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * serves clients gets the result.
  */
 final class WatchReading implements RangeReader.LongRead {
-  private final EdgeParts parts;
+  private final AnswerDelivery answering;
   private final Connection connection;
   private final List<Watch> watches;
   private final WatchIndex index;
@@ -29,31 +29,35 @@ final class WatchReading implements RangeReader.LongRead {
    * Will read for these watches.
    *
    * @param connection to which the read counts
+   * @param index an empty one, for these watches
    * @param done gets this when it has ended
    */
   WatchReading(
-      EdgeParts parts, Connection connection, List<Watch> watches, Consumer<WatchReading> done) {
-    this.parts = parts;
+      AnswerDelivery answering,
+      Connection connection,
+      List<Watch> watches,
+      WatchIndex index,
+      Consumer<WatchReading> done) {
+    this.answering = answering;
     this.connection = connection;
     this.watches = watches;
     this.done = done;
-    index = new WatchIndex(parts.nowNanos());
+    this.index = index;
     watches.forEach(index::add);
     fromRevision = watches.stream().mapToLong(Watch::next).min().orElseThrow();
   }
 
   /** Called by the applying thread, between batches. */
-  void begin() {
-    KvStateMachine machine = parts.state().get();
+  void begin(KvStateMachine machine, RefusedReads refusedReads, RangeReader reader) {
     for (Watch watch : watches) {
-      Error refusal = WatchAdmission.refusalOfToken(parts, machine, watch);
+      Error refusal = WatchAdmission.refusalOfToken(refusedReads, machine, watch);
       // A watch that started ahead of this node could not be checked then.
       refusal = refusal != null ? refusal : WatchAdmission.refusalIfSkipped(machine, watch.next());
       if (refusal != null) {
         refusals.put(watch, refusal);
       }
     }
-    parts.ports().reader().run(connection, machine.view(), this);
+    reader.run(connection, machine.view(), this);
   }
 
   @Override
@@ -62,7 +66,7 @@ final class WatchReading implements RangeReader.LongRead {
     compactedRevision = changes.compactedRevision();
     long from = Math.max(fromRevision, compactedRevision + 1);
     ChangeReader.Part found = changes.read(from, index::wishFor, pause::run);
-    parts.answers().hold(connection, found.bytes());
+    answering.memory().hold(connection, found.bytes());
     part = found;
     end();
   }
@@ -74,8 +78,8 @@ final class WatchReading implements RangeReader.LongRead {
 
   /** The read has ended, or will not begin. */
   void end() {
-    parts.ports().turns().add(() -> done.accept(this));
-    parts.ports().turns().run();
+    answering.turns().add(() -> done.accept(this));
+    answering.turns().run();
   }
 
   List<Watch> watches() {
@@ -89,7 +93,7 @@ final class WatchReading implements RangeReader.LongRead {
   /** What was read was sent or dropped. */
   void release() {
     if (part != null) {
-      parts.answers().release(connection, part.bytes());
+      answering.memory().release(connection, part.bytes());
     }
   }
 

@@ -1,16 +1,22 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.state.ChangeReader;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.proto.kv.WatchRevision;
+import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.replica.Replica;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,12 +45,29 @@ final class Watches {
 
   private static final long DEADLINE_NANOS = 5_000_000_000L;
 
-  private final EdgeParts parts;
-  private final LaggingWatches lagging;
+  /** Watches whose next revisions are this close together read them together. */
+  private static final long SPAN_REVISIONS = 10_000;
+
+  private final Replica<Outcome> replica;
+  private final Supplier<KvStateMachine> state;
+  private final AnswerDelivery answering;
+  private final RangeReader reader;
+  private final RefusedReads refusedReads;
+  private final TimeSource time;
+
+  /** The connection to which the reads of the store count. */
+  private final Connection own;
+
   private final WatchLimits limits = new WatchLimits();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
   private final Set<WatchStream> withNews = new LinkedHashSet<>();
   private final WatchIndex current;
+
+  /** Those that are behind and can accept more revisions. */
+  private final SequencedSet<Watch> ready = new LinkedHashSet<>();
+
+  /** The same, if their next revision is only in the store, or not completely in memory. */
+  private final SequencedSet<Watch> toRead = new LinkedHashSet<>();
 
   /** Watches that end with a token. */
   private final Set<Watch> guarded = new LinkedHashSet<>();
@@ -59,6 +82,7 @@ final class Watches {
   private Policy judged = Policy.OPEN;
 
   private boolean looking;
+  private boolean reading;
   private long nextProgressNanos;
   private long nextTokensNanos;
   private volatile boolean inUse;
@@ -66,12 +90,29 @@ final class Watches {
 
   /** For observers, once a second. */
   private volatile EdgeFigures.Watching figures =
-      new EdgeFigures.Watching(0, 0, 0, limits.keyBytes());
+      new EdgeFigures.Watching(WatchLimits.shareOf(0), 0, 0, limits.keyBytes());
 
-  Watches(EdgeParts parts) {
-    this.parts = parts;
-    current = new WatchIndex(parts.nowNanos());
-    lagging = new LaggingWatches(parts, this);
+  Watches(
+      Replica<Outcome> replica,
+      Supplier<KvStateMachine> state,
+      AnswerDelivery answering,
+      RangeReader reader,
+      RefusedReads refusedReads,
+      TimeSource time) {
+    this.replica = replica;
+    this.state = state;
+    this.answering = answering;
+    this.reader = reader;
+    this.refusedReads = refusedReads;
+    this.time = time;
+    current = new WatchIndex(time.monotonicNanos());
+    own =
+        new Connection(time.monotonicNanos()) {
+          @Override
+          public void close(String why) {
+            // It is not a client's: nothing waits for it.
+          }
+        };
   }
 
   /** How many watches there were a moment ago. Any thread. */
@@ -95,7 +136,7 @@ final class Watches {
 
   /** The client of a watch that is behind accepts revisions again. */
   void unblocked(Watch watch) {
-    lagging.add(watch);
+    addLagging(watch);
   }
 
   /** This stream has something to send at the end of the turn. */
@@ -105,7 +146,7 @@ final class Watches {
 
   /** Starts a watch soon; returns why it cannot start, or null. */
   @Nullable Error start(Watch watch) {
-    watch.takeOwnerFrom(parts.policy());
+    watch.takeOwnerFrom(state.get().policy());
     Error refusal = stopping ? WireErrors.stopping() : limits.add(watch);
     if (refusal == null) {
       watch.stream().open().put(watch.id(), watch);
@@ -121,16 +162,17 @@ final class Watches {
     }
     current.remove(watch);
     starting.remove(watch);
-    lagging.remove(watch);
+    ready.remove(watch);
+    toRead.remove(watch);
     guarded.remove(watch);
     watch.moveTo(Watch.Place.ENDED);
     watch.stream().forget(watch);
     limits.remove(watch);
   }
 
-  void end(Watch watch, Error why) {
+  private void end(Watch watch, Error why) {
     if (!watch.hasEnded()) {
-      watch.sendEnd(VisibleResult.of(why, parts.policy(), watch.stream().proof()));
+      watch.sendEnd(VisibleResult.of(why, state.get().policy(), watch.stream().proof()));
       remove(watch);
     }
   }
@@ -138,7 +180,7 @@ final class Watches {
   /** Does periodic work soon. Any thread may call it. */
   void tick() {
     if (inUse) {
-      parts.ports().turns().add(this::round);
+      answering.turns().add(this::round);
     }
   }
 
@@ -146,8 +188,8 @@ final class Watches {
   void stop() {
     stopping = true;
     if (inUse) {
-      parts.ports().turns().add(() -> endAll(WireErrors.stopping()));
-      parts.ports().turns().run();
+      answering.turns().add(() -> endAll(WireErrors.stopping()));
+      answering.turns().run();
     }
   }
 
@@ -161,7 +203,7 @@ final class Watches {
   /** Serves what a client asked for. */
   void turn() {
     look(false);
-    lagging.serve(recent);
+    serveLagging();
     flush();
   }
 
@@ -170,9 +212,9 @@ final class Watches {
       rest();
       return;
     }
-    long now = parts.nowNanos();
+    long now = time.monotonicNanos();
     judge();
-    boolean isReplaced = followed != null && followed != parts.state().get();
+    boolean isReplaced = followed != null && followed != state.get();
     boolean checksTokens =
         !guarded.isEmpty() && position > tokensCheckedAt && now - nextTokensNanos >= 0;
     if (checksTokens) {
@@ -187,19 +229,21 @@ final class Watches {
       endWithoutQuorum(now);
       all.stream().filter(WatchStream::canTake).forEach(each -> each.tellProgress(position));
     }
-    lagging.serve(recent);
+    serveLagging();
     flush();
   }
 
   private void count() {
     int open = streams.stream().mapToInt(stream -> stream.open().size()).sum();
     int behind = open - current.watches().size();
-    figures = new EdgeFigures.Watching(open, behind, limits.started(), limits.keyBytes());
+    figures =
+        new EdgeFigures.Watching(
+            WatchLimits.shareOf(open), behind, limits.started(), limits.keyBytes());
   }
 
   /** Ends the watches that the roles do not allow. Call it after taking revisions to send. */
-  void judge() {
-    Policy policy = parts.policy();
+  private void judge() {
+    Policy policy = state.get().policy();
     if (policy != judged) {
       judged = policy;
       for (WatchStream stream : List.copyOf(streams)) {
@@ -217,7 +261,7 @@ final class Watches {
   private void rest() {
     count();
     judged = Policy.OPEN; // Keeps no old roles in memory.
-    if (!looking && !lagging.isReading()) {
+    if (!looking && !reading) {
       if (recent != null) {
         recent.close();
         recent = null;
@@ -229,8 +273,8 @@ final class Watches {
 
   /** A node that is cut off gets no new revisions, so its watches should move to another node. */
   private void endWithoutQuorum(long nowNanos) {
-    if (!parts.leadership().isKnown()) {
-      Error why = parts.leadership().refusal(nowNanos);
+    if (!answering.leadership().isKnown()) {
+      Error why = answering.leadership().refusal(nowNanos);
       if (why.getCode() == ErrorCode.NO_QUORUM) {
         current.watches().forEach(watch -> end(watch, why));
       }
@@ -245,18 +289,17 @@ final class Watches {
     }
     looking = true;
     WatchAdmission look =
-        new WatchAdmission(parts, List.copyOf(starting), isDue ? List.copyOf(guarded) : List.of());
+        new WatchAdmission(
+            refusedReads, List.copyOf(starting), isDue ? List.copyOf(guarded) : List.of());
     starting.clear();
-    parts
-        .replica()
-        .readLocal(
-            new ObserverRead(
-                parts.nowNanos() + DEADLINE_NANOS,
-                () -> {
-                  look.run(parts.state().get(), this::applied);
-                  parts.ports().turns().add(() -> looked(look));
-                },
-                () -> parts.ports().turns().add(() -> missed(look))));
+    replica.readLocal(
+        new ObserverRead(
+            time.monotonicNanos() + DEADLINE_NANOS,
+            () -> {
+              look.run(state.get(), this::applied);
+              answering.turns().add(() -> looked(look));
+            },
+            () -> answering.turns().add(() -> missed(look))));
   }
 
   private void looked(WatchAdmission look) {
@@ -279,7 +322,7 @@ final class Watches {
   private void missed(WatchAdmission look) {
     looking = false;
     Error why =
-        parts.replica().isRepairing()
+        replica.isRepairing()
             ? WireErrors.repairing()
             : WireErrors.deadline(
                 "this node was too busy to start the watch; use another node",
@@ -307,7 +350,7 @@ final class Watches {
       watch.advanceTo(position + 1);
       if (watch.next() <= newest) {
         current.remove(watch);
-        lagging.add(watch);
+        addLagging(watch);
       }
     }
     position = newest;
@@ -317,7 +360,7 @@ final class Watches {
 
   /** There are new revisions. Called by the applying thread. */
   private void applied() {
-    parts.ports().turns().add(this::advance);
+    answering.turns().add(this::advance);
   }
 
   private void advance() {
@@ -333,19 +376,19 @@ final class Watches {
       send(news, current, Source.MEMORY);
       position = news.getLast().number();
     }
-    lagging.serve(recent);
+    serveLagging();
     flush();
   }
 
   /** Where revisions come from. */
-  enum Source {
+  private enum Source {
     /** Without previous versions, and tokens were not checked since. */
     MEMORY,
     STORE
   }
 
   /** Sends revisions to the watches that they concern. Keeps W2. */
-  void send(List<Revision> revisions, WatchIndex index, Source source) {
+  private void send(List<Revision> revisions, WatchIndex index, Source source) {
     for (Revision revision : revisions) {
       for (var concerned : index.concernedBy(revision).entrySet()) {
         Interest interest = concerned.getKey().interest;
@@ -358,10 +401,11 @@ final class Watches {
           if (source == Source.MEMORY && mustRead(watch, changes)) {
             index.remove(watch);
             watch.advanceTo(revision.number());
-            lagging.addToRead(watch);
+            watch.moveTo(Watch.Place.READY);
+            toRead.add(watch);
           } else if (watch.canTake()) {
             message = message == null ? WireWatches.revision(revision, changes, interest) : message;
-            watch.send(watch.visiblePartOf(message, parts.policy()));
+            watch.send(watch.visiblePartOf(message, state.get().policy()));
           } else {
             index.remove(watch);
             watch.advanceTo(revision.number());
@@ -379,23 +423,108 @@ final class Watches {
   }
 
   /** Puts a watch that can accept more where it belongs. */
-  void place(Watch watch) {
+  private void place(Watch watch) {
     if (watch.next() > position) {
       watch.moveTo(Watch.Place.CURRENT);
       current.add(watch);
     } else {
-      lagging.add(watch);
+      addLagging(watch);
     }
   }
 
-  void flush() {
+  // Watches that are behind: they get revisions from memory or, a group at a time, from the store.
+
+  private void addLagging(Watch watch) {
+    watch.moveTo(Watch.Place.READY);
+    ready.add(watch);
+  }
+
+  /** Sends what is in memory, and begins to read the rest. */
+  private void serveLagging() {
+    while (!ready.isEmpty()) {
+      Watch first = ready.getFirst();
+      List<Revision> kept = recent == null ? null : recent.after(first.next() - 1);
+      judge();
+      if (first.hasEnded()) {
+        continue; // It is no longer among the others.
+      }
+      if (!first.canTake()) {
+        ready.remove(first);
+        first.stream().block(first);
+      } else if (kept == null) {
+        ready.remove(first);
+        toRead.add(first);
+      } else {
+        WatchIndex index = new WatchIndex(time.monotonicNanos());
+        List<Watch> group = ready.stream().filter(each -> each.next() >= first.next()).toList();
+        group.forEach(index::add);
+        ready.removeAll(group);
+        send(kept, index, Source.MEMORY);
+        arrive(index, kept.isEmpty() ? first.next() - 1 : kept.getLast().number());
+      }
+    }
+    if (!reading && !toRead.isEmpty() && answering.memory().hasRoom(own, false)) {
+      read();
+    }
+  }
+
+  /** The watches that are left in this index have got everything up to this revision. */
+  private void arrive(WatchIndex index, long throughRevision) {
+    for (Watch watch : index.watches()) {
+      if (!watch.hasEnded()) {
+        watch.advanceTo(throughRevision + 1);
+        place(watch);
+      }
+    }
+  }
+
+  private void read() {
+    long from = toRead.getFirst().next();
+    List<Watch> group =
+        toRead.stream()
+            .filter(each -> each.next() >= from && each.next() - from < SPAN_REVISIONS)
+            .toList();
+    toRead.removeAll(group);
+    group.forEach(watch -> watch.moveTo(Watch.Place.READING));
+    reading = true;
+    WatchReading read =
+        new WatchReading(
+            answering, own, group, new WatchIndex(time.monotonicNanos()), this::wasRead);
+    Runnable begin = () -> read.begin(state.get(), refusedReads, reader);
+    replica.readLocal(new ObserverRead(time.monotonicNanos() + DEADLINE_NANOS, begin, read::end));
+  }
+
+  private void wasRead(WatchReading read) {
+    reading = false;
+    judge();
+    ChangeReader.Part part = read.part();
+    for (Watch watch : read.watches()) {
+      Error refusal = read.refusalOf(watch);
+      if (watch.hasEnded() || refusal != null || part == null) {
+        read.index().remove(watch);
+      }
+      if (refusal != null) {
+        end(watch, refusal);
+      } else if (!watch.hasEnded() && part == null) {
+        watch.stream().block(watch); // The next round tries again.
+      }
+    }
+    if (part != null) {
+      send(part.revisions(), read.index(), Source.STORE);
+      arrive(read.index(), part.throughRevision());
+    }
+    read.release();
+    turn();
+  }
+
+  private void flush() {
     while (!withNews.isEmpty()) {
       List<WatchStream> all = List.copyOf(withNews);
       withNews.clear();
       all.forEach(WatchStream::flush);
     }
-    if (lagging.hasReady()) {
-      parts.ports().turns().add(this::turn);
+    if (!ready.isEmpty()) {
+      answering.turns().add(this::turn);
     }
   }
 }

@@ -10,15 +10,19 @@ import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Store.Direction;
+import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GrantRequest;
+import dev.palisade.proto.kv.LeaveRequest;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.OpenSessionRequest;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.ProclaimRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
@@ -77,7 +81,11 @@ final class WireCommands {
       case END_HOLDINGS -> new Command.EndHoldings(operation.getEndHoldings().getPrincipal());
       case OPEN_SESSION -> openSession(operation.getOpenSession());
       case CLOSE_SESSION -> new Command.CloseSession(operation.getCloseSession().getSession());
-      case GRANT_LEASE, REVOKE_LEASE, ACQUIRE, LEAVE, PROCLAIM -> WireOwnership.command(operation);
+      case GRANT_LEASE -> new Command.GrantLease(operation.getGrantLease().getTtlMillis());
+      case REVOKE_LEASE -> new Command.RevokeLease(operation.getRevokeLease().getLease());
+      case ACQUIRE -> acquire(operation.getAcquire());
+      case LEAVE -> leave(operation.getLeave());
+      case PROCLAIM -> proclaim(operation.getProclaim());
       case CHANGE_ACCESS -> WireAccess.command(operation.getChangeAccess());
       case SET_QUOTA ->
           new Command.SetQuota(
@@ -237,5 +245,31 @@ final class WireCommands {
           "cannot keep %d revisions; give at least 1".formatted(request.getKeep()));
     }
     return new Command.Compact(request.getKeep() > 0 ? 1 : request.getRevision());
+  }
+
+  private static Command acquire(AcquireRequest acquire) {
+    LockShare share =
+        switch (acquire.getMode()) {
+          case EXCLUSIVE ->
+              new LockShare(LockShare.Mode.EXCLUSIVE, acquire.getPermits(), acquire.getLimit());
+          case SHARED ->
+              new LockShare(LockShare.Mode.SHARED, acquire.getPermits(), acquire.getLimit());
+          case PERMITS -> {
+            long permits = acquire.getPermits() == 0 ? 1 : acquire.getPermits();
+            yield new LockShare(LockShare.Mode.PERMITS, permits, acquire.getLimit());
+          }
+          case UNRECOGNIZED ->
+              throw new IllegalArgumentException("unknown lock mode " + acquire.getModeValue());
+        };
+    return new Command.Acquire(
+        acquire.getLock(), acquire.getLease(), acquire.getHolder(), share, acquire.getOnlyIfFree());
+  }
+
+  private static Command leave(LeaveRequest leave) {
+    return new Command.Leave(leave.getLock(), leave.getTicket());
+  }
+
+  private static Command proclaim(ProclaimRequest proclaim) {
+    return new Command.Proclaim(guard(proclaim.getGuard()), proclaim.getValue().toByteArray());
   }
 }

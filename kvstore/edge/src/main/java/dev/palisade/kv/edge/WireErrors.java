@@ -24,6 +24,9 @@ import java.util.HexFormat;
 
 /** Every error that a client can get. */
 public final class WireErrors {
+  /** The shortest pause that a client is asked for after a refusal. */
+  static final long LEAST_RETRY_MILLIS = 20;
+
   private static final int MOST_CHARACTERS = 2_000;
 
   /** Each retry costs an entry of the log. */
@@ -42,8 +45,8 @@ public final class WireErrors {
                       .formatted(show(key), show(prefix), fence))
               .setUnguarded(
                   UnguardedDetail.newBuilder()
-                      .setKey(WireOutcomes.bytes(key))
-                      .setPrefix(WireOutcomes.bytes(prefix))
+                      .setKey(WireValues.bytes(key))
+                      .setPrefix(WireValues.bytes(prefix))
                       .setFence(fence))
               .build();
       case Outcome.OverQuota over -> overQuota(over);
@@ -94,7 +97,7 @@ public final class WireErrors {
                     over.addedBytes(), show(over.prefix()), over.usedBytes(), over.limitBytes()))
         .setOverQuota(
             OverQuotaDetail.newBuilder()
-                .setPrefix(WireOutcomes.bytes(over.prefix()))
+                .setPrefix(WireValues.bytes(over.prefix()))
                 .setUsedBytes(over.usedBytes())
                 .setLimitBytes(over.limitBytes())
                 .setAddedBytes(over.addedBytes()))
@@ -131,7 +134,7 @@ public final class WireErrors {
 
   /** Refused for now; the client may try again soon. */
   public static Error overloaded(String what) {
-    return overloaded(what, RetryPause.LEAST_MILLIS);
+    return overloaded(what, LEAST_RETRY_MILLIS);
   }
 
   /** Refused for now; the client may try again after this pause. */
@@ -257,7 +260,7 @@ public final class WireErrors {
             FencedDetail.newBuilder()
                 .setReason(reason(fenced.reason()))
                 .setPresentedToken(fenced.presentedToken())
-                .setState(WireOutcomes.fence(state)))
+                .setState(WireValues.fence(state)))
         .build();
   }
 

@@ -1,10 +1,12 @@
 package dev.palisade.kv.edge;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import dev.palisade.kv.state.command.FenceHistory.Refusal;
+import dev.palisade.kv.state.command.FenceHistory.Tenure;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.command.Query.Answer.FenceRemembered;
+import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.ChangeAccessResponse;
 import dev.palisade.proto.kv.CheckResponse;
 import dev.palisade.proto.kv.CloseSessionResponse;
@@ -13,20 +15,25 @@ import dev.palisade.proto.kv.DeclareExternalResponse;
 import dev.palisade.proto.kv.DeleteFenceResponse;
 import dev.palisade.proto.kv.DeleteResponse;
 import dev.palisade.proto.kv.EndHoldingsResponse;
-import dev.palisade.proto.kv.FenceKind;
-import dev.palisade.proto.kv.FenceState;
+import dev.palisade.proto.kv.FenceHistoryResponse;
 import dev.palisade.proto.kv.GetResponse;
+import dev.palisade.proto.kv.GrantLeaseResponse;
 import dev.palisade.proto.kv.GrantResponse;
-import dev.palisade.proto.kv.KeyValue;
+import dev.palisade.proto.kv.LeaveResponse;
 import dev.palisade.proto.kv.ListFencesResponse;
 import dev.palisade.proto.kv.OpenSessionResponse;
+import dev.palisade.proto.kv.PastRefusal;
+import dev.palisade.proto.kv.PastToken;
+import dev.palisade.proto.kv.ProclaimResponse;
 import dev.palisade.proto.kv.ProtectResponse;
 import dev.palisade.proto.kv.Protection;
 import dev.palisade.proto.kv.PutResponse;
 import dev.palisade.proto.kv.RangeResponse;
 import dev.palisade.proto.kv.ReleaseResponse;
 import dev.palisade.proto.kv.RemoveQuotaResponse;
+import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.RevokeLeaseResponse;
 import dev.palisade.proto.kv.SetQuotaResponse;
 import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.proto.kv.UnprotectResponse;
@@ -44,14 +51,14 @@ final class WireOutcomes {
       case Outcome.PutDone(var revision, var hlc, var previous) -> {
         PutResponse.Builder put = PutResponse.newBuilder().setRevision(revision).setHlc(hlc);
         if (previous != null) {
-          put.setPrevious(pair(previous));
+          put.setPrevious(WireValues.pair(previous));
         }
         result.setPut(put);
       }
       case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) -> {
         DeleteResponse.Builder delete =
             DeleteResponse.newBuilder().setRevision(revision).setHlc(hlc).setDeleted(deleted);
-        previous.forEach(pair -> delete.addPrevious(pair(pair)));
+        previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
         result.setDelete(delete);
       }
       case Outcome.TxnDone txn -> result.setTxn(txn(txn));
@@ -60,7 +67,7 @@ final class WireOutcomes {
       case Outcome.Granted(var token, var hlc, var previous) -> {
         GrantResponse.Builder grant = GrantResponse.newBuilder().setToken(token).setHlc(hlc);
         if (previous != null) {
-          grant.setPrevious(fence(previous));
+          grant.setPrevious(WireValues.fence(previous));
         }
         result.setGrant(grant);
       }
@@ -88,8 +95,8 @@ final class WireOutcomes {
           throw new IllegalArgumentException("only the leader proposes this: " + outcome);
       case Outcome.SessionClosed(), Outcome.SessionsExpired(_) ->
           result.setCloseSession(CloseSessionResponse.getDefaultInstance());
-      case Outcome.OfLease lease -> WireOwnership.write(lease, result);
-      case Outcome.OfLock lock -> WireOwnership.write(lock, result);
+      case Outcome.OfLease lease -> writeLease(lease, result);
+      case Outcome.OfLock lock -> writeLock(lock, result);
       case Outcome.AccessChanged(var id) ->
           result.setChangeAccess(ChangeAccessResponse.newBuilder().setCredential(id));
       case Outcome.QuotaSet(var used, var counted) ->
@@ -106,7 +113,7 @@ final class WireOutcomes {
       case Answer.Got(var found, var revision) -> {
         GetResponse.Builder get = GetResponse.newBuilder().setRevision(revision).setStale(stale);
         if (found != null) {
-          get.setKv(pair(found));
+          get.setKv(WireValues.pair(found));
         }
         result.setGet(get);
       }
@@ -116,48 +123,26 @@ final class WireOutcomes {
         CheckResponse.Builder check =
             CheckResponse.newBuilder().setLive(live).setRevision(revision).setStale(stale);
         if (state != null) {
-          check.setState(fence(state));
+          check.setState(WireValues.fence(state));
         }
         result.setCheck(check);
       }
       case Answer.FencesListed(var fences, var protections, var more, var revision) -> {
         ListFencesResponse.Builder list =
             ListFencesResponse.newBuilder().setMore(more).setRevision(revision).setStale(stale);
-        fences.forEach(fence -> list.addFences(fence(fence)));
+        fences.forEach(fence -> list.addFences(WireValues.fence(fence)));
         protections.forEach(
             protection ->
                 list.addProtections(
                     Protection.newBuilder()
-                        .setPrefix(bytes(protection.prefix()))
+                        .setPrefix(WireValues.bytes(protection.prefix()))
                         .setFence(protection.fence())));
         result.setListFences(list);
       }
       case Answer.FenceRemembered remembered ->
-          result.setFenceHistory(WireHistory.of(remembered).setStale(stale));
+          result.setFenceHistory(history(remembered).setStale(stale));
       case Answer.Refused(var reason) -> result.setError(WireErrors.of(reason));
     }
-  }
-
-  static FenceState.Builder fence(Outcome.FenceState state) {
-    FenceState.Builder fence = FenceState.newBuilder();
-    if (state.parent() != null) {
-      fence.setParent(WireHistory.guard(state.parent()));
-    }
-    return fence
-        .setFence(state.fence())
-        .setKind(
-            switch (state.kind()) {
-              case MINTED -> FenceKind.MINTED;
-              case EXTERNAL -> FenceKind.EXTERNAL;
-            })
-        .setCurrentToken(state.currentToken())
-        .setHolder(state.holder())
-        .setSinceHlc(state.sinceHlc())
-        .setReleased(state.released());
-  }
-
-  static ByteString bytes(byte[] bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
   private static TxnResponse txn(Outcome.TxnDone txn) {
@@ -180,7 +165,7 @@ final class WireOutcomes {
         PutResponse.Builder put =
             PutResponse.newBuilder().setRevision(txn.revision()).setHlc(txn.hlc());
         if (previous != null) {
-          put.setPrevious(pair(previous));
+          put.setPrevious(WireValues.pair(previous));
         }
         result.setPut(put);
       }
@@ -190,13 +175,13 @@ final class WireOutcomes {
                 .setRevision(txn.revision())
                 .setHlc(txn.hlc())
                 .setDeleted(deleted);
-        previous.forEach(pair -> delete.addPrevious(pair(pair)));
+        previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
         result.setDelete(delete);
       }
       case TxnResult.Get(var found) -> {
         GetResponse.Builder get = GetResponse.newBuilder().setRevision(txn.revision());
         if (found != null) {
-          get.setKv(pair(found));
+          get.setKv(WireValues.pair(found));
         }
         result.setGet(get);
       }
@@ -208,18 +193,77 @@ final class WireOutcomes {
   private static RangeResponse.Builder range(Outcome.RangeResult range) {
     RangeResponse.Builder response =
         RangeResponse.newBuilder().setCount(range.count()).setMore(range.more());
-    range.pairs().forEach(pair -> response.addKvs(pair(pair)));
+    range.pairs().forEach(pair -> response.addKvs(WireValues.pair(pair)));
     return response;
   }
 
-  static KeyValue.Builder pair(Outcome.KeyValue pair) {
-    return KeyValue.newBuilder()
-        .setKey(bytes(pair.key()))
-        .setValue(bytes(pair.value()))
-        .setCreateRevision(pair.createRevision())
-        .setModRevision(pair.modRevision())
-        .setVersion(pair.version())
-        .setHlc(pair.hlc())
-        .setLease(pair.lease());
+  private static void writeLease(Outcome.OfLease outcome, Result.Builder result) {
+    switch (outcome) {
+      case Outcome.LeaseGranted(var lease, var ttlMillis) ->
+          result.setGrantLease(
+              GrantLeaseResponse.newBuilder().setLease(lease).setTtlMillis(ttlMillis));
+      case Outcome.LeasesRenewed(var ended) ->
+          result.setRenewLeases(RenewLeasesResponse.newBuilder().addAllEnded(ended));
+      case Outcome.LeaseRevoked(var existed, var deletedKeys, var revision) ->
+          result.setRevokeLease(
+              RevokeLeaseResponse.newBuilder()
+                  .setExisted(existed)
+                  .setDeleted(deletedKeys)
+                  .setRevision(revision));
+      case Outcome.LeasesCheckpointed _, Outcome.LeasesExpired _ ->
+          throw new IllegalArgumentException("only the leader proposes this: " + outcome);
+    }
+  }
+
+  private static void writeLock(Outcome.OfLock outcome, Result.Builder result) {
+    switch (outcome) {
+      case Outcome.Acquired(var ticket, var token, var position, var state) ->
+          result.setAcquire(
+              AcquireResponse.newBuilder()
+                  .setTicket(ticket)
+                  .setToken(token)
+                  .setPosition(position)
+                  .setState(WireValues.fence(state)));
+      case Outcome.Left(var existed, var token, var revision) ->
+          result.setLeave(
+              LeaveResponse.newBuilder().setExisted(existed).setToken(token).setRevision(revision));
+      case Outcome.Proclaimed(var revision, var hlc) ->
+          result.setProclaim(ProclaimResponse.newBuilder().setRevision(revision).setHlc(hlc));
+    }
+  }
+
+  private static FenceHistoryResponse.Builder history(FenceRemembered remembered) {
+    FenceHistoryResponse.Builder response =
+        FenceHistoryResponse.newBuilder().setRevision(remembered.revision());
+    if (remembered.state() != null) {
+      response.setState(WireValues.fence(remembered.state()));
+    }
+    for (Tenure each : remembered.history().tokens()) {
+      PastToken.Builder token =
+          PastToken.newBuilder()
+              .setToken(each.token())
+              .setHolder(each.holder())
+              .setSinceHlc(each.sinceHlc())
+              .setUntilHlc(each.untilHlc())
+              .setLive(remembered.live().contains(each.token()));
+      if (each.parent() != null) {
+        token.setParent(WireValues.guard(each.parent()));
+      }
+      response.addTokens(token);
+    }
+    remembered.history().refusals().forEach(each -> response.addRefusals(refusal(each)));
+    return response;
+  }
+
+  private static PastRefusal.Builder refusal(Refusal refusal) {
+    return PastRefusal.newBuilder()
+        .setToken(refusal.token())
+        .setReason(WireErrors.reason(refusal.reason()))
+        .setHolder(refusal.holder())
+        .setCurrentToken(refusal.currentToken())
+        .setCurrentHolder(refusal.currentHolder())
+        .setFirstHlc(refusal.firstHlc())
+        .setLastHlc(refusal.lastHlc())
+        .setTimes(refusal.times());
   }
 }

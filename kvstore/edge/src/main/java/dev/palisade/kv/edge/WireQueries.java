@@ -27,6 +27,8 @@ final class WireQueries {
     }
   }
 
+  private static final int MOST_LISTED = 1_000;
+
   private WireQueries() {}
 
   /**
@@ -144,5 +146,12 @@ final class WireQueries {
       case UNRECOGNIZED ->
           throw new IllegalArgumentException("unknown consistency; give LINEARIZABLE or STALE");
     };
+  }
+
+  /** How many leases or places a list has at most, if its request names this limit. */
+  static int limitOfList(int requested) {
+    return requested == 0
+        ? MOST_LISTED
+        : (int) Math.min(Integer.toUnsignedLong(requested), MOST_LISTED);
   }
 }

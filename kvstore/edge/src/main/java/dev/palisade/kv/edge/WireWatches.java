@@ -66,10 +66,10 @@ final class WireWatches {
     for (Revision.Change change : changes) {
       WatchEvent.Builder event =
           WatchEvent.newBuilder()
-              .setKv(WireOutcomes.pair(change.now()))
+              .setKv(WireValues.pair(change.now()))
               .setDeleted(change.isDeletion());
       if (by.wantsPrevious() && change.previous() != null) {
-        event.setPrevious(WireOutcomes.pair(change.previous()));
+        event.setPrevious(WireValues.pair(change.previous()));
       } else if (by.wantsPrevious() && change.replaces()) {
         event.setPreviousLeftOut(true);
       }

@@ -82,7 +82,9 @@ class WatchStreamTest {
     assertThat(watcher.of(1)).containsExactly("started 2");
     assertThat(watcher.heldBytes()).isZero();
     assertThat(node.edge.figures().watching())
-        .isEqualTo(new EdgeFigures.Watching(0, 0, 1, new EdgeFigures.Share(0, 1 << 20)));
+        .isEqualTo(
+            new EdgeFigures.Watching(
+                new EdgeFigures.Share(0, 10_000), 0, 1, new EdgeFigures.Share(0, 1 << 20)));
   }
 
   @Test

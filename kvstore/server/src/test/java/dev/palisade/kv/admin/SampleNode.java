@@ -77,7 +77,8 @@ public final class SampleNode implements ObservedNode {
             new Share(0, 1 << 25),
             new Share(7, 4_096),
             3,
-            new EdgeFigures.Watching(7, 1, 50, new EdgeFigures.Share(70, 1 << 20))),
+            new EdgeFigures.Watching(
+                new EdgeFigures.Share(7, 10_000), 1, 50, new EdgeFigures.Share(70, 1 << 20))),
         BusyClients.counts(),
         new EventCounts(),
         List.of(new LoopFigures("clients", true, 0, 0)),

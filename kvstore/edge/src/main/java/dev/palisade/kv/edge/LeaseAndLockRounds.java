@@ -1,27 +1,29 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.replica.Replica;
 import java.lang.ref.WeakReference;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Periodic work of the leader for leases and locks: it proposes to end leases that were not
  * renewed, and answers calls that have waited for a lock long enough. It reads the state on the
  * applying thread, and only if there is something to do. One tick at a time.
  */
-final class OwnershipRounds {
+final class LeaseAndLockRounds {
   /** Longer than any disk hangs: only one round waits at a time, and it must run. */
   private static final long ROUND_NANOS = 3_600_000_000_000L;
 
-  /** An entry that was not proposed in this time is decided again. */
-  private static final long DEADLINE_NANOS = 1_000_000_000;
-
-  private final EdgeParts parts;
+  private final Replica<Outcome> replica;
+  private final Supplier<KvStateMachine> state;
+  private final Leadership leadership;
+  private final Leases leases;
+  private final LockWaiters lockWaiters;
+  private final TimeSource time;
   private final AtomicBoolean isWaiting = new AtomicBoolean();
 
   /**
@@ -32,32 +34,38 @@ final class OwnershipRounds {
 
   private volatile long judgedTerm;
 
-  OwnershipRounds(EdgeParts parts) {
-    this.parts = parts;
+  LeaseAndLockRounds(
+      Replica<Outcome> replica,
+      Supplier<KvStateMachine> state,
+      Leadership leadership,
+      Leases leases,
+      LockWaiters lockWaiters,
+      TimeSource time) {
+    this.replica = replica;
+    this.state = state;
+    this.leadership = leadership;
+    this.leases = leases;
+    this.lockWaiters = lockWaiters;
+    this.time = time;
   }
 
   void tick(long nowNanos) {
-    long term = parts.leadership().leadingTerm();
+    long term = leadership.leadingTerm();
     if (isDue(term, nowNanos) && isWaiting.compareAndSet(false, true)) {
       Runnable missed = () -> isWaiting.set(false);
-      parts
-          .replica()
-          .readForObserver(new ObserverRead(nowNanos + ROUND_NANOS, () -> run(term), missed));
+      replica.readForObserver(new ObserverRead(nowNanos + ROUND_NANOS, () -> run(term), missed));
     }
   }
 
   private boolean isDue(long term, long nowNanos) {
     if (term == 0) {
-      return !parts.held().isEmpty();
+      return !lockWaiters.isEmpty();
     }
-    return isToJudge(term)
-        || parts.held().isDue(nowNanos)
-        || (!parts.ownership().hasNoLeases()
-            && parts.leases().isDue(term, nowNanos, parts.ownership().hasLocksToPassOn()));
+    return isToJudge(term) || lockWaiters.isDue(nowNanos) || leases.isDue(term, nowNanos);
   }
 
   private boolean isToJudge(long term) {
-    Policy policy = parts.policy();
+    Policy policy = state.get().policy();
     return policy.isEnforced() && (!judged.refersTo(policy) || term != judgedTerm);
   }
 
@@ -66,10 +74,10 @@ final class OwnershipRounds {
    * renewals are denied: a holder relies on its lease until its own deadline.
    */
   private void judge(long term) {
-    Policy policy = parts.policy();
+    Policy policy = state.get().policy();
     judged = new WeakReference<>(policy);
     judgedTerm = term;
-    parts.held().endDenied();
+    lockWaiters.endDenied();
   }
 
   /**
@@ -77,11 +85,11 @@ final class OwnershipRounds {
    */
   private void run(long term) {
     isWaiting.set(false);
-    long now = parts.nowNanos();
-    if (parts.leadership().isHere()) {
-      parts.held().answerLate(now);
+    long now = time.monotonicNanos();
+    if (leadership.isHere()) {
+      lockWaiters.answerLate(now);
     } else {
-      parts.held().refuseAll(parts.leadership().refusal(now));
+      lockWaiters.refuseAll(leadership.refusal(now));
     }
     if (term == 0) {
       return;
@@ -89,12 +97,6 @@ final class OwnershipRounds {
     if (isToJudge(term)) {
       judge(term);
     }
-    List<PendingProposal<Outcome>> calls = new ArrayList<>(2);
-    for (Command command : parts.leases().decide(parts.ownership(), term, now)) {
-      calls.add(new InternalCommand(command, now + DEADLINE_NANOS, parts.leases()::ended));
-    }
-    if (!calls.isEmpty()) {
-      parts.replica().propose(calls);
-    }
+    leases.proposeWhatIsDue(term, now);
   }
 }

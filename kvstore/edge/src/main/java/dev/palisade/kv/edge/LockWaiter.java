@@ -12,28 +12,31 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is answered when a lock changes, or when it has waited long enough. It does not
- * change the state, so the client can repeat it at any time, with this leader or the next.
+ * A call that waits for a lock, as a long poll: it is answered when the lock changes, or when it
+ * has waited long enough. It does not change the state, so the client can repeat it at any time,
+ * with this leader or the next.
  */
-abstract class LongPoll extends Reading {
+abstract class LockWaiter extends Reading {
   /** When it is answered although nothing changed. */
   final long answerNanos;
 
-  /** Distinguishes calls with the same time; set by {@link LongPolls}. */
+  /** Distinguishes calls with the same time; set by {@link LockWaiters}. */
   long number;
 
+  private final LockWaiters waiters;
   private final boolean mayWait;
 
   /** Where it has taken room; null once it has given it back. */
   private final AtomicReference<@Nullable Admission> room;
 
-  LongPoll(
-      Operation operation, long atMostMillis, long deadlineNanos, Reply reply, EdgeParts parts) {
-    super(operation, deadlineNanos, reply, parts);
-    long answer = parts.nowNanos() + atMostMillis * 1_000_000;
-    answerNanos = answer - deadlineNanos < 0 ? answer : deadlineNanos;
+  LockWaiter(
+      Operation operation, long atMostMillis, Arrival arrival, Reads reads, LockWaiters waiters) {
+    super(operation, arrival, reads);
+    this.waiters = waiters;
+    long answer = nowNanos() + atMostMillis * 1_000_000;
+    answerNanos = answer - deadlineNanos() < 0 ? answer : deadlineNanos();
     mayWait = atMostMillis > 0;
-    room = new AtomicReference<>(parts.admission());
+    room = new AtomicReference<>(admission());
   }
 
   /** The name of the lock. */
@@ -48,17 +51,17 @@ abstract class LongPoll extends Reading {
   abstract void write(Ownership state, Result.Builder result);
 
   @Override
-  final List<Need> needs() {
+  protected final List<Need> needs() {
     return Needs.ofLock(lock());
   }
 
   @Override
-  final void read() {
-    if (!mayWait || hasNews(parts().ownership())) {
+  protected final void read() {
+    if (!mayWait || hasNews()) {
       answerNow();
     } else if (beginWait()) {
-      parts().ownership().watch(parts().held());
-      parts().held().add(this);
+      state().ownership().watch(waiters);
+      waiters.add(this, nowNanos());
     }
   }
 
@@ -67,10 +70,10 @@ abstract class LongPoll extends Reading {
    * for long keep nobody else out. Returns false if it has ended, which it does if there is none.
    */
   private boolean beginWait() {
-    Admission before = parts().admission();
-    Admission waiting = parts().held().room();
+    Admission before = admission();
+    Admission waiting = waiters.room();
     if (!waiting.admit(connection(), bytes())) {
-      end(parts().held().refusal());
+      end(waiters.refusal());
       return false;
     }
     boolean begins = room.compareAndSet(before, waiting); // Otherwise its deadline has passed.
@@ -79,9 +82,14 @@ abstract class LongPoll extends Reading {
   }
 
   @Override
-  final void releaseRoom() {
+  protected final void releaseRoom() {
     Admission last = Objects.requireNonNull(room.getAndSet(null), "O2: it has room until it ends");
     last.release(connection(), bytes());
+  }
+
+  /** Whether the lock is now otherwise than its client knows. Only the applying thread calls it. */
+  final boolean hasNews() {
+    return hasNews(state().ownership());
   }
 
   /** Sends the current state. Only the applying thread calls it. */
@@ -93,7 +101,7 @@ abstract class LongPoll extends Reading {
       end(WireErrors.answersWait());
     } else if (claim()) {
       Result.Builder result = Result.newBuilder();
-      write(parts().ownership(), result);
+      write(state().ownership(), result);
       acknowledge(result);
     }
   }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * place are answered, however many wait. Only the applying thread may call the methods, except
  * {@link #isDue}, {@link #isEmpty} and {@link #room}.
  */
-final class LongPolls implements LockWatcher {
-  private static final Comparator<LongPoll> BY_TIME =
+final class LockWaiters implements LockWatcher {
+  private static final Comparator<LockWaiter> BY_TIME =
       (one, other) -> {
         long later = one.answerNanos - other.answerNanos;
         return later != 0 ? Long.signum(later) : Long.compare(one.number, other.number);
@@ -26,9 +26,9 @@ final class LongPolls implements LockWatcher {
   private static final long RETRY_MILLIS = 1_000;
 
   private final Admission room;
-  private final TreeSet<LongPoll> byTime = new TreeSet<>(BY_TIME);
-  private final TreeMap<Long, List<LongPoll>> byTicket = new TreeMap<>();
-  private final TreeMap<String, List<LongPoll>> byLock = new TreeMap<>();
+  private final TreeSet<LockWaiter> byTime = new TreeSet<>(BY_TIME);
+  private final TreeMap<Long, List<LockWaiter>> byTicket = new TreeMap<>();
+  private final TreeMap<String, List<LockWaiter>> byLock = new TreeMap<>();
 
   /** How often it ends the calls of clients that have gone. */
   private static final long ROUND_NANOS = 1_000_000_000;
@@ -37,7 +37,7 @@ final class LongPolls implements LockWatcher {
    * The places and locks that changed in the current batch, by ticket or name, and who waits for
    * each. One may change thousands of times in a batch.
    */
-  private final LinkedHashMap<Object, List<LongPoll>> changed = new LinkedHashMap<>();
+  private final LinkedHashMap<Object, List<LockWaiter>> changed = new LinkedHashMap<>();
 
   private long nextRoundNanos;
 
@@ -48,8 +48,9 @@ final class LongPolls implements LockWatcher {
   private volatile boolean hasChanged;
   private volatile long nextNanos;
 
-  LongPolls(EdgeSettings.Most most) {
-    room = new Admission(most.operations(), most.bytes(), Connection::waitingUse);
+  /** Lets this many calls wait at once, with requests of this size together. */
+  LockWaiters(long mostCalls, long mostBytes) {
+    room = new Admission(mostCalls, mostBytes, Connection::waitingUse);
   }
 
   /** Limits the waiting calls. Any thread. */
@@ -65,7 +66,7 @@ final class LongPolls implements LockWatcher {
         RETRY_MILLIS);
   }
 
-  /** Whether some calls have waited long enough, or were missed by {@link #answerChanged}. */
+  /** Whether some calls have waited long enough, or were missed by {@link #answerChangedLocks}. */
   boolean isDue(long nowNanos) {
     return hasChanged || (!isEmpty && nowNanos - nextNanos >= 0);
   }
@@ -75,9 +76,9 @@ final class LongPolls implements LockWatcher {
     return isEmpty;
   }
 
-  void add(LongPoll call) {
+  void add(LockWaiter call, long nowNanos) {
     if (byTime.isEmpty()) {
-      nextRoundNanos = call.parts().nowNanos() + ROUND_NANOS;
+      nextRoundNanos = nowNanos + ROUND_NANOS;
     }
     call.number = ++lastNumber;
     byTime.add(call);
@@ -99,7 +100,7 @@ final class LongPolls implements LockWatcher {
     note(lock, byLock.get(lock));
   }
 
-  private void note(Object what, @Nullable List<LongPoll> calls) {
+  private void note(Object what, @Nullable List<LockWaiter> calls) {
     if (calls != null) {
       changed.put(what, calls);
       hasChanged = true;
@@ -107,14 +108,14 @@ final class LongPolls implements LockWatcher {
   }
 
   /** Answers the calls whose place or lock changed. Call it after each batch. */
-  void answerChanged() {
+  void answerChangedLocks() {
     if (changed.isEmpty()) {
       return;
     }
-    for (LongPoll call : changed.values().stream().flatMap(List::stream).toList()) {
+    for (LockWaiter call : changed.values().stream().flatMap(List::stream).toList()) {
       if (call.hasEnded()) {
         remove(call);
-      } else if (call.hasNews(call.parts().ownership())) {
+      } else if (call.hasNews()) {
         remove(call);
         call.answerNow();
       }
@@ -126,13 +127,13 @@ final class LongPolls implements LockWatcher {
 
   /** Answers the calls that have waited long enough. */
   void answerLate(long nowNanos) {
-    answerChanged();
+    answerChangedLocks();
     if (nowNanos - nextRoundNanos >= 0) {
       nextRoundNanos = nowNanos + ROUND_NANOS;
       endAbandoned();
     }
     while (!byTime.isEmpty() && byTime.first().answerNanos - nowNanos <= 0) {
-      LongPoll call = byTime.first();
+      LockWaiter call = byTime.first();
       remove(call);
       call.answerNow();
     }
@@ -141,7 +142,7 @@ final class LongPolls implements LockWatcher {
 
   /** They would count as in flight until their deadlines, which their clients chose. */
   private void endAbandoned() {
-    for (LongPoll call : List.copyOf(byTime)) {
+    for (LockWaiter call : List.copyOf(byTime)) {
       if (call.isAbandoned()) {
         remove(call);
         call.endLate();
@@ -151,7 +152,7 @@ final class LongPolls implements LockWatcher {
 
   /** Roles changed: ends the calls whose callers may no longer know the answer. */
   void endDenied() {
-    for (LongPoll call : List.copyOf(byTime)) {
+    for (LockWaiter call : List.copyOf(byTime)) {
       Error denial = call.denial();
       if (denial != null) {
         remove(call);
@@ -163,7 +164,7 @@ final class LongPolls implements LockWatcher {
 
   /** This node no longer leads: the clients must ask another one. */
   void refuseAll(Error error) {
-    for (LongPoll call : List.copyOf(byTime)) {
+    for (LockWaiter call : List.copyOf(byTime)) {
       remove(call);
       call.end(error);
     }
@@ -172,7 +173,7 @@ final class LongPolls implements LockWatcher {
     tellOthers();
   }
 
-  private void remove(LongPoll call) {
+  private void remove(LockWaiter call) {
     if (!byTime.remove(call)) {
       return;
     }
@@ -183,7 +184,7 @@ final class LongPolls implements LockWatcher {
     }
   }
 
-  private static <K> void remove(TreeMap<K, List<LongPoll>> map, K key, LongPoll call) {
+  private static <K> void remove(TreeMap<K, List<LockWaiter>> map, K key, LockWaiter call) {
     map.computeIfPresent(
         key,
         (_, calls) -> {

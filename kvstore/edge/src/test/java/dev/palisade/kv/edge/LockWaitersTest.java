@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What calls that wait for a lock cost the leader, and what observers are told. */
-class LongPollsTest {
+class LockWaitersTest {
   private OneNode node;
   private TestClient client;
   private long lastId;

@@ -9,16 +9,16 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 
 /** Waits until a place in the queue holds its lock, or has ended. */
-final class AwaitedPlace extends LongPoll {
+final class AwaitedLock extends LockWaiter {
   private final AwaitRequest request;
 
-  AwaitedPlace(Operation operation, long deadlineNanos, Reply reply, EdgeParts parts) {
+  AwaitedLock(Operation operation, Arrival arrival, Reads reads, LockWaiters waiters) {
     super(
         operation,
         Integer.toUnsignedLong(operation.getAwait().getAtMostMillis()),
-        deadlineNanos,
-        reply,
-        parts);
+        arrival,
+        reads,
+        waiters);
     request = operation.getAwait();
   }
 
@@ -47,7 +47,7 @@ final class AwaitedPlace extends LongPoll {
     }
     FenceState fence = state.fence(lock());
     if (fence != null) {
-      response.setState(WireOutcomes.fence(fence));
+      response.setState(WireValues.fence(fence));
     }
     result.setAwait(response);
   }
