@@ -835,9 +835,9 @@
       <id>pit</id>
       <properties>
         <pit.storage>*.rocks.Memtable*,*.rocks.TableFiles*,*.rocks.RocksStore*</pit.storage>
-        <pit.leases>*.edge.LeaseClock*,*.edge.Renewal,*.edge.Leases,*.edge.LeaseAndLockRounds,*.state.lease.Leases,*.state.LeaseCommands,*.engine.LeaseKeeper*,*.engine.LeaseWindow</pit.leases>
-        <pit.watches>*.edge.Watch*,*.state.keys.RecentRevisions,*.state.ChangeReader,*.engine.Watch*</pit.watches>
-        <pit.sessions>*.state.session.Session*,*.edge.SessionExpiry,*.engine.SessionKeeper*,*.engine.AckWindow</pit.sessions>
+        <pit.leases>*.edge.lease.LeaseClock*,*.edge.lease.Renewal,*.edge.lease.Leases,*.edge.lock.LeaseAndLockRounds,*.state.lease.Leases,*.state.LeaseCommands,*.engine.LeaseKeeper*,*.engine.LeaseWindow</pit.leases>
+        <pit.watches>*.edge.watch.Watch*,*.state.keys.RecentRevisions,*.state.ChangeReader,*.engine.Watch*</pit.watches>
+        <pit.sessions>*.state.session.Session*,*.edge.session.SessionExpiry,*.engine.SessionKeeper*,*.engine.AckWindow</pit.sessions>
         <pit.roles>*.state.auth.Authorizer*,*.state.auth.Needs,*.access.Policy,*.access.Rights,*.access.Interval*</pit.roles>
         <!-- A module names its own tests: those of others need another working directory. -->
         <pit.tests>none</pit.tests>

@@ -2,7 +2,7 @@ package dev.palisade.fuzz;
 
 import com.sun.management.ThreadMXBean;
 import dev.palisade.checker.format.HistoryFormat;
-import dev.palisade.kv.edge.OperationDecoder;
+import dev.palisade.kv.edge.wire.OperationDecoder;
 import dev.palisade.kv.rocks.BackupDecoder;
 import dev.palisade.kv.rocks.ManifestDecoder;
 import dev.palisade.kv.server.SettingsDecoder;

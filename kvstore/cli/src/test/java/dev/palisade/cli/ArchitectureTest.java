@@ -39,7 +39,7 @@ class ArchitectureTest {
   static final String STATE = "dev.palisade.kv.state..";
   static final String MODEL = "dev.palisade.kv.model";
   private static final String ROCKS = "dev.palisade.kv.rocks";
-  static final String EDGE = "dev.palisade.kv.edge";
+  static final String EDGE = "dev.palisade.kv.edge..";
   private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
@@ -157,6 +157,23 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule edgeImportsTheReplicaTheStateAndProto =
       room(EDGE, RAFT, CORE, CLOCK, REPLICA, ACCESS, STATE, PROTO_KV);
+
+  @ArchTest
+  static final ArchRule theRoomsOfTheEdgeAreLayers =
+      layers(
+          "dev.palisade.kv.edge",
+          "watch",
+          "write",
+          "read",
+          "lock",
+          "lease",
+          "session",
+          "call",
+          "audit",
+          "admission",
+          "observe",
+          "node",
+          "wire");
 
   @ArchTest
   static final ArchRule recoveryImportsTheStoreAndTheLog =

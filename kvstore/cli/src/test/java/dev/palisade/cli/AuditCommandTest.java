@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.kv.audit.AuditLog;
-import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.kv.edge.audit.AuditedAction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

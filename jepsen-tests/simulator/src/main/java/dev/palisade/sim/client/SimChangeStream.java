@@ -1,8 +1,8 @@
 package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.ChangeStream;
-import dev.palisade.kv.edge.WatchSink;
-import dev.palisade.kv.edge.WatchStream;
+import dev.palisade.kv.edge.watch.WatchSink;
+import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.proto.kv.WatchRequest;
 import dev.palisade.proto.kv.WatchResponse;
 import dev.palisade.sim.oracle.Oracle;

@@ -1,6 +1,6 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.kv.edge.Space;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.sim.world.ProcessEdge;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;

@@ -1,6 +1,6 @@
 package dev.palisade.sim.life;
 
-import dev.palisade.kv.edge.EdgeFigures;
+import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;

@@ -1,6 +1,9 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.call.AnswerDelivery;
+import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.util.List;

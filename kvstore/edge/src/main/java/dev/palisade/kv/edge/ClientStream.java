@@ -1,6 +1,10 @@
 package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.ConnectionQueue;
+import dev.palisade.kv.edge.call.AnswerDelivery;
+import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.ResultBatch;

@@ -1,5 +1,12 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.node.InternalCommand;
+import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.node.ObserverRead;
+import dev.palisade.kv.edge.read.RefusedReads;
+import dev.palisade.kv.edge.session.KeptAnswers;
+import dev.palisade.kv.edge.session.SessionExpiry;
+import dev.palisade.kv.edge.write.HistoryCompaction;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;

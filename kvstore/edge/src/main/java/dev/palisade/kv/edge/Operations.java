@@ -1,5 +1,18 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.IdentityCheck;
+import dev.palisade.kv.edge.call.IdentityRecheck;
+import dev.palisade.kv.edge.call.Reading;
+import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.call.Reply;
+import dev.palisade.kv.edge.read.Lookups;
+import dev.palisade.kv.edge.wire.EarlyRequests;
+import dev.palisade.kv.edge.wire.WireCommands;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireQueries;
+import dev.palisade.kv.edge.write.Writes;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Lineage;

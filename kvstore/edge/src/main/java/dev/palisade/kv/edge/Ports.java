@@ -1,5 +1,10 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.audit.AuditTrail;
+import dev.palisade.kv.edge.node.ClientTurns;
+import dev.palisade.kv.edge.observe.CallObserver;
+import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.raft.clock.TimeSource;
 
 /**

@@ -1,5 +1,18 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Reading;
+import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.lease.Leases;
+import dev.palisade.kv.edge.lock.AwaitedLock;
+import dev.palisade.kv.edge.lock.LockLookup;
+import dev.palisade.kv.edge.lock.LockWaiters;
+import dev.palisade.kv.edge.lock.ObservedLock;
+import dev.palisade.kv.edge.read.AccessLookup;
+import dev.palisade.kv.edge.read.Lookups;
+import dev.palisade.kv.edge.read.QuotaLookup;
+import dev.palisade.kv.edge.session.KeepAlive;
+import dev.palisade.kv.edge.session.SessionExpiry;
 import dev.palisade.proto.kv.Operation;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.watch.TestWatcher;
 import dev.palisade.proto.kv.CloseSessionRequest;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Error;

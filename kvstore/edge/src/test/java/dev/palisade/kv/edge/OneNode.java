@@ -1,5 +1,13 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.audit.AuditTrail;
+import dev.palisade.kv.edge.node.ClientTurns;
+import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.observe.CallObserver;
+import dev.palisade.kv.edge.observe.EndedCall;
+import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.StoreWithoutSnapshots;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.StateView;
@@ -34,15 +42,15 @@ import java.util.Map;
  * A cluster of one node with its edge, in one thread and with a manual clock. The replica, its log
  * in memory, its state and its clients run turns when a test says so.
  */
-final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaListener {
+public final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaListener {
   static final NodeId SELF = new NodeId(1);
-  static final EdgeSettings SETTINGS = settings(20_000, 20_000);
+  public static final EdgeSettings SETTINGS = settings(20_000, 20_000);
 
   /** How long a long read pauses for others. */
   private static final long PAUSE_MILLIS = 10;
 
-  final Connections connections = new Connections(this);
-  final Edge edge;
+  public final Connections connections = new Connections(this);
+  public final Edge edge;
 
   private final Leadership leadership;
   private final Replica<Outcome> replica;
@@ -53,10 +61,10 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   private long nowNanos = 1_000_000_000;
 
   /** The calls that observers got. */
-  final List<EndedCall> ended = new ArrayList<>();
+  public final List<EndedCall> ended = new ArrayList<>();
 
   /** The defaults, apart from how many operations may be in flight, and how many may wait. */
-  static EdgeSettings settings(long inFlight, long waiting) {
+  public static EdgeSettings settings(long inFlight, long waiting) {
     return new EdgeSettings(
         new EdgeSettings.Most(inFlight, 16 << 20),
         new EdgeSettings.Most(waiting, 4 << 20),
@@ -66,7 +74,7 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   }
 
   /** A node that does not know a leader yet. */
-  OneNode(EdgeSettings settings) throws IOException {
+  public OneNode(EdgeSettings settings) throws IOException {
     this(settings, FeatureLevel.OLDEST);
   }
 
@@ -105,16 +113,16 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   }
 
   /** A node that leads. */
-  static OneNode leading() throws IOException {
+  public static OneNode leading() throws IOException {
     return leading(SETTINGS);
   }
 
-  static OneNode leading(EdgeSettings settings) throws IOException {
+  public static OneNode leading(EdgeSettings settings) throws IOException {
     return elected(new OneNode(settings));
   }
 
   /** A node that leads, and has raised the feature level to this one. */
-  static OneNode leadingAt(int featureLevel) throws IOException {
+  public static OneNode leadingAt(int featureLevel) throws IOException {
     OneNode node = elected(new OneNode(SETTINGS, featureLevel));
     node.pass(500);
     return node;
@@ -137,7 +145,7 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   }
 
   /** Time passes, and every part runs a turn every 10 ms. */
-  void pass(long millis) throws IOException {
+  public void pass(long millis) throws IOException {
     for (long passed = 0; passed < millis; passed += 10) {
       nowNanos += 10_000_000;
       edge.tick();
@@ -146,11 +154,11 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   }
 
   /** The next entry begins an epoch, as the first one after a restore does. */
-  void restore() {
+  public void restore() {
     state.machine().continueIn(Continuation.NEW_EPOCH);
   }
 
-  List<SessionView> sessions() {
+  public List<SessionView> sessions() {
     return state.machine().sessions();
   }
 
@@ -158,21 +166,21 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
     return state.machine().compactedRevision();
   }
 
-  Ownership ownership() {
+  public Ownership ownership() {
     return state.machine().ownership();
   }
 
-  byte[] stateHash() {
+  public byte[] stateHash() {
     return state.machine().stateHash();
   }
 
   /** Time passes, but no part runs a turn. */
-  void sleep(long millis) {
+  public void sleep(long millis) {
     nowNanos += millis * 1_000_000;
   }
 
   /** Every part runs turns until there is nothing left to do. */
-  void settle() throws IOException {
+  public void settle() throws IOException {
     for (int i = 0; i < 8; i++) {
       replicaTurn();
       replica.logWriter().runOnce();
@@ -183,36 +191,36 @@ final class OneNode implements TimeSource, ClientTurns, RangeReader, ReplicaList
   }
 
   /** Waiting operations are proposed, but do not become durable. */
-  void replicaTurn() throws IOException {
+  public void replicaTurn() throws IOException {
     replica.runOnce();
   }
 
   /** What was proposed becomes durable and is applied. */
-  void finishWrites() throws IOException {
+  public void finishWrites() throws IOException {
     replica.logWriter().runOnce();
     replica.runOnce();
     replica.applier().runOnce();
   }
 
   /** The applier runs reads and decides what to propose. Nothing is proposed. */
-  void decideButDoNotWrite() throws IOException {
+  public void decideButDoNotWrite() throws IOException {
     replica.applier().runOnce();
   }
 
   /** Reads are confirmed and run; what they propose does not become durable. */
-  void confirmAndPropose() throws IOException {
+  public void confirmAndPropose() throws IOException {
     replica.runOnce();
     replica.applier().runOnce();
     replica.runOnce();
   }
 
-  void readerTurn() {
+  public void readerTurn() {
     for (Runnable read = reads.poll(); read != null; read = reads.poll()) {
       read.run();
     }
   }
 
-  void clientsTurn() {
+  public void clientsTurn() {
     for (Runnable work = forClients.poll(); work != null; work = forClients.poll()) {
       work.run();
     }

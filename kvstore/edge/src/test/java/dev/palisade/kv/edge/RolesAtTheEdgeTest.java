@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.watch.TestWatcher;
 import dev.palisade.proto.kv.AccessCredential;
 import dev.palisade.proto.kv.AccessPrincipal;
 import dev.palisade.proto.kv.AccessRange;

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KeepAliveRequest;
 import dev.palisade.proto.kv.OpenSessionRequest;
@@ -17,16 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A client with one stream, which reads its answers while the test allows it. */
-final class TestClient extends Connection implements ResultStream {
-  final List<Result> results = new ArrayList<>();
-  final List<String> events = new ArrayList<>();
-  final ClientStream stream;
+public final class TestClient extends Connection implements ResultStream {
+  public final List<Result> results = new ArrayList<>();
+  public final List<String> events = new ArrayList<>();
+  public final ClientStream stream;
   boolean takes = true;
 
   /** Requested batches that it has not sent yet. */
-  int requested;
+  public int requested;
 
-  TestClient(OneNode node) {
+  public TestClient(OneNode node) {
     this(node, Proof.NOTHING);
   }
 
@@ -37,7 +38,7 @@ final class TestClient extends Connection implements ResultStream {
   }
 
   /** Sends a batch. */
-  void send(Operation.Builder... operations) {
+  public void send(Operation.Builder... operations) {
     OperationBatch.Builder batch = OperationBatch.newBuilder();
     for (Operation.Builder each : operations) {
       batch.addOperations(each);
@@ -47,7 +48,7 @@ final class TestClient extends Connection implements ResultStream {
   }
 
   /** Sends a batch of this many puts, numbered from this id on. */
-  void sendPuts(int firstId, int count) {
+  public void sendPuts(int firstId, int count) {
     Operation.Builder[] puts = new Operation.Builder[count];
     for (int i = 0; i < count; i++) {
       puts[i] = put(firstId + i, "k" + (firstId + i), "v");
@@ -55,24 +56,24 @@ final class TestClient extends Connection implements ResultStream {
     send(puts);
   }
 
-  List<Long> answeredIds() {
+  public List<Long> answeredIds() {
     return results.stream().map(Result::getId).toList();
   }
 
-  static Operation.Builder put(long id, String key, String value) {
+  public static Operation.Builder put(long id, String key, String value) {
     return Operation.newBuilder()
         .setId(id)
         .setPut(PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value)));
   }
 
-  static Operation.Builder get(long id, String key) {
+  public static Operation.Builder get(long id, String key) {
     return Operation.newBuilder()
         .setId(id)
         .setGet(GetRequest.newBuilder().setKey(copyFromUtf8(key)));
   }
 
   /** Counts all keys. */
-  static Operation.Builder count(long id) {
+  public static Operation.Builder count(long id) {
     return Operation.newBuilder()
         .setId(id)
         .setRange(
@@ -81,13 +82,13 @@ final class TestClient extends Connection implements ResultStream {
                 .setCountOnly(true));
   }
 
-  static Operation.Builder openSession(long id, long ttlMillis) {
+  public static Operation.Builder openSession(long id, long ttlMillis) {
     return Operation.newBuilder()
         .setId(id)
         .setOpenSession(OpenSessionRequest.newBuilder().setTtlMillis(ttlMillis));
   }
 
-  static Operation.Builder keepAlive(long id, long session) {
+  public static Operation.Builder keepAlive(long id, long session) {
     return Operation.newBuilder()
         .setId(id)
         .setKeepAlive(KeepAliveRequest.newBuilder().setSession(session));

@@ -1,6 +1,6 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.EdgeFigures;
+import dev.palisade.kv.edge.observe.EdgeFigures;
 
 /**
  * The connections of clients, and the bytes that they carried.

@@ -1,6 +1,6 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.OperationCounts;
+import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.core.Effect.RoleName;

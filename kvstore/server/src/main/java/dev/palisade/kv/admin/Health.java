@@ -1,6 +1,6 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.EdgeFigures;
+import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.runtime.LoopFigures;
 import java.util.ArrayList;

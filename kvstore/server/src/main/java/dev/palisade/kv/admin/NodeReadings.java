@@ -1,7 +1,7 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.EdgeFigures;
-import dev.palisade.kv.edge.OperationCounts;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.ReplicaFigures;
 import dev.palisade.raft.runtime.LoopFigures;

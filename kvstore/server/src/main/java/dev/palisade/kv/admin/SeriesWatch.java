@@ -1,7 +1,7 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.EdgeFigures;
-import dev.palisade.kv.edge.OperationCounts;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation.RequestCase;
 import dev.palisade.raft.DurationCounts;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.audit;
 
-import dev.palisade.kv.edge.AuditTrail;
-import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.kv.edge.audit.AuditTrail;
+import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.raft.QueueUse;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,6 +1,6 @@
 package dev.palisade.kv.audit;
 
-import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.kv.edge.audit.AuditedAction;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

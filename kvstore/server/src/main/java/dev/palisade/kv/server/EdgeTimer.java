@@ -1,8 +1,8 @@
 package dev.palisade.kv.server;
 
-import dev.palisade.kv.edge.Connections;
 import dev.palisade.kv.edge.Edge;
-import dev.palisade.kv.edge.Leadership;
+import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientPort;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

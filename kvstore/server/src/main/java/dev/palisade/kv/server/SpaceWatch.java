@@ -1,9 +1,9 @@
 package dev.palisade.kv.server;
 
-import dev.palisade.kv.edge.ObserverRead;
-import dev.palisade.kv.edge.Space;
-import dev.palisade.kv.edge.Space.Level;
-import dev.palisade.kv.edge.Space.Usage;
+import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.Space.Level;
+import dev.palisade.kv.edge.admission.Space.Usage;
+import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.store.StateStorage;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.trace;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.EndedCall;
+import dev.palisade.kv.edge.observe.EndedCall;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;

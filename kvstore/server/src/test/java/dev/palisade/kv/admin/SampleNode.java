@@ -1,8 +1,8 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.BusyClients;
-import dev.palisade.kv.edge.EdgeFigures;
-import dev.palisade.kv.edge.EdgeFigures.Share;
+import dev.palisade.kv.edge.observe.BusyClients;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.edge.observe.EdgeFigures.Share;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;

@@ -2,9 +2,9 @@ package dev.palisade.kv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.edge.BusyClients;
-import dev.palisade.kv.edge.EdgeFigures;
-import dev.palisade.kv.edge.OperationCounts;
+import dev.palisade.kv.edge.observe.BusyClients;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.core.Effect.RoleChanged;
 import dev.palisade.raft.core.Effect.RoleName;

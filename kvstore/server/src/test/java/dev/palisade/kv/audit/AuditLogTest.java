@@ -3,7 +3,7 @@ package dev.palisade.kv.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.edge.AuditedAction;
+import dev.palisade.kv.edge.audit.AuditedAction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.palisade.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.edge.Connections;
+import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.Connections;
+import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientSecurity;

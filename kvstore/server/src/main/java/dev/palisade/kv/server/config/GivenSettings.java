@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.config;
 
-import dev.palisade.kv.edge.AuditedAction;
 import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
 import dev.palisade.kv.server.config.ServerConfig.Logs;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.config;
 
 import dev.palisade.kv.audit.AuditLog;
-import dev.palisade.kv.edge.AuditedAction;
 import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.GivenSettings.Given;
 import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.MemberAddress;

@@ -1,9 +1,9 @@
 package dev.palisade.kv.server.eviction;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.AnnouncedEviction;
-import dev.palisade.kv.edge.Leadership;
-import dev.palisade.kv.edge.ObserverRead;
+import dev.palisade.kv.edge.admission.AnnouncedEviction;
+import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.server.config.FailureSettings;
 import dev.palisade.kv.server.eviction.FenceCommand.Answer;
 import dev.palisade.proto.kv.EvictionState;

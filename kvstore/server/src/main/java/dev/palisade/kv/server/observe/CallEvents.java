@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.observe;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.CallObserver;
-import dev.palisade.kv.edge.EndedCall;
+import dev.palisade.kv.edge.observe.CallObserver;
+import dev.palisade.kv.edge.observe.EndedCall;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.proto.kv.NodeEvent;

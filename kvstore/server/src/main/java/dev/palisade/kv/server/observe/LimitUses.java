@@ -2,7 +2,7 @@ package dev.palisade.kv.server.observe;
 
 import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
-import dev.palisade.kv.edge.EdgeFigures;
+import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.state.command.Usage;
 import dev.palisade.raft.Membership;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.observe;
 
 import dev.palisade.kv.admin.EventCounts;
-import dev.palisade.kv.edge.Leadership;
+import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.raft.EntryId;

@@ -8,7 +8,7 @@ import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.edge.Edge;
-import dev.palisade.kv.edge.ObserverRead;
+import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.command.Outcome;

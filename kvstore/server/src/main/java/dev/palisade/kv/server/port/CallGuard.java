@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.port;
 
-import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.transport.FieldLimit;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.edge.Connection;
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.tls.Handshakes;
 import io.grpc.Context;
 import io.netty.channel.Channel;

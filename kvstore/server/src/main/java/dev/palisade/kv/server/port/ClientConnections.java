@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.admin.ClientTraffic;
-import dev.palisade.kv.edge.Connections;
-import dev.palisade.kv.edge.EdgeFigures;
+import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.observe.EdgeFigures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;

@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.port;
 
-import dev.palisade.kv.edge.ClientTurns;
+import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.raft.Invariant;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -3,7 +3,7 @@ package dev.palisade.kv.server.port;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.edge.SubjectName;
+import dev.palisade.kv.edge.wire.SubjectName;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.palisade.kv.server.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.observe.DebugReport;
 import dev.palisade.kv.server.observe.LowPriority;
 import dev.palisade.kv.server.port.ClientLoop;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.admin.RecentFigures;
-import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.observe.ConsoleKeys;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.RecentEvents;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.service;
 
-import dev.palisade.kv.edge.Connection;
-import dev.palisade.kv.edge.RangeReader;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.observe.LowPriority;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.store.SnapshotGivenUpException;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.server.service;
 
-import dev.palisade.kv.edge.Leadership;
-import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientLoop;

@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.edge.Edge;
-import dev.palisade.kv.edge.WatchSink;
-import dev.palisade.kv.edge.WatchStream;
+import dev.palisade.kv.edge.watch.WatchSink;
+import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.proto.kv.WatchRequest;

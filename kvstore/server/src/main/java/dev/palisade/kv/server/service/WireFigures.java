@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.admin.NodeReadings;
-import dev.palisade.kv.edge.EdgeFigures.Share;
-import dev.palisade.kv.edge.OperationCounts;
+import dev.palisade.kv.edge.observe.EdgeFigures.Share;
+import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.proto.kv.Durations;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.NodeFigures;

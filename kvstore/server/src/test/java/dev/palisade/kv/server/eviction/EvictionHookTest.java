@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.AnnouncedEviction;
+import dev.palisade.kv.edge.admission.AnnouncedEviction;
 import dev.palisade.kv.server.ServerCluster;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.EvictionState;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
-import dev.palisade.kv.edge.AuditTrail;
+import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.server.RecordedCall;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import io.grpc.Context;

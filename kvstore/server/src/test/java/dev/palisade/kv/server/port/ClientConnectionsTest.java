@@ -2,7 +2,7 @@ package dev.palisade.kv.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.edge.Connections;
+import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.ResultBatch;

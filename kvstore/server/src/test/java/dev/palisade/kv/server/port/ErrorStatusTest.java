@@ -3,7 +3,7 @@ package dev.palisade.kv.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.edge.WireErrors;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.UnguardedDetail;

@@ -2,7 +2,7 @@ package dev.palisade.kv.server.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.edge.RangeReader;
+import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateView;

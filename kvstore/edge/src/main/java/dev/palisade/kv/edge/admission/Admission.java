@@ -1,0 +1,154 @@
+package dev.palisade.kv.edge.admission;
+
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.raft.Invariant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * Limits the operations in flight on this node, by number and by bytes. Beyond the limits, the node
+ * refuses work at once instead of queuing it until its caller has given up. Each connection may use
+ * a share of the bytes, and a smaller share for large operations, so that one client's data does
+ * not delay everybody else's in the log. A connection may have at most as many operations in flight
+ * as it leaves free for the others. Thread-safe.
+ */
+public final class Admission {
+  private static final int SHARES = 4;
+
+  /**
+   * From this size on, an operation counts as large: every replica writes, reads and applies it as
+   * one piece.
+   */
+  private static final int LARGE_BYTES = 128 << 10;
+
+  private static final int LARGE_SHARES = 16;
+
+  private final long maxOperations;
+  private final long maxBytes;
+  private final Function<Connection, Connection.Use> useOf;
+  private final AtomicLong operations = new AtomicLong();
+  private final AtomicLong bytes = new AtomicLong();
+
+  /**
+   * Starts with nothing in flight.
+   *
+   * @param useOf where a connection counts what it uses here
+   */
+  public Admission(long maxOperations, long maxBytes, Function<Connection, Connection.Use> useOf) {
+    this.maxOperations = maxOperations;
+    this.maxBytes = maxBytes;
+    this.useOf = useOf;
+  }
+
+  /**
+   * Admits an operation of this connection and reserves room for it; returns false if there is not
+   * enough. A connection with nothing in flight may exceed its share with one operation, and one
+   * without a large operation in flight may exceed its share of these with one.
+   */
+  public boolean admit(Connection connection, long operationBytes) {
+    Connection.Use use = useOf.apply(connection);
+    long left = maxOperations - operations.incrementAndGet();
+    if (use.addOperations(1) - 1 > left || left < 0) {
+      operations.decrementAndGet();
+      use.addOperations(-1);
+      return false;
+    }
+    long large = large(operationBytes);
+    long ofConnection = use.addBytes(operationBytes);
+    long largeOfConnection = use.addLargeBytes(large);
+    boolean isWithinShare =
+        isWithin(ofConnection, operationBytes, SHARES)
+            && (large == 0 || isWithin(largeOfConnection, large, LARGE_SHARES));
+    if (bytes.addAndGet(operationBytes) > maxBytes || !isWithinShare) {
+      release(connection, operationBytes);
+      return false;
+    }
+    return true;
+  }
+
+  /** Releases the room of an operation. */
+  public void release(Connection connection, long operationBytes) {
+    Connection.Use use = useOf.apply(connection);
+    long operationsLeft = operations.decrementAndGet();
+    long connectionOperations = use.addOperations(-1);
+    long connectionLeft = use.addBytes(-operationBytes);
+    long largeLeft = use.addLargeBytes(-large(operationBytes));
+    long bytesLeft = bytes.addAndGet(-operationBytes);
+    Invariant.check(
+        operationsLeft >= 0,
+        "operations in flight must not be negative: in flight, bytes of the one released",
+        operationsLeft,
+        operationBytes);
+    Invariant.check(
+        connectionOperations >= 0,
+        "operations in flight of a connection must not be negative: in flight, bytes of the one"
+            + " released",
+        connectionOperations,
+        operationBytes);
+    Invariant.check(
+        bytesLeft >= 0,
+        "bytes in flight must not be negative: in flight, released",
+        bytesLeft,
+        operationBytes);
+    Invariant.check(
+        connectionLeft >= 0,
+        "bytes in flight of a connection must not be negative: in flight, released",
+        connectionLeft,
+        operationBytes);
+    Invariant.check(
+        largeLeft >= 0,
+        "bytes of large operations of a connection must not be negative: in flight, released",
+        largeLeft,
+        operationBytes);
+  }
+
+  /** Checks at the end that everything admitted was released. */
+  public void requireNone() {
+    long operationsLeft = operations.get();
+    long bytesLeft = bytes.get();
+    Invariant.check(
+        operationsLeft == 0,
+        "every admitted operation must be released at the end: operations, bytes left",
+        operationsLeft,
+        bytesLeft);
+    Invariant.check(
+        bytesLeft == 0,
+        "every admitted byte must be released at the end: operations, bytes left",
+        operationsLeft,
+        bytesLeft);
+  }
+
+  private boolean isWithin(long ofConnection, long operationBytes, int shares) {
+    return ofConnection <= maxBytes / shares || ofConnection == operationBytes;
+  }
+
+  private static long large(long operationBytes) {
+    return operationBytes >= LARGE_BYTES ? operationBytes : 0;
+  }
+
+  public long operations() {
+    return operations.get();
+  }
+
+  public EdgeFigures.Share operationsShare() {
+    return new EdgeFigures.Share(operations.get(), maxOperations);
+  }
+
+  public EdgeFigures.Share bytesShare() {
+    return new EdgeFigures.Share(bytes.get(), maxBytes);
+  }
+
+  /**
+   * Why an operation of this connection was not admitted. It does not use a format string, which
+   * would cost more than the rest of the refusal.
+   */
+  public String refusal(Connection connection) {
+    Connection.Use use = useOf.apply(connection);
+    return "too much is in flight: "
+        + (operations.get() + " operations with " + bytes.get() + " bytes on this node;")
+        + (" on this connection " + use.addOperations(0) + " operations with ")
+        + (use.addBytes(0) + " of " + maxBytes / SHARES + " bytes, and ")
+        + (use.addLargeBytes(0) + " of " + maxBytes / LARGE_SHARES)
+        + " bytes in operations of 128 KiB and more";
+  }
+}

@@ -1,0 +1,203 @@
+package dev.palisade.kv.edge.admission;
+
+import dev.palisade.kv.edge.node.ClientTurns;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.replica.Replica;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where operations wait for room in the {@link Pipeline}, before they reach the log. So an
+ * operation that is refused here is certainly not applied, and costs the disk and the followers
+ * nothing. While there is room and nothing waits, operations pass without a queue.
+ *
+ * <p>Classes have reserved shares ({@link WorkClass}); within a class, connections take turns, each
+ * with a queue of its own ({@link ConnectionQueue}), as packets do in FQ-CoDel (RFC 8290). So a
+ * client that sends too much delays only itself.
+ *
+ * <p>Only turns that serve clients may call the methods, except {@link #left}, {@link #tick} and
+ * those for observers.
+ */
+public final class AdmissionQueue {
+  private final Replica<Outcome> replica;
+  private final ClientTurns turns;
+  private final TimeSource time;
+  private final Pipeline pipeline;
+  private final RetryPause pause = new RetryPause();
+
+  /** By class: the flows that are not empty, in the order of their turns. */
+  private final List<ArrayDeque<ConnectionQueue>> flows = new ArrayList<>();
+
+  private final AtomicBoolean isDue = new AtomicBoolean();
+  private final AtomicLong refused = new AtomicLong();
+
+  // For other threads.
+  private volatile int waiting;
+
+  public AdmissionQueue(Replica<Outcome> replica, ClientTurns turns, TimeSource time) {
+    this.replica = replica;
+    this.turns = turns;
+    this.time = time;
+    pipeline = new Pipeline(replica::figures, time.monotonicNanos());
+    for (WorkClass _ : WorkClass.values()) {
+      flows.add(new ArrayDeque<>());
+    }
+  }
+
+  /**
+   * Begins the operation if it may begin now; otherwise it waits for {@link #advance}.
+   *
+   * @param proposals collects what the caller must propose
+   */
+  public void submit(QueuedOperation operation, List<PendingProposal<Outcome>> proposals) {
+    WorkClass kind = operation.workClass();
+    if (waiting == 0 && pipeline.hasRoom(kind, operation.cost())) {
+      begin(operation, proposals);
+      return;
+    }
+    ConnectionQueue flow = operation.connection().flow(kind);
+    if (flow.isEmpty()) {
+      flows.get(kind.ordinal()).addLast(flow);
+    }
+    flow.add(operation);
+    waiting++;
+  }
+
+  /** Begins what may begin now, and proposes it together with these. */
+  public void advance(List<PendingProposal<Outcome>> proposals, long nowNanos) {
+    while (waiting > 0) {
+      WorkClass next = nextClass();
+      if (next == null) {
+        pipeline.full();
+        break;
+      }
+      serve(flows.get(next.ordinal()), proposals, nowNanos);
+    }
+    if (!proposals.isEmpty()) {
+      replica.propose(proposals);
+    }
+  }
+
+  /** The class that uses least of its share, among those that wait and have room. */
+  private @Nullable WorkClass nextClass() {
+    WorkClass best = null;
+    for (WorkClass each : WorkClass.values()) {
+      if (!flows.get(each.ordinal()).isEmpty()
+          && pipeline.hasRoom(each, 1)
+          && (best == null || pipeline.load(each) < pipeline.load(best))) {
+        best = each;
+      }
+    }
+    return best;
+  }
+
+  /** The first connection of this class has its turn. */
+  private void serve(
+      ArrayDeque<ConnectionQueue> ring, List<PendingProposal<Outcome>> proposals, long nowNanos) {
+    ConnectionQueue flow = ring.removeFirst();
+    refuseStale(flow, nowNanos);
+    QueuedOperation operation = flow.take();
+    if (!flow.isEmpty()) {
+      ring.addLast(flow);
+    }
+    if (operation == null) {
+      return;
+    }
+    waiting--;
+    if (operation.deadlineNanos() - nowNanos < 0) {
+      operation.expired();
+    } else {
+      begin(operation, proposals);
+    }
+  }
+
+  private void refuseStale(ConnectionQueue flow, long nowNanos) {
+    for (QueuedOperation old = flow.takeStale(nowNanos);
+        old != null;
+        old = flow.takeStale(nowNanos)) {
+      waiting--;
+      refused();
+      old.refused(Refusal.OVERLOADED);
+    }
+  }
+
+  private void begin(QueuedOperation operation, List<PendingProposal<Outcome>> proposals) {
+    pipeline.began(operation.workClass(), operation.cost());
+    operation.begin(proposals);
+  }
+
+  /** An operation left the pipeline. Any thread. */
+  public void left(QueuedOperation operation, long tookNanos) {
+    pipeline.left(operation.workClass(), operation.cost(), tookNanos);
+    if (waiting > 0) {
+      requestTurn();
+    }
+  }
+
+  /** Adapts the limits, and refuses what has waited for too long. One thread at a time. */
+  public void tick(long nowNanos) {
+    if (pipeline.adapt(nowNanos)) {
+      pause.adapt(refused.get(), pipeline.begun());
+    }
+    if (waiting > 0) {
+      requestTurn();
+    }
+  }
+
+  private void requestTurn() {
+    if (isDue.compareAndSet(false, true)) {
+      turns.add(() -> turn(time.monotonicNanos()));
+    }
+  }
+
+  private void turn(long nowNanos) {
+    isDue.set(false);
+    for (ArrayDeque<ConnectionQueue> ring : flows) {
+      ring.forEach(flow -> refuseStale(flow, nowNanos));
+      ring.removeIf(ConnectionQueue::isEmpty);
+    }
+    advance(new ArrayList<>(), nowNanos);
+  }
+
+  /** Refuses everything that waits. No other thread may run. */
+  public void refuseAll() {
+    for (ArrayDeque<ConnectionQueue> ring : flows) {
+      for (ConnectionQueue flow : ring) {
+        for (QueuedOperation each = flow.take(); each != null; each = flow.take()) {
+          each.refused(Refusal.NOT_LEADER);
+        }
+      }
+      ring.clear();
+    }
+    waiting = 0;
+  }
+
+  /** An operation was refused because there is too much to do. */
+  public void refused() {
+    refused.incrementAndGet();
+  }
+
+  /** How long a client that is refused now should wait. */
+  public long retryMillis() {
+    return pause.millis();
+  }
+
+  // For observers.
+
+  /** How many operations wait to begin. */
+  public long waiting() {
+    return waiting;
+  }
+
+  public EdgeFigures.Share pipelineShare() {
+    return new EdgeFigures.Share(pipeline.used(), pipeline.limit());
+  }
+}

@@ -1,0 +1,126 @@
+package dev.palisade.kv.edge.admission;
+
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.raft.Invariant;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the bytes of answers that clients have not read yet, from the creation of an answer until
+ * its connection has sent it. Each connection has a share. Beyond it, the node refuses the
+ * connection's reads and stops reading from its streams. It never refuses the answer to an applied
+ * mutation: it reserves room for a long one before it proposes the command. If answers pile up
+ * beyond twice the share, it closes the connection. Thread-safe.
+ */
+public final class AnswerMemory {
+  /** An answer up to this size counts as small. */
+  public static final long SMALL_BYTES = 16 << 10;
+
+  /** Large answers leave a quarter of the memory to small ones. */
+  private static final int LARGE_PARTS_OF_FOUR = 3;
+
+  private static final int SHARES = 4;
+
+  private final long mostBytes;
+  private final Connections connections;
+  private final AtomicLong heldBytes = new AtomicLong();
+
+  /** For answers to commands that are not applied yet. */
+  private final AtomicLong reservedBytes = new AtomicLong();
+
+  /** The approximate limit for all connections together. */
+  public AnswerMemory(long mostBytes, Connections connections) {
+    this.mostBytes = mostBytes;
+    this.connections = connections;
+  }
+
+  /** How much one connection may hold before it has to wait. */
+  long shareBytes() {
+    return mostBytes / SHARES;
+  }
+
+  long heldBytes() {
+    return heldBytes.get();
+  }
+
+  public EdgeFigures.Share share() {
+    return new EdgeFigures.Share(heldBytes.get() + reservedBytes.get(), mostBytes);
+  }
+
+  /** Whether an answer to this connection may be built now. */
+  public boolean hasRoom(Connection connection, boolean isSmall) {
+    if (connection.heldBytes() >= shareBytes()) {
+      return false;
+    }
+    long most = isSmall ? mostBytes : mostBytes / SHARES * LARGE_PARTS_OF_FOUR;
+    long reserved = isSmall ? 0 : reservedBytes.get();
+    if (heldBytes.get() + reserved < most) {
+      return true;
+    }
+    connections.relieve();
+    return heldBytes.get() + reserved < most;
+  }
+
+  /**
+   * Reserves room for a long answer; returns false if there is not enough. A connection without
+   * answers may exceed its share with one. {@link #unreserve} follows once the answer is counted,
+   * or if there will be none.
+   */
+  public boolean reserve(Connection connection, long bytes) {
+    long ofConnection = connection.reserve(bytes) + connection.heldBytes();
+    long all = reservedBytes.addAndGet(bytes) + heldBytes.get();
+    if (isWithin(ofConnection, bytes, shareBytes())
+        && isWithin(all, bytes, mostBytes / SHARES * LARGE_PARTS_OF_FOUR)) {
+      return true;
+    }
+    unreserve(connection, bytes);
+    return false;
+  }
+
+  private static boolean isWithin(long taken, long justNow, long most) {
+    return taken < most || taken == justNow;
+  }
+
+  public void unreserve(Connection connection, long bytes) {
+    long left = reservedBytes.addAndGet(-bytes);
+    long leftOfConnection = connection.reserve(-bytes);
+    Invariant.check(
+        left >= 0,
+        "reserved bytes of answers must not be negative: reserved, released",
+        left,
+        bytes);
+    Invariant.check(
+        leftOfConnection >= 0,
+        "reserved bytes of a connection must not be negative: reserved, released",
+        leftOfConnection,
+        bytes);
+  }
+
+  /** Bytes that are reserved for answers. */
+  long reservedBytes() {
+    return reservedBytes.get();
+  }
+
+  /** Counts an answer that was created; {@link #release} follows once it was sent or dropped. */
+  public void hold(Connection connection, long bytes) {
+    long all = heldBytes.addAndGet(bytes);
+    if (connection.hold(bytes) > 2 * shareBytes()) {
+      connection.close(
+          "%,d bytes of answers wait for it, more than %,d"
+              .formatted(connection.heldBytes(), 2 * shareBytes()));
+    } else if (all > 2 * mostBytes) {
+      connections.closeGreediest(2 * mostBytes);
+    }
+  }
+
+  public void release(Connection connection, long bytes) {
+    long left = heldBytes.addAndGet(-bytes);
+    long leftOfConnection = connection.hold(-bytes);
+    Invariant.check(
+        left >= 0, "held bytes of answers must not be negative: held, released", left, bytes);
+    Invariant.check(
+        leftOfConnection >= 0,
+        "held bytes of a connection must not be negative: held, released",
+        leftOfConnection,
+        bytes);
+  }
+}

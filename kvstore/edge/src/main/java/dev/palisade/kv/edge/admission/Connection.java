@@ -1,0 +1,166 @@
+package dev.palisade.kv.edge.admission;
+
+import dev.palisade.raft.Invariant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** A client's connection, and how much memory this node uses for it. Thread-safe. */
+public abstract class Connection {
+  private final AtomicLong heldBytes = new AtomicLong();
+  private final AtomicLong reservedBytes = new AtomicLong();
+  private final AtomicLong partialBytes = new AtomicLong();
+  private final AtomicLong longReads = new AtomicLong();
+  private final Use use = new Use();
+  private final Use renewalUse = new Use();
+  private final Use waitingUse = new Use();
+
+  /** By class, what waits to begin; used by turns that serve clients only. */
+  private final @Nullable ConnectionQueue[] flows = new ConnectionQueue[WorkClass.values().length];
+
+  /** The last one that arrived on this connection, until a removal has used it. */
+  final AtomicReference<@Nullable AnnouncedEviction> announced = new AtomicReference<>();
+
+  // Written by the connection's own thread only.
+  private volatile long writtenBytes;
+
+  // State of the last check; used by one thread at a time.
+  private long writtenAtLook;
+  private long progressNanos;
+
+  /** What the operations in flight of a connection use. Thread-safe. */
+  public static final class Use {
+    private final AtomicLong operations = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong largeBytes = new AtomicLong();
+
+    private Use() {}
+
+    /** Adds or subtracts an operation in flight; returns the new number. */
+    public long addOperations(int change) {
+      return operations.addAndGet(change);
+    }
+
+    /** Adds or subtracts bytes of operations in flight; returns the new number. */
+    long addBytes(long change) {
+      return bytes.addAndGet(change);
+    }
+
+    /** The same for large operations, which also count in the other number. */
+    long addLargeBytes(long change) {
+      return largeBytes.addAndGet(change);
+    }
+  }
+
+  public Connection(long nowNanos) {
+    this.progressNanos = nowNanos;
+  }
+
+  /** Ends the connection and all its streams and calls. Must not block. */
+  public abstract void close(String why);
+
+  /** The address of the client, for people; empty if unknown. */
+  public String from() {
+    return "";
+  }
+
+  /** Its client has announced an eviction, for the next removal of that node. */
+  public final void announce(AnnouncedEviction eviction) {
+    announced.set(eviction);
+  }
+
+  /** Adds or subtracts bytes of messages that have arrived only in part. */
+  public final void holdPartial(long bytes) {
+    partialBytes.addAndGet(bytes);
+  }
+
+  /** All bytes that this node holds for this connection. */
+  public final long allBytes() {
+    return heldBytes.get() + partialBytes.get();
+  }
+
+  /** Adds or subtracts a long read; returns the new number. */
+  public final long addLongReads(int change) {
+    long now = longReads.addAndGet(change);
+    Invariant.check(now >= 0, "long reads of a connection: %d after a change by %d", now, change);
+    return now;
+  }
+
+  /** Whether an operation of this connection is in flight. */
+  public final boolean isBusy() {
+    return use.operations.get() > 0
+        || renewalUse.operations.get() > 0
+        || waitingUse.operations.get() > 0;
+  }
+
+  /** What its operations use, apart from renewals and waiting calls. */
+  public final Use use() {
+    return use;
+  }
+
+  /** What its operations of {@link WorkClass#RENEW} use. */
+  public final Use renewalUse() {
+    return renewalUse;
+  }
+
+  /** What its calls use that wait for a change of a lock. */
+  public final Use waitingUse() {
+    return waitingUse;
+  }
+
+  /** What waits to begin in this class. */
+  final ConnectionQueue flow(WorkClass kind) {
+    ConnectionQueue flow = flows[kind.ordinal()];
+    if (flow == null) {
+      flow = new ConnectionQueue();
+      flows[kind.ordinal()] = flow;
+    }
+    return flow;
+  }
+
+  /** A queue of this connection that is backed up; null if none is. */
+  public final @Nullable ConnectionQueue backedUp() {
+    for (ConnectionQueue flow : flows) {
+      if (flow != null && flow.isBackedUp()) {
+        return flow;
+      }
+    }
+    return null;
+  }
+
+  /** The client has read this many more bytes. Called by the connection's own thread. */
+  public final void wrote(long bytes) {
+    writtenBytes += bytes;
+  }
+
+  /** Bytes of answers that the client has not read. */
+  public final long heldBytes() {
+    return heldBytes.get();
+  }
+
+  /** Adds or subtracts bytes of unread answers; returns the new number. */
+  final long hold(long bytes) {
+    return heldBytes.addAndGet(bytes);
+  }
+
+  /** Adds bytes for answers whose size is not known yet; returns what is reserved now. */
+  final long reserve(long bytes) {
+    return reservedBytes.addAndGet(bytes);
+  }
+
+  /**
+   * For how many nanoseconds the client has read almost nothing although this node has data for it;
+   * 0 if it makes progress. One caller at a time.
+   *
+   * @param leastBytes how much it must read between two checks; an idle connection may read a
+   *     little less
+   */
+  final long stalledNanos(long nowNanos, long leastBytes) {
+    long written = writtenBytes;
+    if (allBytes() == 0 || written - writtenAtLook >= leastBytes) {
+      writtenAtLook = written;
+      progressNanos = nowNanos;
+    }
+    return nowNanos - progressNanos;
+  }
+}

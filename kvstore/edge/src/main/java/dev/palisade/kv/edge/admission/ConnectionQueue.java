@@ -1,0 +1,89 @@
+package dev.palisade.kv.edge.admission;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of one connection and one class that wait to begin. If {@link CoDel} finds that
+ * more arrive than the node can process, some of the oldest are refused, so that the client slows
+ * down. The others are served in their order, until the oldest has used up a quarter of its time:
+ * then the newest goes first, since its caller is the most likely to still wait (Maurer, "Fail at
+ * Scale", 2015). An operation that has used up half of its time is always refused, so that its
+ * caller can still try again. Only turns that serve clients use it.
+ */
+public final class ConnectionQueue {
+  /** An operation that has waited for this long is refused, however long its caller would wait. */
+  static final long MOST_WAITING_NANOS = 2_000_000_000;
+
+  /** While a queue that has just refused operations is longer, its streams are not read. */
+  static final int MOST_STANDING = 256;
+
+  /**
+   * For this long after a refusal. Otherwise a flood would refill the queue whenever it is empty.
+   */
+  private static final long LATELY_NANOS = 1_000_000_000;
+
+  private final List<Runnable> observers = new ArrayList<>();
+  private final ArrayDeque<QueuedOperation> waiting = new ArrayDeque<>();
+  private final CoDel coDel = new CoDel();
+  private boolean hasRefusedLately;
+  private long refusedNanos;
+
+  /** As of the last {@link #takeStale}. */
+  private boolean isGettingLate;
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  void add(QueuedOperation operation) {
+    if (waiting.isEmpty()) {
+      coDel.reset();
+    }
+    hasRefusedLately &= operation.arrivedNanos() - refusedNanos < LATELY_NANOS;
+    waiting.addLast(operation);
+  }
+
+  /** Whether further operations would only be refused, at the cost of other clients. */
+  boolean isBackedUp() {
+    return hasRefusedLately && waiting.size() > MOST_STANDING;
+  }
+
+  /** Runs this once, before the next operation leaves. It must not use the queue. */
+  public void beforeNextLeaves(Runnable observer) {
+    observers.add(observer);
+  }
+
+  private void tellObservers() {
+    observers.forEach(Runnable::run);
+    observers.clear();
+  }
+
+  /** Removes an operation that has waited for too long; null if there is none. */
+  @Nullable QueuedOperation takeStale(long nowNanos) {
+    QueuedOperation oldest = waiting.peekFirst();
+    if (oldest == null) {
+      return null;
+    }
+    long delay = nowNanos - oldest.arrivedNanos();
+    long timeout = oldest.deadlineNanos() - oldest.arrivedNanos();
+    long mostDelay = Math.min(timeout / 2, MOST_WAITING_NANOS);
+    isGettingLate = delay > mostDelay / 2;
+    boolean isLate = delay > mostDelay;
+    boolean isDropped = coDel.drops(delay, timeout, nowNanos);
+    if (isLate || isDropped) {
+      hasRefusedLately = true;
+      refusedNanos = nowNanos;
+      tellObservers();
+    }
+    return isLate || isDropped ? waiting.pollFirst() : null;
+  }
+
+  /** Removes the next operation; null if there is none. */
+  @Nullable QueuedOperation take() {
+    tellObservers();
+    return isGettingLate ? waiting.pollLast() : waiting.pollFirst();
+  }
+}

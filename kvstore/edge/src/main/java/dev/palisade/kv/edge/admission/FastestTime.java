@@ -1,0 +1,29 @@
+package dev.palisade.kv.edge.admission;
+
+import java.util.Arrays;
+
+/**
+ * Estimates how long a step takes by itself, such as a write to the disk: the lowest of the last
+ * ten measurements, as TCP Vegas does for the round-trip time. A single measurement also contains
+ * waiting, which grows with the load; a limit that followed it would admit more the more overloaded
+ * the node is. Not thread-safe.
+ */
+final class FastestTime {
+  private static final int MEASUREMENTS = 10;
+
+  private final long[] recentNanos = new long[MEASUREMENTS];
+  private int next;
+
+  /**
+   * Adds a measurement, and returns the estimate; 0 if nothing was measured yet.
+   *
+   * @param nanos 0 if there is no new measurement
+   */
+  long fastest(long nanos) {
+    if (nanos > 0) {
+      recentNanos[next] = nanos;
+      next = (next + 1) % MEASUREMENTS;
+    }
+    return Arrays.stream(recentNanos).filter(each -> each > 0).min().orElse(0);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.palisade.kv.edge.admission;
+
+import dev.palisade.proto.kv.Operation;
+
+/**
+ * Kinds of operations that do not keep each other waiting: each has a reserved share of the {@link
+ * Pipeline}. The leader's own work, such as elections, expiry and repairs, is not among them: it
+ * never waits for operations of clients.
+ */
+public enum WorkClass {
+  /**
+   * Renewals, and operations that give something back. They are small, and a client whose renewal
+   * comes too late loses what it holds.
+   */
+  RENEW(2),
+  WRITE(4),
+  /** Reads of single keys and fences. */
+  READ(3),
+  /** Ranges, lists and compactions. */
+  BULK(1);
+
+  /** The sum of all shares. */
+  static final int SHARES = 10;
+
+  /** Its part of the pipeline while others wait too, in tenths. */
+  final int share;
+
+  WorkClass(int share) {
+    this.share = share;
+  }
+
+  public static WorkClass of(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case KEEP_ALIVE, RENEW_LEASES, RELEASE, CLOSE_SESSION, REVOKE_LEASE, LEAVE -> RENEW;
+      case PUT,
+          DELETE,
+          TXN,
+          GRANT,
+          DECLARE_EXTERNAL,
+          PROTECT,
+          UNPROTECT,
+          DELETE_FENCE,
+          OPEN_SESSION,
+          GRANT_LEASE,
+          ACQUIRE,
+          PROCLAIM,
+          CHANGE_ACCESS,
+          REMOVE_QUOTA,
+          REQUEST_NOT_SET ->
+          WRITE;
+      // A read as of a later time waits for that time.
+      case GET -> operation.getGet().getAtHlc() == 0 ? READ : BULK;
+      case CHECK, LEASE_TIME_TO_LIVE, AWAIT, OBSERVE, WHO -> READ;
+      case RANGE,
+          COMPACT,
+          LIST_FENCES,
+          LIST_LEASES,
+          LIST_PLACES,
+          FENCE_HISTORY,
+          LIST_ACCESS,
+          END_HOLDINGS,
+          SET_QUOTA, // It counts keys.
+          LIST_QUOTAS ->
+          BULK;
+    };
+  }
+}

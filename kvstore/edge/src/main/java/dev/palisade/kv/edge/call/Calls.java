@@ -1,0 +1,138 @@
+package dev.palisade.kv.edge.call;
+
+import dev.palisade.kv.edge.admission.Admission;
+import dev.palisade.kv.edge.admission.AdmissionQueue;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.WorkClass;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.core.Effect.Refusal;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Takes operations from their arrival to their end: it admits or refuses them, queues them for the
+ * replica, and ends those whose deadline passes. Thread-safe, unless a method says otherwise.
+ */
+public final class Calls {
+  /**
+   * Those that the replica got, in the order in which they began. The next round removes those that
+   * have ended.
+   */
+  private final ConcurrentLinkedQueue<InFlight> operations = new ConcurrentLinkedQueue<>();
+
+  private final Admission admission;
+  private final Admission renewals;
+  private final AdmissionQueue queue;
+  private final Answers answers;
+  private final TimeSource time;
+
+  /**
+   * Starts with nothing in flight.
+   *
+   * @param renewals the room for operations of {@link WorkClass#RENEW}
+   * @param admission the room for all others
+   */
+  public Calls(
+      Admission admission,
+      Admission renewals,
+      AdmissionQueue queue,
+      Answers answers,
+      TimeSource time) {
+    this.admission = admission;
+    this.renewals = renewals;
+    this.queue = queue;
+    this.answers = answers;
+    this.time = time;
+  }
+
+  /** These operations of this caller arrive now. {@link #advance} follows once all are taken. */
+  public Arrival arrive(List<Operation> arriving, Reply reply) {
+    return new Arrival(nowNanos(), reply, new ArrayList<>(arriving.size()));
+  }
+
+  /** Counts an operation as it arrived. */
+  public void count(Operation operation, Reply reply) {
+    answers.countsOf(reply).arrived(operation.getRequestCase());
+  }
+
+  /** Answers an operation that is not admitted. */
+  public void refuse(Operation operation, Error error, Reply reply) {
+    answers.refuse(operation, error, reply);
+  }
+
+  /** Takes room for an operation; if there is none, refuses it and returns false. */
+  public boolean admit(Operation operation, long bytes, Reply reply) {
+    Connection connection = reply.connection();
+    Admission room = admission(WorkClass.of(operation));
+    if (room.admit(connection, bytes)) {
+      return true;
+    }
+    queue.refused();
+    long retryMillis = queue.retryMillis();
+    refuse(operation, WireErrors.overloaded(room.refusal(connection), retryMillis), reply);
+    return false;
+  }
+
+  /** Queues an admitted operation for the replica. Only in a turn that serves clients. */
+  public void submit(InFlight operation, Arrival arrival) {
+    queue.submit(operation, arrival.proposals());
+  }
+
+  /** Proposes what has arrived, and what else may begin. Only in a turn that serves clients. */
+  public void advance(Arrival arrival) {
+    queue.advance(arrival.proposals(), arrival.nowNanos());
+  }
+
+  /** Ends the operations whose deadline has passed. One caller at a time. */
+  public void endLate(long nowNanos) {
+    for (Iterator<InFlight> each = operations.iterator(); each.hasNext(); ) {
+      InFlight operation = each.next();
+      if (!operation.hasEnded() && operation.deadlineNanos() - nowNanos < 0) {
+        operation.endLate();
+      }
+      if (operation.hasEnded()) {
+        each.remove();
+      }
+    }
+  }
+
+  /** Ends all operations. No other thread may run. */
+  public void endAll() {
+    operations.forEach(InFlight::endLate);
+    operations.clear();
+  }
+
+  // For the operations themselves.
+
+  /** The room for operations of this class. */
+  Admission admission(WorkClass kind) {
+    return kind == WorkClass.RENEW ? renewals : admission;
+  }
+
+  /** The replica gets this operation; from now on its deadline is checked. */
+  void began(InFlight operation) {
+    operations.add(operation);
+  }
+
+  /** The replica has done its part of an operation that it got at this time. */
+  void left(InFlight operation, long begunNanos) {
+    queue.left(operation, nowNanos() - begunNanos);
+  }
+
+  Error errorOf(Refusal reason) {
+    return answers.errorOf(reason, queue.retryMillis(), nowNanos());
+  }
+
+  Answers answers() {
+    return answers;
+  }
+
+  long nowNanos() {
+    return time.monotonicNanos();
+  }
+}

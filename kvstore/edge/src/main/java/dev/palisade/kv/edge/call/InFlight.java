@@ -1,0 +1,255 @@
+package dev.palisade.kv.edge.call;
+
+import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.Admission;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.Pipeline;
+import dev.palisade.kv.edge.admission.QueuedOperation;
+import dev.palisade.kv.edge.admission.WorkClass;
+import dev.palisade.kv.edge.audit.AuditedOperation;
+import dev.palisade.kv.edge.observe.CallTimes;
+import dev.palisade.kv.edge.observe.OperationCounts;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingProposal;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation from its admission to its end. Either the replica or its deadline ends it; whichever
+ * is first sends the answer.
+ *
+ * <p>O1: it is answered once, by the thread that claimed it. O2: the room that it took at its
+ * admission is released with its answer.
+ */
+public abstract class InFlight implements QueuedOperation {
+  private static final int WAITING = 0;
+  private static final int CLAIMED = 1;
+  private static final int ANSWERED = 2;
+
+  private static final CallTimes NOT_ADMITTED =
+      new CallTimes(Operation.getDefaultInstance(), "", 0);
+
+  private final long id;
+  private final long deadlineNanos;
+  private final long bytes;
+  private final Reply reply;
+  private final WorkClass workClass;
+  private final Calls calls;
+  private final AtomicInteger stage = new AtomicInteger(WAITING);
+
+  /**
+   * Set by the replica before it passes this to the applier; 0 before that, and for stale reads.
+   */
+  private long term;
+
+  /** For observers. Set at its admission, before anything else happens. */
+  private CallTimes times = NOT_ADMITTED;
+
+  private @Nullable AuditedOperation audited;
+
+  private boolean isInPipeline;
+
+  /**
+   * One of the operations that arrived together.
+   *
+   * @param bytes how much room it takes
+   */
+  protected InFlight(Operation operation, long bytes, Arrival arrival, Calls calls) {
+    id = operation.getId();
+    deadlineNanos = arrival.deadlineNanos(operation);
+    workClass = WorkClass.of(operation);
+    reply = arrival.reply();
+    this.bytes = bytes;
+    this.calls = calls;
+  }
+
+  /** It arrived at this time, and was admitted now. Call it before anything else. */
+  public final void admitted(Operation operation, long arrivedAtNanos) {
+    audited = calls.answers().auditedPartOf(operation);
+    times = calls.answers().timesOf(operation, reply, arrivedAtNanos);
+  }
+
+  @Override
+  public final WorkClass workClass() {
+    return workClass;
+  }
+
+  @Override
+  public final long cost() {
+    return Pipeline.costOf(bytes);
+  }
+
+  @Override
+  public final long arrivedNanos() {
+    return times.arrivedNanos;
+  }
+
+  @Override
+  public final void begin(List<PendingProposal<Outcome>> proposals) {
+    long now = nowNanos();
+    isInPipeline = true;
+    times.begun(now);
+    calls.began(this);
+    counts().admitted(now - times.arrivedNanos);
+    start(proposals);
+  }
+
+  /** Passes it to the replica, or adds it to the proposals. */
+  protected abstract void start(List<PendingProposal<Outcome>> proposals);
+
+  /**
+   * The replica has done its part. Only the thread that currently handles the operation calls it;
+   * further calls do nothing.
+   */
+  protected final void leavePipeline() {
+    if (isInPipeline) {
+      isInPipeline = false;
+      calls.left(this, times.begunNanos());
+    }
+  }
+
+  /** Where the times of its stages are recorded. */
+  protected final CallTimes times() {
+    return times;
+  }
+
+  /** Where it is counted. */
+  protected final OperationCounts counts() {
+    return calls.answers().countsOf(reply);
+  }
+
+  /** How long ago it arrived. */
+  final long ageNanos() {
+    return nowNanos() - times.arrivedNanos;
+  }
+
+  @Override
+  public final long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  @Override
+  public void refused(Refusal reason) {
+    leavePipeline();
+    end(errorOf(reason));
+  }
+
+  @Override
+  public void expired() {
+    leavePipeline();
+    end(
+        WireErrors.deadline(
+            "the deadline passed before the operation began", Error.Outcome.REFUSED));
+  }
+
+  /** The error to report once its deadline has passed. */
+  protected abstract Error late();
+
+  /** In monotonic nanoseconds. */
+  protected final long nowNanos() {
+    return calls.nowNanos();
+  }
+
+  /** Whether its caller has gone, so that nobody waits for it. */
+  public final boolean isAbandoned() {
+    return reply.isOver();
+  }
+
+  public final void endLate() {
+    end(late());
+  }
+
+  public final void end(Error error) {
+    if (claim()) {
+      answer(Result.newBuilder().setError(error));
+    }
+  }
+
+  @Override
+  public final Connection connection() {
+    return reply.connection();
+  }
+
+  /** What the caller has shown to prove who it is. */
+  protected final Proof proof() {
+    return reply.proof();
+  }
+
+  /** Whether a result for the caller may be created now. */
+  protected final boolean hasRoom(boolean isSmall) {
+    return reply.hasRoom(isSmall);
+  }
+
+  /** Claims the operation; returns whether the caller must {@link #answer} it. */
+  protected final boolean claim() {
+    return stage.compareAndSet(WAITING, CLAIMED);
+  }
+
+  @Override
+  public final boolean hasEnded() {
+    return stage.get() != WAITING;
+  }
+
+  /** This node leads in this term, and a majority must confirm the operation. */
+  protected final void ledIn(long leaderTerm) {
+    Invariant.check(
+        leaderTerm >= term, "O4: the leader's term never falls: %d after %d", leaderTerm, term);
+    term = leaderTerm;
+  }
+
+  /** Sends the result, with the term and the leader. */
+  protected final void acknowledge(Result.Builder result) {
+    if (term > 0) {
+      calls.answers().nameLeader(result, term);
+    }
+    answer(result);
+  }
+
+  /** Keeps O1 and O2. */
+  protected final void answer(Result.Builder result) {
+    int before = stage.getPlain(); // Only the thread that claimed it gets here.
+    Invariant.check(
+        before == CLAIMED,
+        "O1: an operation must be claimed, and answered once: id, stage (0 waiting, 2 answered)",
+        id,
+        before);
+    stage.setPlain(ANSWERED);
+    if (result.hasError() && mayHaveChangedState(result.getError())) {
+      result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
+    }
+    releaseRoom();
+    calls.answers().send(result.setId(id), reply, audited, times);
+  }
+
+  /** Whether the operation may have had an effect, although this error refuses it. */
+  protected boolean mayHaveChangedState(Error error) {
+    return false;
+  }
+
+  /** Gives back the room that it took at its admission. Keeps O2. */
+  protected void releaseRoom() {
+    admission().release(reply.connection(), bytes);
+  }
+
+  /** Where it took room at its admission. */
+  protected final Admission admission() {
+    return calls.admission(workClass);
+  }
+
+  /** How much room it takes. */
+  protected final long bytes() {
+    return bytes;
+  }
+
+  /** The error for the caller if the queue or the replica refuses it. */
+  protected final Error errorOf(Refusal reason) {
+    return calls.errorOf(reason);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.palisade.kv.edge.call;
+
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.Denied;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.replica.PendingRead;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation that reads the state. It changes nothing, so it is simply refused after its
+ * deadline.
+ */
+public abstract class Reading extends InFlight implements PendingRead {
+  private final Reads reads;
+
+  protected Reading(Operation operation, Arrival arrival, Reads reads) {
+    super(operation, operation.getSerializedSize(), arrival, reads.calls());
+    this.reads = reads;
+  }
+
+  /** What the caller must be allowed to do. */
+  protected abstract List<Need> needs();
+
+  /** The state may be read now. Runs on the applying thread. */
+  protected abstract void read();
+
+  /** The current state machine, which a snapshot may replace. */
+  protected final KvStateMachine state() {
+    return reads.state();
+  }
+
+  /** Why the caller may not have the answer now; null if it may. Only for the applying thread. */
+  public final @Nullable Error denial() {
+    KvStateMachine machine = state();
+    if (!machine.policy().isEnforced()) {
+      return null;
+    }
+    Denied denied = machine.denialOf(machine.policy().callerOf(proof()), needs());
+    return denied == null ? null : WireErrors.of(denied);
+  }
+
+  /** Asks the leader. */
+  @Override
+  protected void start(List<PendingProposal<Outcome>> proposals) {
+    reads.confirm(this);
+  }
+
+  /** Instead of {@link #start}: reads what this node has applied, whether it leads or not. */
+  protected final void startLocally() {
+    reads.readLocal(this);
+  }
+
+  @Override
+  public final void ready() {
+    leavePipeline();
+    Error denial = denial();
+    if (denial == null) {
+      read();
+    } else {
+      end(denial);
+    }
+  }
+
+  @Override
+  public void confirmed(long term) {
+    ledIn(term);
+    counts().confirmed(ageNanos());
+    times().confirmed(nowNanos());
+  }
+
+  @Override
+  protected Error late() {
+    return reads.late();
+  }
+}

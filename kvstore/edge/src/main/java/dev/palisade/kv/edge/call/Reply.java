@@ -1,0 +1,38 @@
+package dev.palisade.kv.edge.call;
+
+import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.proto.kv.Result;
+
+/** Where the results of a caller's operations go. Thread-safe; never blocks, never throws. */
+public interface Reply {
+  /**
+   * Whether a result for this caller may be created now. If not, the caller must read earlier ones
+   * first.
+   *
+   * @param isSmall whether the result is known to be short
+   */
+  boolean hasRoom(boolean isSmall);
+
+  /** The connection of the caller. */
+  Connection connection();
+
+  /** What the caller has shown to prove who it is. */
+  Proof proof();
+
+  /** Whether observers count its operations; not those with which the cluster looks at itself. */
+  default boolean isTraffic() {
+    return true;
+  }
+
+  /** Whether its operations arrive on a stream, and not each in a unary call. */
+  default boolean isStream() {
+    return false;
+  }
+
+  /** Whether the caller has gone: nobody gets further results. */
+  boolean isOver();
+
+  /** Receives the result of one operation. */
+  void add(Result result);
+}

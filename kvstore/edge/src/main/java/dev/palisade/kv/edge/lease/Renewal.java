@@ -1,0 +1,119 @@
+package dev.palisade.kv.edge.lease;
+
+import dev.palisade.kv.access.Caller;
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Reading;
+import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.wire.WireOutcomes;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.lease.LeaseView;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.RenewLeasesResponse;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.replica.Replica;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Renews leases. Most renewals are not log entries: a majority confirms that this node leads, in
+ * the round that reads share, and the leader records the time. Those that {@link LeaseClock#renew}
+ * cannot record go through the log.
+ */
+final class Renewal extends Reading implements PendingProposal<Outcome> {
+  private final LeaseClock clock;
+  private final Replica<Outcome> replica;
+  private final TreeSet<Long> leases;
+  private final RenewLeasesResponse.Builder response = RenewLeasesResponse.newBuilder();
+  private ByteBuffer payload = ByteBuffer.allocate(0);
+
+  /**
+   * @throws IllegalArgumentException if it names too many leases
+   */
+  Renewal(
+      Operation operation,
+      Arrival arrival,
+      Reads reads,
+      LeaseClock clock,
+      Replica<Outcome> replica) {
+    super(operation, arrival, reads);
+    this.clock = clock;
+    this.replica = replica;
+    int count = operation.getRenewLeases().getLeasesCount();
+    if (count > Limits.LEASES_AT_ONCE) {
+      throw new IllegalArgumentException(
+          "%,d leases at once; renew at most %,d".formatted(count, Limits.LEASES_AT_ONCE));
+    }
+    leases = new TreeSet<>(operation.getRenewLeases().getLeasesList());
+  }
+
+  @Override
+  protected List<Need> needs() {
+    return Needs.ofLeases(List.copyOf(leases));
+  }
+
+  @Override
+  protected void read() {
+    if (hasEnded()) {
+      return;
+    }
+    long now = nowNanos();
+    List<Long> throughLog = new ArrayList<>(0);
+    for (long id : leases) {
+      LeaseView lease = state().ownership().lease(id);
+      if (lease == null) {
+        response.addEnded(id);
+      } else if (!clock.renew(lease, now)) {
+        throughLog.add(id);
+      }
+    }
+    if (throughLog.isEmpty()) {
+      answer();
+    } else {
+      Caller caller = state().policy().callerOf(proof());
+      payload =
+          RequestCodec.encode(new Request(null, new Command.RenewLeases(throughLog)).by(caller));
+      replica.propose(List.of(this));
+    }
+  }
+
+  private void answer() {
+    if (claim()) {
+      acknowledge(Result.newBuilder().setRenewLeases(response));
+    }
+  }
+
+  @Override
+  public ByteBuffer payload() {
+    return payload.duplicate();
+  }
+
+  @Override
+  public void done(Outcome outcome) {
+    if (outcome instanceof Outcome.LeasesRenewed(var ended)) {
+      clock.renewedInLog(state().ownership(), leases, nowNanos());
+      response.addAllEnded(ended);
+      answer();
+    } else if (claim()) {
+      // The roles changed meanwhile, and the entry renewed nothing.
+      Result.Builder refusal = Result.newBuilder();
+      WireOutcomes.write(outcome, refusal);
+      acknowledge(refusal);
+    }
+  }
+
+  /** The client can send a renewal again, so it need not know whether this one took effect. */
+  @Override
+  public void unknown() {
+    end(errorOf(Refusal.NOT_LEADER));
+  }
+}

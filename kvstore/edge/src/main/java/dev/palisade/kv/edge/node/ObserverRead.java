@@ -1,0 +1,28 @@
+package dev.palisade.kv.edge.node;
+
+import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingRead;
+
+/**
+ * Reads the state between two batches.
+ *
+ * @param looked runs on the applying thread
+ * @param missed runs if the read was not possible in time
+ */
+public record ObserverRead(long deadlineNanos, Runnable looked, Runnable missed)
+    implements PendingRead {
+  @Override
+  public void ready() {
+    looked.run();
+  }
+
+  @Override
+  public void refused(Refusal reason) {
+    missed.run();
+  }
+
+  @Override
+  public void expired() {
+    missed.run();
+  }
+}

@@ -1,0 +1,69 @@
+package dev.palisade.kv.edge.observe;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnRequest;
+
+/** Names what an operation is about, for observers. */
+final class Subjects {
+  private Subjects() {}
+
+  /** A key, or the name of a fence or a lock; empty if it has none. Copies nothing. */
+  static ByteString of(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case PUT -> operation.getPut().getKey();
+      case GET -> operation.getGet().getKey();
+      case DELETE -> operation.getDelete().getKey();
+      case RANGE -> operation.getRange().getKey();
+      case TXN -> firstKey(operation.getTxn());
+      case GRANT -> operation.getGrant().getFenceBytes();
+      case RELEASE -> operation.getRelease().getGuard().getFenceBytes();
+      case CHECK -> operation.getCheck().getFenceBytes();
+      case DECLARE_EXTERNAL -> operation.getDeclareExternal().getFenceBytes();
+      case DELETE_FENCE -> operation.getDeleteFence().getFenceBytes();
+      case END_HOLDINGS -> operation.getEndHoldings().getPrincipalBytes();
+      case PROTECT -> operation.getProtect().getPrefix();
+      case UNPROTECT -> operation.getUnprotect().getPrefix();
+      case ACQUIRE -> operation.getAcquire().getLockBytes();
+      case AWAIT -> operation.getAwait().getLockBytes();
+      case LEAVE -> operation.getLeave().getLockBytes();
+      case PROCLAIM -> operation.getProclaim().getGuard().getFenceBytes();
+      case OBSERVE -> operation.getObserve().getLockBytes();
+      case LIST_PLACES -> operation.getListPlaces().getLockBytes();
+      case FENCE_HISTORY -> operation.getFenceHistory().getFenceBytes();
+      case SET_QUOTA -> operation.getSetQuota().getPrefix();
+      case REMOVE_QUOTA -> operation.getRemoveQuota().getPrefix();
+      case LIST_FENCES,
+          CHANGE_ACCESS,
+          LIST_ACCESS,
+          LIST_QUOTAS,
+          WHO,
+          OPEN_SESSION,
+          KEEP_ALIVE,
+          CLOSE_SESSION,
+          GRANT_LEASE,
+          RENEW_LEASES,
+          LEASE_TIME_TO_LIVE,
+          REVOKE_LEASE,
+          LIST_LEASES,
+          COMPACT,
+          REQUEST_NOT_SET ->
+          ByteString.EMPTY;
+    };
+  }
+
+  private static ByteString firstKey(TxnRequest txn) {
+    if (txn.getSuccessCount() == 0) {
+      return txn.getComparesCount() == 0 ? ByteString.EMPTY : txn.getCompares(0).getKey();
+    }
+    TxnOperation first = txn.getSuccess(0);
+    return switch (first.getOperationCase()) {
+      case PUT -> first.getPut().getKey();
+      case DELETE -> first.getDelete().getKey();
+      case GET -> first.getGet().getKey();
+      case RANGE -> first.getRange().getKey();
+      case OPERATION_NOT_SET -> ByteString.EMPTY;
+    };
+  }
+}

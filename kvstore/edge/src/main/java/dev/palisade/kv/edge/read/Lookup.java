@@ -1,0 +1,168 @@
+package dev.palisade.kv.edge.read;
+
+import dev.palisade.kv.edge.admission.AnswerMemory;
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Reading;
+import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.wire.EarlyRequests;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireOutcomes;
+import dev.palisade.kv.edge.wire.WireQueries;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.clock.Hlc;
+import dev.palisade.raft.replica.PendingProposal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A read of keys or fences. A range is read on another thread than the applying one. */
+final class Lookup extends Reading {
+  private final Lookups lookups;
+  private final WireQueries.Lookup lookup;
+  private final boolean needsWholeList;
+
+  Lookup(
+      Operation operation,
+      WireQueries.Lookup lookup,
+      Arrival arrival,
+      Reads reads,
+      Lookups lookups) {
+    super(operation, arrival, reads);
+    this.lookups = lookups;
+    this.lookup = lookup;
+    needsWholeList = arrival.reply().isStream() && EarlyRequests.needsWholeListOnStream(operation);
+  }
+
+  @Override
+  public long asOfHlc() {
+    return lookup.query().asOfHlc();
+  }
+
+  @Override
+  public void aheadOfClock(long aheadMillis) {
+    leavePipeline();
+    end(lookups.clockSkew(aheadMillis));
+  }
+
+  @Override
+  protected Error late() {
+    return lookup.stale() && asOfHlc() != 0
+        ? WireErrors.deadline(
+            "this node did not reach %s before the deadline; read as of an earlier time, or"
+                    .formatted(Hlc.format(asOfHlc()))
+                + " linearizably",
+            Error.Outcome.REFUSED)
+        : super.late();
+  }
+
+  @Override
+  protected void start(List<PendingProposal<Outcome>> proposals) {
+    if (lookup.stale()) {
+      startLocally();
+    } else {
+      super.start(proposals);
+    }
+  }
+
+  @Override
+  public void expired() {
+    leavePipeline();
+    end(late());
+  }
+
+  @Override
+  protected List<Need> needs() {
+    List<Need> needs = new ArrayList<>(Needs.of(lookup.query()));
+    needs.addAll(Needs.ofTokens(lookup.guards()));
+    return needs;
+  }
+
+  @Override
+  protected void read() {
+    if (hasEnded() || !hasRoom(true)) {
+      end(WireErrors.answersWait());
+      return;
+    }
+    Outcome.Fenced refusal = state().refusalOf(lookup.guards());
+    if (refusal != null) {
+      end(lookups.refused(refusal));
+      return;
+    }
+    if (lookup.query() instanceof Query.Scan scan) {
+      lookups.readLong(connection(), state().view(), new ScanRead(scan));
+    } else {
+      read(state().read(lookup.query()));
+    }
+  }
+
+  /** Most answers are short. Whether one is long shows only when it is there. */
+  private void read(Query.Answer found) {
+    if (needsWholeList && found instanceof Query.Answer.FencesListed page && page.more()) {
+      end(EarlyRequests.listTooLong());
+      return;
+    }
+    if (!claim()) {
+      return;
+    }
+    times().applied(nowNanos());
+    Result.Builder result = Result.newBuilder();
+    WireOutcomes.write(found, lookup.stale(), result);
+    Result built = result.build();
+    if (built.getSerializedSize() > AnswerMemory.SMALL_BYTES && !hasRoom(false)) {
+      answer(Result.newBuilder().setError(WireErrors.answersWait()));
+    } else {
+      acknowledge(built.toBuilder());
+    }
+  }
+
+  /** Reads a range or a list for as long as its caller waits. */
+  private final class ScanRead implements RangeReader.LongRead {
+    private final Query.Scan scan;
+
+    ScanRead(Query.Scan scan) {
+      this.scan = scan;
+    }
+
+    @Override
+    public void run(StateView view, Runnable pause) {
+      try {
+        if (hasRoom(true)) {
+          read(view.read(scan, () -> goOn(pause)));
+        } else {
+          end(WireErrors.answersWait());
+        }
+      } catch (OutOfTime late) {
+        endLate();
+      }
+      lookups.longReadEnded();
+    }
+
+    private void goOn(Runnable pause) {
+      if (hasEnded() || deadlineNanos() - nowNanos() < 0) {
+        throw new OutOfTime();
+      }
+      pause.run();
+    }
+
+    @Override
+    public void failed(String why) {
+      end(WireErrors.overloaded(why));
+      lookups.longReadEnded();
+    }
+  }
+
+  /** The caller no longer waits for this range. */
+  private static final class OutOfTime extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    OutOfTime() {
+      super("the deadline passed", null, false, false);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package dev.palisade.kv.edge.read;
+
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.node.ClientTurns;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireQueries;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+
+/** Admits the reads of keys, fences and roles, and runs the long ones aside. Thread-safe. */
+public final class Lookups {
+  private final Calls calls;
+  private final Reads reads;
+  private final RangeReader reader;
+  private final ClientTurns turns;
+  private final RefusedReads refusedReads;
+  private final long maxClockOffsetMillis;
+
+  public Lookups(
+      Calls calls,
+      Reads reads,
+      RangeReader reader,
+      ClientTurns turns,
+      RefusedReads refusedReads,
+      long maxClockOffsetMillis) {
+    this.calls = calls;
+    this.reads = reads;
+    this.reader = reader;
+    this.turns = turns;
+    this.refusedReads = refusedReads;
+    this.maxClockOffsetMillis = maxClockOffsetMillis;
+  }
+
+  /** Admits or refuses a read of keys or fences. */
+  public void take(Operation operation, WireQueries.Lookup lookup, Arrival arrival) {
+    Limits.Breach breach = Limits.check(lookup.guards());
+    breach = breach != null ? breach : Limits.check(lookup.query());
+    if (breach != null) {
+      calls.refuse(operation, WireErrors.of(breach), arrival.reply());
+      return;
+    }
+    if (reads.isEnforcingRoles()
+        && reads.isBarred(operation, Needs.of(lookup.query()), lookup.stale(), arrival.reply())) {
+      return;
+    }
+    if (!calls.admit(operation, operation.getSerializedSize(), arrival.reply())) {
+      return;
+    }
+    Lookup read = new Lookup(operation, lookup, arrival, reads, this);
+    read.admitted(operation, arrival.nowNanos());
+    calls.submit(read, arrival);
+  }
+
+  /** Runs a read on another thread than the applying one; {@link #longReadEnded} must follow. */
+  void readLong(Connection connection, StateView view, RangeReader.LongRead read) {
+    reader.run(connection, view, read);
+  }
+
+  /** No turn of the replica follows a long read, so this asks for the one that sends its answer. */
+  void longReadEnded() {
+    turns.run();
+  }
+
+  /** The error for a read with a token that has ended. */
+  Error refused(Outcome.Fenced refusal) {
+    return refusedReads.refused(refusal);
+  }
+
+  /** The error for a read as of a time that is this far ahead of the clock. */
+  Error clockSkew(long aheadMillis) {
+    return WireErrors.clockSkew(aheadMillis, maxClockOffsetMillis);
+  }
+}

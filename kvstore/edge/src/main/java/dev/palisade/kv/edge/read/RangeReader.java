@@ -1,0 +1,31 @@
+package dev.palisade.kv.edge.read;
+
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.state.StateView;
+
+/**
+ * Runs reads that may take long on another thread than the applying one. Each sees the state as it
+ * was when the read became ready. The applying thread calls this; it must not block.
+ */
+public interface RangeReader {
+  /**
+   * Runs this read of this connection, or tells it why it cannot; closes the view in either case.
+   */
+  void run(Connection connection, StateView view, LongRead read);
+
+  /**
+   * A read that is ready. Both methods end it; {@code failed} may follow a {@code run} that failed.
+   */
+  interface LongRead {
+    /**
+     * Runs the read; a failure ends only this read.
+     *
+     * @param pause is called every few rows, to let other threads go first. If it throws, the read
+     *     passes the exception on, and must be ready to run again from the beginning.
+     */
+    void run(StateView view, Runnable pause);
+
+    /** The read did not run or failed: tells the caller. */
+    void failed(String why);
+  }
+}

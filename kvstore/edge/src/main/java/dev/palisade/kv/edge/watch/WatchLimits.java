@@ -1,0 +1,80 @@
+package dev.palisade.kv.edge.watch;
+
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.state.command.Shares;
+import dev.palisade.proto.kv.Error;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the watches of a stream, of a connection, of a principal and of the node, and the size of
+ * the keys that they name. Not thread-safe.
+ */
+final class WatchLimits {
+  static final int MOST_OF_STREAM = 2_500;
+  static final int MOST_OF_CONNECTION = 5_000;
+  static final int MOST_OF_NODE = 10_000;
+
+  /** The size of the keys that all watches name. */
+  private static final long MOST_KEY_BYTES = 1 << 20;
+
+  private final LinkedHashMap<Connection, Integer> ofConnection = new LinkedHashMap<>();
+  private final Shares watches = new Shares(MOST_OF_NODE);
+  private final Shares keyBytes = new Shares(MOST_KEY_BYTES);
+  private long started;
+
+  /** Counts a watch; returns why it is refused, or null. */
+  @Nullable Error add(Watch watch) {
+    String owner = watch.owner();
+    int here = ofConnection.getOrDefault(watch.stream().connection(), 0);
+    String full = null;
+    if (watch.stream().open().size() >= MOST_OF_STREAM) {
+      full = "this stream has %,d watches, which is the limit".formatted(MOST_OF_STREAM);
+    } else if (here >= MOST_OF_CONNECTION) {
+      full = "this connection has %,d watches, which is the limit".formatted(here);
+    } else if (watches.total() >= MOST_OF_NODE) {
+      full = "this node has %,d watches, which is the limit".formatted(watches.total());
+    } else if (keyBytes.total() + watch.interest().bytes() > MOST_KEY_BYTES) {
+      full =
+          "the watches of this node name %,d bytes of keys, near the limit"
+              .formatted(keyBytes.total());
+    } else if (watches.isUsedUpBy(owner) || keyBytes.isUsedUpBy(owner)) {
+      full =
+          "principal '%s' has its share of this node's watches, %,d with %,d bytes of keys"
+              .formatted(owner, watches.of(owner), keyBytes.of(owner));
+    }
+    if (full != null) {
+      return WireErrors.overloaded(full + "; end some, or use another node");
+    }
+    ofConnection.put(watch.stream().connection(), here + 1);
+    watches.add(owner, 1);
+    started++;
+    keyBytes.add(owner, watch.interest().bytes());
+    return null;
+  }
+
+  /** How many watches were counted since the start of the node. */
+  long started() {
+    return started;
+  }
+
+  /** This many open watches, and the limit of the node. */
+  static EdgeFigures.Share shareOf(long open) {
+    return new EdgeFigures.Share(open, MOST_OF_NODE);
+  }
+
+  /** The size of the keys that all watches name. */
+  EdgeFigures.Share keyBytes() {
+    return new EdgeFigures.Share(keyBytes.total(), MOST_KEY_BYTES);
+  }
+
+  /** The watch has ended. */
+  void remove(Watch watch) {
+    ofConnection.computeIfPresent(
+        watch.stream().connection(), (_, count) -> count == 1 ? null : count - 1);
+    watches.add(watch.owner(), -1);
+    keyBytes.add(watch.owner(), -watch.interest().bytes());
+  }
+}

@@ -1,0 +1,276 @@
+package dev.palisade.kv.edge.wire;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Compare.Field;
+import dev.palisade.kv.state.command.Command.Compare.Operator;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Store.Direction;
+import dev.palisade.proto.kv.AcquireRequest;
+import dev.palisade.proto.kv.CompactRequest;
+import dev.palisade.proto.kv.Compare;
+import dev.palisade.proto.kv.DeleteRequest;
+import dev.palisade.proto.kv.GrantRequest;
+import dev.palisade.proto.kv.LeaveRequest;
+import dev.palisade.proto.kv.Once;
+import dev.palisade.proto.kv.OpenSessionRequest;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.ProclaimRequest;
+import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Converts mutations from the wire format to commands of the state machine. */
+public final class WireCommands {
+  private static final long DEFAULT_TTL_MILLIS = 60_000;
+
+  /** Stands for the end of the key space. */
+  private static final ByteString TO_THE_END = ByteString.copyFrom(new byte[] {0});
+
+  private WireCommands() {}
+
+  /**
+   * The request of a mutation; null if the operation is not a mutation.
+   *
+   * @throws IllegalArgumentException if a field has a value that no version of the protocol knows
+   */
+  public static @Nullable Request request(Operation operation) {
+    Command command = command(operation);
+    return command == null ? null : new Request(once(operation), command);
+  }
+
+  private static Request.@Nullable Once once(Operation operation) {
+    boolean isOfSessions = operation.hasOpenSession() || operation.hasCloseSession();
+    if (!operation.hasOnce() || isOfSessions) {
+      return null;
+    }
+    Once once = operation.getOnce();
+    return new Request.Once(once.getSession(), once.getSequence(), once.getAcknowledgedBelow());
+  }
+
+  private static @Nullable Command command(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case PUT -> put(operation.getPut());
+      case DELETE -> delete(operation.getDelete());
+      case TXN -> txn(operation.getTxn());
+      case COMPACT -> compact(operation.getCompact());
+      case GRANT -> grant(operation.getGrant());
+      case RELEASE -> new Command.Release(guard(operation.getRelease().getGuard()));
+      case DECLARE_EXTERNAL ->
+          new Command.DeclareExternal(
+              operation.getDeclareExternal().getFence(), operation.getDeclareExternal().getMark());
+      case PROTECT ->
+          new Command.Protect(
+              operation.getProtect().getPrefix().toByteArray(), operation.getProtect().getFence());
+      case UNPROTECT ->
+          new Command.Unprotect(
+              operation.getUnprotect().getPrefix().toByteArray(),
+              guards(operation.getUnprotect().getGuardsList()));
+      case DELETE_FENCE ->
+          new Command.DeleteFence(
+              operation.getDeleteFence().getFence(), operation.getDeleteFence().getForce());
+      case END_HOLDINGS -> new Command.EndHoldings(operation.getEndHoldings().getPrincipal());
+      case OPEN_SESSION -> openSession(operation.getOpenSession());
+      case CLOSE_SESSION -> new Command.CloseSession(operation.getCloseSession().getSession());
+      case GRANT_LEASE -> new Command.GrantLease(operation.getGrantLease().getTtlMillis());
+      case REVOKE_LEASE -> new Command.RevokeLease(operation.getRevokeLease().getLease());
+      case ACQUIRE -> acquire(operation.getAcquire());
+      case LEAVE -> leave(operation.getLeave());
+      case PROCLAIM -> proclaim(operation.getProclaim());
+      case CHANGE_ACCESS -> WireAccess.command(operation.getChangeAccess());
+      case SET_QUOTA ->
+          new Command.SetQuota(
+              operation.getSetQuota().getPrefix().toByteArray(),
+              operation.getSetQuota().getLimitBytes());
+      case REMOVE_QUOTA ->
+          new Command.RemoveQuota(operation.getRemoveQuota().getPrefix().toByteArray());
+      case GET,
+          RANGE,
+          CHECK,
+          LIST_FENCES,
+          FENCE_HISTORY,
+          KEEP_ALIVE,
+          RENEW_LEASES,
+          LEASE_TIME_TO_LIVE,
+          LIST_LEASES,
+          AWAIT,
+          OBSERVE,
+          LIST_PLACES,
+          LIST_ACCESS,
+          LIST_QUOTAS,
+          WHO,
+          REQUEST_NOT_SET ->
+          null;
+    };
+  }
+
+  /** The range [key, end); an empty end means the key alone. */
+  public static KeyRange range(ByteString key, ByteString end) {
+    if (end.isEmpty()) {
+      return KeyRange.ofKey(key.toByteArray());
+    }
+    return new KeyRange(key.toByteArray(), end.equals(TO_THE_END) ? null : end.toByteArray());
+  }
+
+  /** The query of a range; a limit of 0 means the server's limit. */
+  public static RangeQuery rangeQuery(
+      KeyRange range, long limit, Direction direction, Shape shape) {
+    if (limit < 0) {
+      throw new IllegalArgumentException("limit " + limit + " is negative; give 0 for no limit");
+    }
+    int bound = limit == 0 ? Limits.RANGE_PAIRS : (int) Math.min(limit, Limits.RANGE_PAIRS);
+    return new RangeQuery(range, bound, direction, shape);
+  }
+
+  static Direction direction(boolean descending) {
+    return descending ? Direction.DESCENDING : Direction.ASCENDING;
+  }
+
+  public static Shape shape(boolean countOnly, boolean keysOnly) {
+    return countOnly ? Shape.COUNT : keysOnly ? Shape.KEYS : Shape.PAIRS;
+  }
+
+  private static Command grant(GrantRequest grant) {
+    return new Command.Grant(
+        grant.getFence(),
+        grant.getHolder(),
+        grant.getOnlyIfFree(),
+        grant.hasParent() ? guard(grant.getParent()) : null);
+  }
+
+  private static Command put(PutRequest put) {
+    return new Command.Put(
+        put.getKey().toByteArray(),
+        put.getValue().toByteArray(),
+        guards(put.getGuardsList()),
+        put.getReturnPrevious(),
+        put.getLease());
+  }
+
+  private static Command delete(DeleteRequest delete) {
+    return new Command.Delete(
+        range(delete.getKey(), delete.getRangeEnd()),
+        guards(delete.getGuardsList()),
+        delete.getReturnPrevious());
+  }
+
+  private static Command txn(TxnRequest txn) {
+    return new Command.Txn(
+        txn.getComparesList().stream().map(WireCommands::compare).toList(),
+        txn.getSuccessList().stream().map(WireCommands::operation).toList(),
+        txn.getFailureList().stream().map(WireCommands::operation).toList(),
+        guards(txn.getGuardsList()));
+  }
+
+  private static Command openSession(OpenSessionRequest open) {
+    long ttl = open.getTtlMillis() == 0 ? DEFAULT_TTL_MILLIS : open.getTtlMillis();
+    return new Command.OpenSession(ttl);
+  }
+
+  public static List<Guard> guards(List<dev.palisade.proto.kv.Guard> guards) {
+    return guards.isEmpty() ? List.of() : guards.stream().map(WireCommands::guard).toList();
+  }
+
+  static Guard guard(dev.palisade.proto.kv.Guard guard) {
+    return new Guard(guard.getFence(), guard.getToken());
+  }
+
+  private static TxnOp operation(TxnOperation operation) {
+    return switch (operation.getOperationCase()) {
+      case PUT ->
+          new TxnOp.Put(
+              operation.getPut().getKey().toByteArray(),
+              operation.getPut().getValue().toByteArray(),
+              operation.getPut().getReturnPrevious(),
+              operation.getPut().getLease());
+      case DELETE ->
+          new TxnOp.Delete(
+              range(operation.getDelete().getKey(), operation.getDelete().getRangeEnd()),
+              operation.getDelete().getReturnPrevious());
+      case GET -> new TxnOp.Get(operation.getGet().getKey().toByteArray());
+      case RANGE -> {
+        var range = operation.getRange();
+        yield new TxnOp.Range(
+            rangeQuery(
+                range(range.getKey(), range.getRangeEnd()),
+                range.getLimit(),
+                direction(range.getDescending()),
+                shape(range.getCountOnly(), range.getKeysOnly())));
+      }
+      case OPERATION_NOT_SET ->
+          throw new IllegalArgumentException(
+              "an operation of the transaction is empty; set one of put, delete, get, range");
+    };
+  }
+
+  private static Command.Compare compare(Compare compare) {
+    byte[] key = compare.getKey().toByteArray();
+    Operator operator =
+        switch (compare.getOperator()) {
+          case EQUAL -> Operator.EQUAL;
+          case NOT_EQUAL -> Operator.NOT_EQUAL;
+          case GREATER -> Operator.GREATER;
+          case LESS -> Operator.LESS;
+          case UNRECOGNIZED ->
+              throw new IllegalArgumentException(
+                  "unknown compare operator " + compare.getOperatorValue());
+        };
+    return switch (compare.getTarget()) {
+      case VALUE -> new Command.Compare.Value(key, operator, compare.getValue().toByteArray());
+      case VERSION -> number(key, operator, Field.VERSION, compare);
+      case CREATE_REVISION -> number(key, operator, Field.CREATE_REVISION, compare);
+      case MOD_REVISION -> number(key, operator, Field.MOD_REVISION, compare);
+      case UNRECOGNIZED ->
+          throw new IllegalArgumentException("unknown compare target " + compare.getTargetValue());
+    };
+  }
+
+  private static Command.Compare number(
+      byte[] key, Operator operator, Field field, Compare compare) {
+    return new Command.Compare.Number(key, operator, field, compare.getNumber());
+  }
+
+  /** With a number to keep, {@code CompactionInSteps} finds the revision. */
+  private static Command compact(CompactRequest request) {
+    if (request.getKeep() < 0) {
+      throw new IllegalArgumentException(
+          "cannot keep %d revisions; give at least 1".formatted(request.getKeep()));
+    }
+    return new Command.Compact(request.getKeep() > 0 ? 1 : request.getRevision());
+  }
+
+  private static Command acquire(AcquireRequest acquire) {
+    LockShare share =
+        switch (acquire.getMode()) {
+          case EXCLUSIVE ->
+              new LockShare(LockShare.Mode.EXCLUSIVE, acquire.getPermits(), acquire.getLimit());
+          case SHARED ->
+              new LockShare(LockShare.Mode.SHARED, acquire.getPermits(), acquire.getLimit());
+          case PERMITS -> {
+            long permits = acquire.getPermits() == 0 ? 1 : acquire.getPermits();
+            yield new LockShare(LockShare.Mode.PERMITS, permits, acquire.getLimit());
+          }
+          case UNRECOGNIZED ->
+              throw new IllegalArgumentException("unknown lock mode " + acquire.getModeValue());
+        };
+    return new Command.Acquire(
+        acquire.getLock(), acquire.getLease(), acquire.getHolder(), share, acquire.getOnlyIfFree());
+  }
+
+  private static Command leave(LeaveRequest leave) {
+    return new Command.Leave(leave.getLock(), leave.getTicket());
+  }
+
+  private static Command proclaim(ProclaimRequest proclaim) {
+    return new Command.Proclaim(guard(proclaim.getGuard()), proclaim.getValue().toByteArray());
+  }
+}

@@ -1,0 +1,269 @@
+package dev.palisade.kv.edge.wire;
+
+import dev.palisade.kv.state.command.FenceHistory.Refusal;
+import dev.palisade.kv.state.command.FenceHistory.Tenure;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.command.Query.Answer.FenceRemembered;
+import dev.palisade.proto.kv.AcquireResponse;
+import dev.palisade.proto.kv.ChangeAccessResponse;
+import dev.palisade.proto.kv.CheckResponse;
+import dev.palisade.proto.kv.CloseSessionResponse;
+import dev.palisade.proto.kv.CompactResponse;
+import dev.palisade.proto.kv.DeclareExternalResponse;
+import dev.palisade.proto.kv.DeleteFenceResponse;
+import dev.palisade.proto.kv.DeleteResponse;
+import dev.palisade.proto.kv.EndHoldingsResponse;
+import dev.palisade.proto.kv.FenceHistoryResponse;
+import dev.palisade.proto.kv.GetResponse;
+import dev.palisade.proto.kv.GrantLeaseResponse;
+import dev.palisade.proto.kv.GrantResponse;
+import dev.palisade.proto.kv.LeaveResponse;
+import dev.palisade.proto.kv.ListFencesResponse;
+import dev.palisade.proto.kv.OpenSessionResponse;
+import dev.palisade.proto.kv.PastRefusal;
+import dev.palisade.proto.kv.PastToken;
+import dev.palisade.proto.kv.ProclaimResponse;
+import dev.palisade.proto.kv.ProtectResponse;
+import dev.palisade.proto.kv.Protection;
+import dev.palisade.proto.kv.PutResponse;
+import dev.palisade.proto.kv.RangeResponse;
+import dev.palisade.proto.kv.ReleaseResponse;
+import dev.palisade.proto.kv.RemoveQuotaResponse;
+import dev.palisade.proto.kv.RenewLeasesResponse;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.RevokeLeaseResponse;
+import dev.palisade.proto.kv.SetQuotaResponse;
+import dev.palisade.proto.kv.TxnResponse;
+import dev.palisade.proto.kv.UnprotectResponse;
+
+/**
+ * Converts outcomes and answers of the state machine to the wire format. Arrays are wrapped, not
+ * copied.
+ */
+public final class WireOutcomes {
+  private WireOutcomes() {}
+
+  /** Adds the result of a mutation. */
+  public static void write(Outcome outcome, Result.Builder result) {
+    switch (outcome) {
+      case Outcome.PutDone(var revision, var hlc, var previous) -> {
+        PutResponse.Builder put = PutResponse.newBuilder().setRevision(revision).setHlc(hlc);
+        if (previous != null) {
+          put.setPrevious(WireValues.pair(previous));
+        }
+        result.setPut(put);
+      }
+      case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) -> {
+        DeleteResponse.Builder delete =
+            DeleteResponse.newBuilder().setRevision(revision).setHlc(hlc).setDeleted(deleted);
+        previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
+        result.setDelete(delete);
+      }
+      case Outcome.TxnDone txn -> result.setTxn(txn(txn));
+      case Outcome.Compacted(var revision) ->
+          result.setCompact(CompactResponse.newBuilder().setCompactedRevision(revision));
+      case Outcome.Granted(var token, var hlc, var previous) -> {
+        GrantResponse.Builder grant = GrantResponse.newBuilder().setToken(token).setHlc(hlc);
+        if (previous != null) {
+          grant.setPrevious(WireValues.fence(previous));
+        }
+        result.setGrant(grant);
+      }
+      case Outcome.Released(var revision, var hlc) ->
+          result.setRelease(ReleaseResponse.newBuilder().setRevision(revision).setHlc(hlc));
+      case Outcome.ExternalDeclared(var revision) ->
+          result.setDeclareExternal(DeclareExternalResponse.newBuilder().setRevision(revision));
+      case Outcome.Protected(var revision) ->
+          result.setProtect(ProtectResponse.newBuilder().setRevision(revision));
+      case Outcome.Unprotected(var revision) ->
+          result.setUnprotect(UnprotectResponse.newBuilder().setRevision(revision));
+      case Outcome.SessionOpened(var session, var ttlMillis) ->
+          result.setOpenSession(
+              OpenSessionResponse.newBuilder().setSession(session).setTtlMillis(ttlMillis));
+      case Outcome.FenceDeleted(var existed, var revision) ->
+          result.setDeleteFence(
+              DeleteFenceResponse.newBuilder().setExisted(existed).setRevision(revision));
+      case Outcome.HoldingsEnded(var sessions, var leases, var leasesLeft) ->
+          result.setEndHoldings(
+              EndHoldingsResponse.newBuilder()
+                  .setSessions(sessions)
+                  .setLeases(leases)
+                  .setLeasesLeft(leasesLeft));
+      case Outcome.RefusalsNoted _, Outcome.AnswersDropped _ ->
+          throw new IllegalArgumentException("only the leader proposes this: " + outcome);
+      case Outcome.SessionClosed(), Outcome.SessionsExpired(_) ->
+          result.setCloseSession(CloseSessionResponse.getDefaultInstance());
+      case Outcome.OfLease lease -> writeLease(lease, result);
+      case Outcome.OfLock lock -> writeLock(lock, result);
+      case Outcome.AccessChanged(var id) ->
+          result.setChangeAccess(ChangeAccessResponse.newBuilder().setCredential(id));
+      case Outcome.QuotaSet(var used, var counted) ->
+          result.setSetQuota(SetQuotaResponse.newBuilder().setUsedBytes(used).setCounted(counted));
+      case Outcome.QuotaRemoved() ->
+          result.setRemoveQuota(RemoveQuotaResponse.getDefaultInstance());
+      case Outcome.Refused refused -> result.setError(WireErrors.of(refused));
+    }
+  }
+
+  /** Adds the result of a read. */
+  public static void write(Answer answer, boolean stale, Result.Builder result) {
+    switch (answer) {
+      case Answer.Got(var found, var revision) -> {
+        GetResponse.Builder get = GetResponse.newBuilder().setRevision(revision).setStale(stale);
+        if (found != null) {
+          get.setKv(WireValues.pair(found));
+        }
+        result.setGet(get);
+      }
+      case Answer.Ranged(var range, var revision) ->
+          result.setRange(range(range).setRevision(revision).setStale(stale));
+      case Answer.FenceChecked(var live, var state, var revision) -> {
+        CheckResponse.Builder check =
+            CheckResponse.newBuilder().setLive(live).setRevision(revision).setStale(stale);
+        if (state != null) {
+          check.setState(WireValues.fence(state));
+        }
+        result.setCheck(check);
+      }
+      case Answer.FencesListed(var fences, var protections, var more, var revision) -> {
+        ListFencesResponse.Builder list =
+            ListFencesResponse.newBuilder().setMore(more).setRevision(revision).setStale(stale);
+        fences.forEach(fence -> list.addFences(WireValues.fence(fence)));
+        protections.forEach(
+            protection ->
+                list.addProtections(
+                    Protection.newBuilder()
+                        .setPrefix(WireValues.bytes(protection.prefix()))
+                        .setFence(protection.fence())));
+        result.setListFences(list);
+      }
+      case Answer.FenceRemembered remembered ->
+          result.setFenceHistory(history(remembered).setStale(stale));
+      case Answer.Refused(var reason) -> result.setError(WireErrors.of(reason));
+    }
+  }
+
+  private static TxnResponse txn(Outcome.TxnDone txn) {
+    TxnResponse.Builder response =
+        TxnResponse.newBuilder()
+            .setSucceeded(txn.succeeded())
+            .setRevision(txn.revision())
+            .setHlc(txn.hlc());
+    for (TxnResult each : txn.results()) {
+      response.addResults(txnResult(each, txn));
+    }
+    return response.build();
+  }
+
+  private static dev.palisade.proto.kv.TxnResult.Builder txnResult(
+      TxnResult each, Outcome.TxnDone txn) {
+    var result = dev.palisade.proto.kv.TxnResult.newBuilder();
+    switch (each) {
+      case TxnResult.Put(var previous) -> {
+        PutResponse.Builder put =
+            PutResponse.newBuilder().setRevision(txn.revision()).setHlc(txn.hlc());
+        if (previous != null) {
+          put.setPrevious(WireValues.pair(previous));
+        }
+        result.setPut(put);
+      }
+      case TxnResult.Delete(var deleted, var previous) -> {
+        DeleteResponse.Builder delete =
+            DeleteResponse.newBuilder()
+                .setRevision(txn.revision())
+                .setHlc(txn.hlc())
+                .setDeleted(deleted);
+        previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
+        result.setDelete(delete);
+      }
+      case TxnResult.Get(var found) -> {
+        GetResponse.Builder get = GetResponse.newBuilder().setRevision(txn.revision());
+        if (found != null) {
+          get.setKv(WireValues.pair(found));
+        }
+        result.setGet(get);
+      }
+      case TxnResult.Range(var range) -> result.setRange(range(range).setRevision(txn.revision()));
+    }
+    return result;
+  }
+
+  private static RangeResponse.Builder range(Outcome.RangeResult range) {
+    RangeResponse.Builder response =
+        RangeResponse.newBuilder().setCount(range.count()).setMore(range.more());
+    range.pairs().forEach(pair -> response.addKvs(WireValues.pair(pair)));
+    return response;
+  }
+
+  private static void writeLease(Outcome.OfLease outcome, Result.Builder result) {
+    switch (outcome) {
+      case Outcome.LeaseGranted(var lease, var ttlMillis) ->
+          result.setGrantLease(
+              GrantLeaseResponse.newBuilder().setLease(lease).setTtlMillis(ttlMillis));
+      case Outcome.LeasesRenewed(var ended) ->
+          result.setRenewLeases(RenewLeasesResponse.newBuilder().addAllEnded(ended));
+      case Outcome.LeaseRevoked(var existed, var deletedKeys, var revision) ->
+          result.setRevokeLease(
+              RevokeLeaseResponse.newBuilder()
+                  .setExisted(existed)
+                  .setDeleted(deletedKeys)
+                  .setRevision(revision));
+      case Outcome.LeasesCheckpointed _, Outcome.LeasesExpired _ ->
+          throw new IllegalArgumentException("only the leader proposes this: " + outcome);
+    }
+  }
+
+  private static void writeLock(Outcome.OfLock outcome, Result.Builder result) {
+    switch (outcome) {
+      case Outcome.Acquired(var ticket, var token, var position, var state) ->
+          result.setAcquire(
+              AcquireResponse.newBuilder()
+                  .setTicket(ticket)
+                  .setToken(token)
+                  .setPosition(position)
+                  .setState(WireValues.fence(state)));
+      case Outcome.Left(var existed, var token, var revision) ->
+          result.setLeave(
+              LeaveResponse.newBuilder().setExisted(existed).setToken(token).setRevision(revision));
+      case Outcome.Proclaimed(var revision, var hlc) ->
+          result.setProclaim(ProclaimResponse.newBuilder().setRevision(revision).setHlc(hlc));
+    }
+  }
+
+  private static FenceHistoryResponse.Builder history(FenceRemembered remembered) {
+    FenceHistoryResponse.Builder response =
+        FenceHistoryResponse.newBuilder().setRevision(remembered.revision());
+    if (remembered.state() != null) {
+      response.setState(WireValues.fence(remembered.state()));
+    }
+    for (Tenure each : remembered.history().tokens()) {
+      PastToken.Builder token =
+          PastToken.newBuilder()
+              .setToken(each.token())
+              .setHolder(each.holder())
+              .setSinceHlc(each.sinceHlc())
+              .setUntilHlc(each.untilHlc())
+              .setLive(remembered.live().contains(each.token()));
+      if (each.parent() != null) {
+        token.setParent(WireValues.guard(each.parent()));
+      }
+      response.addTokens(token);
+    }
+    remembered.history().refusals().forEach(each -> response.addRefusals(refusal(each)));
+    return response;
+  }
+
+  private static PastRefusal.Builder refusal(Refusal refusal) {
+    return PastRefusal.newBuilder()
+        .setToken(refusal.token())
+        .setReason(WireErrors.reason(refusal.reason()))
+        .setHolder(refusal.holder())
+        .setCurrentToken(refusal.currentToken())
+        .setCurrentHolder(refusal.currentHolder())
+        .setFirstHlc(refusal.firstHlc())
+        .setLastHlc(refusal.lastHlc())
+        .setTimes(refusal.times());
+  }
+}

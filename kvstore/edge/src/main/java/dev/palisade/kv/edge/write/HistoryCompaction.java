@@ -1,0 +1,59 @@
+package dev.palisade.kv.edge.write;
+
+import dev.palisade.kv.edge.node.InternalCommand;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.raft.replica.PendingProposal;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * On the leader, compacts versions that are older than the history to keep. It drops a few at a
+ * time, so that later entries wait only a few milliseconds. Each compaction is a log entry, so that
+ * all replicas keep the same versions. Thread-safe.
+ */
+public final class HistoryCompaction {
+  /** How many revisions one compaction drops. */
+  static final long MOST_AT_ONCE = 1_000;
+
+  /** Fewer are not worth a log entry, unless the history is very short. */
+  private static final long WORTH_AN_ENTRY = 800;
+
+  private final long keepRevisions;
+  private final AtomicBoolean underWay = new AtomicBoolean();
+
+  /**
+   * Creates it for this length of history.
+   *
+   * @param keepRevisions how many of the newest revisions stay readable; 0 for all
+   */
+  public HistoryCompaction(long keepRevisions) {
+    this.keepRevisions = keepRevisions;
+  }
+
+  /** Whether it ever has anything to do. */
+  public boolean isIdle() {
+    return keepRevisions == 0;
+  }
+
+  /**
+   * The next compaction; null if none is due or one is in progress. Revisions that a restore
+   * skipped do not count.
+   *
+   * @param newest revision of the state
+   * @param compacted the compacted revision; 0 at first
+   * @param revisionOf maps a count of revisions to a revision
+   */
+  public @Nullable PendingProposal<Outcome> next(
+      long newest, long compacted, LongUnaryOperator revisionOf, long deadlineNanos) {
+    long surplus = newest - keepRevisions - compacted;
+    long worth = Math.clamp(keepRevisions / 10, 1, WORTH_AN_ENTRY);
+    if (isIdle() || surplus < worth || !underWay.compareAndSet(false, true)) {
+      return null;
+    }
+    long revision = revisionOf.applyAsLong(compacted + Math.min(surplus, MOST_AT_ONCE));
+    return new InternalCommand(
+        new Command.Compact(revision), deadlineNanos, () -> underWay.set(false));
+  }
+}

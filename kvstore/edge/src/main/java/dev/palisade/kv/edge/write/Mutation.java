@@ -1,0 +1,189 @@
+package dev.palisade.kv.edge.write;
+
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.InFlight;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireOutcomes;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingProposal;
+import dev.palisade.raft.replica.ProposalStages;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation that changes the state: its payload goes into the log.
+ *
+ * <p>The thread that submits it owns it until it is proposed. Then the replica and its applier do,
+ * one after the other.
+ */
+final class Mutation extends InFlight implements PendingProposal<Outcome> {
+  /** Replaces a payload that the replica no longer needs. */
+  private static final ByteBuffer TAKEN = ByteBuffer.allocate(0);
+
+  private final Mutations mutations;
+  private final long readBytes;
+
+  /** The steps before a client's compaction; null for everything else. */
+  private final @Nullable CompactionInSteps steps;
+
+  private final Request.@Nullable Once once;
+
+  private ByteBuffer payload;
+
+  /**
+   * What to propose if the answer is not short; null if the first proposal already allows a long
+   * one.
+   */
+  private @Nullable Request whole;
+
+  /** Room for a long answer, until it is known. */
+  private long reservedBytes;
+
+  Mutation(
+      Operation operation, ProposalPlan plan, Arrival arrival, Calls calls, Mutations mutations) {
+    super(operation, plan.countedBytes(), arrival, calls);
+    this.mutations = mutations;
+    readBytes = plan.readBytes();
+    steps =
+        operation.hasCompact()
+            ? mutations.stepsBefore(this, plan.request(), operation.getCompact().getKeep())
+            : null;
+    once = plan.request().once();
+    whole = plan.beginsShort() ? plan.request() : null;
+    payload = RequestCodec.encode(plan.first());
+  }
+
+  @Override
+  protected void start(List<PendingProposal<Outcome>> proposals) {
+    if (steps != null) {
+      steps.run();
+    } else {
+      proposals.add(this);
+    }
+  }
+
+  /** Proposes it as this request, after the steps before it. */
+  void proposeAs(Request request) {
+    payload = RequestCodec.encode(request);
+    mutations.propose(this);
+  }
+
+  @Override
+  protected boolean mayHaveChangedState(Error error) {
+    return (steps != null && steps.hasBegun()) || mutations.hidesAnswer(error, once);
+  }
+
+  /**
+   * Reserves room for the longest answer; if there is none, ends this operation without proposing
+   * it.
+   */
+  boolean reserve() {
+    Invariant.check(
+        reservedBytes == 0,
+        "O3: an operation reserves room for one answer: reserved %d, needed %d",
+        reservedBytes,
+        readBytes);
+    if (!mutations.reserve(connection(), readBytes)) {
+      end(WireErrors.answersWait());
+      return false;
+    }
+    reservedBytes = readBytes;
+    return true;
+  }
+
+  private void unreserve() {
+    mutations.unreserve(connection(), reservedBytes);
+    reservedBytes = 0;
+  }
+
+  @Override
+  public ByteBuffer payload() {
+    return payload.duplicate();
+  }
+
+  @Override
+  public String traceParent() {
+    return times().span;
+  }
+
+  @Override
+  public void proposed(long term, ProposalStages stages) {
+    payload = TAKEN; // One copy in memory is enough.
+    times().proposed(stages);
+    ledIn(term);
+    counts().proposed(stages.proposedNanos() - arrivedNanos());
+  }
+
+  @Override
+  public void done(Outcome outcome) {
+    Request again = whole;
+    whole = null;
+    if (again != null && outcome instanceof Outcome.AnswerNotShort) {
+      proposeWhole(again);
+      return;
+    }
+    unreserve();
+    leavePipeline();
+    times().applied(nowNanos());
+    if (claim()) {
+      Result.Builder result = Result.newBuilder();
+      WireOutcomes.write(outcome, result);
+      acknowledge(result);
+    }
+    if (outcome instanceof Outcome.LeaseGranted) {
+      mutations.leaseGranted(nowNanos());
+    }
+    mutations.answerLockWaiters();
+  }
+
+  /** The first proposal changed nothing; this one allows an answer of any length. */
+  private void proposeWhole(Request request) {
+    if (!hasEnded() && reserve()) {
+      proposeAs(request);
+    } else {
+      leavePipeline();
+    }
+  }
+
+  @Override
+  public void refused(Refusal reason) {
+    payload = TAKEN;
+    unreserve();
+    super.refused(reason);
+  }
+
+  @Override
+  public void expired() {
+    payload = TAKEN;
+    unreserve();
+    super.expired();
+  }
+
+  @Override
+  public void unknown() {
+    leavePipeline();
+    unreserve();
+    end(
+        WireErrors.noQuorum(
+            "this node lost leadership before a majority confirmed the operation: it may or may not"
+                + " be applied",
+            Error.Outcome.UNKNOWN));
+  }
+
+  @Override
+  protected Error late() {
+    return WireErrors.deadline(
+        "the deadline passed while the operation was being replicated: it may or may not be"
+            + " applied",
+        Error.Outcome.UNKNOWN);
+  }
+}

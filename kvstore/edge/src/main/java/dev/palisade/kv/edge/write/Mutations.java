@@ -1,0 +1,87 @@
+package dev.palisade.kv.edge.write;
+
+import dev.palisade.kv.edge.admission.AnswerMemory;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.lease.Leases;
+import dev.palisade.kv.edge.lock.LockWaiters;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.replica.Replica;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the mutations of clients, and proposes what they propose by themselves: the steps of a
+ * compaction, and a command whose answer was not short. Thread-safe.
+ */
+public final class Mutations {
+  private final Calls calls;
+  private final Replica<Outcome> replica;
+  private final Supplier<KvStateMachine> state;
+  private final AnswerMemory memory;
+  private final Leases leases;
+  private final LockWaiters lockWaiters;
+
+  public Mutations(
+      Calls calls,
+      Replica<Outcome> replica,
+      Supplier<KvStateMachine> state,
+      AnswerMemory memory,
+      Leases leases,
+      LockWaiters lockWaiters) {
+    this.calls = calls;
+    this.replica = replica;
+    this.state = state;
+    this.memory = memory;
+    this.leases = leases;
+    this.lockWaiters = lockWaiters;
+  }
+
+  /** The mutation for an operation that was admitted. */
+  Mutation create(Operation operation, ProposalPlan plan, Arrival arrival) {
+    Mutation mutation = new Mutation(operation, plan, arrival, calls, this);
+    mutation.admitted(operation, arrival.nowNanos());
+    return mutation;
+  }
+
+  /** The steps that come before this compaction of a client. */
+  CompactionInSteps stepsBefore(Mutation last, Request request, long keep) {
+    return new CompactionInSteps(replica, state, request, keep, last);
+  }
+
+  void propose(Mutation mutation) {
+    replica.propose(List.of(mutation));
+  }
+
+  /** Takes room for a long answer; returns false if there is not enough. */
+  boolean reserve(Connection connection, long bytes) {
+    return memory.reserve(connection, bytes);
+  }
+
+  void unreserve(Connection connection, long bytes) {
+    memory.unreserve(connection, bytes);
+  }
+
+  /** Whether this error is a denial that kept the caller from the answer to an earlier attempt. */
+  boolean hidesAnswer(Error error, Request.@Nullable Once once) {
+    return Recheck.hidesAnswer(error, once, state.get());
+  }
+
+  /** A mutation granted a lease, whose time begins now. Only for the applying thread. */
+  void leaseGranted(long nowNanos) {
+    leases.granted(nowNanos);
+  }
+
+  /**
+   * A mutation may have passed a lock on: its next holder is told. Only for the applying thread.
+   */
+  void answerLockWaiters() {
+    lockWaiters.answerChangedLocks();
+  }
+}

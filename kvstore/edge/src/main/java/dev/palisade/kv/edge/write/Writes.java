@@ -1,0 +1,134 @@
+package dev.palisade.kv.edge.write;
+
+import dev.palisade.kv.access.Caller;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.AnnouncedEviction;
+import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.session.SessionExpiry;
+import dev.palisade.kv.edge.wire.EarlyRequests;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.auth.Authorizer;
+import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome.Denied;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether a mutation goes to the log: it must be within the limits, allowed, at the leader,
+ * of a feature level that the cluster has, and find room. Thread-safe; never blocks.
+ */
+public final class Writes {
+  private final Calls calls;
+  private final Reads reads;
+  private final Mutations mutations;
+  private final Supplier<KvStateMachine> state;
+  private final Leadership leadership;
+  private final Space space;
+  private final SessionExpiry sessions;
+
+  public Writes(
+      Calls calls,
+      Reads reads,
+      Mutations mutations,
+      Supplier<KvStateMachine> state,
+      Leadership leadership,
+      Space space,
+      SessionExpiry sessions) {
+    this.calls = calls;
+    this.reads = reads;
+    this.mutations = mutations;
+    this.state = state;
+    this.leadership = leadership;
+    this.space = space;
+    this.sessions = sessions;
+  }
+
+  /** Admits or refuses an operation that changes the state. */
+  public void take(Operation operation, Request decoded, Arrival arrival) {
+    Policy policy = state.get().policy();
+    Request request =
+        policy.knowsPrincipals()
+            ? decoded.by(policy.callerOf(arrival.reply().proof()))
+            : decoded; // Every replica judges the caller again when it applies the entry.
+    Limits.Breach breach = Limits.check(request);
+    if (breach != null) {
+      calls.refuse(operation, WireErrors.of(breach), arrival.reply());
+      return;
+    }
+    if (policy.isEnforced() && isDenied(operation, request, arrival)) {
+      return;
+    }
+    if (!leadership.isHere()) {
+      calls.refuse(operation, leadership.refusal(arrival.nowNanos()), arrival.reply());
+      return;
+    }
+    if (EarlyRequests.isAmbiguousPut(operation)) {
+      calls.refuse(operation, EarlyRequests.ambiguousPut(), arrival.reply());
+      return;
+    }
+    int level = state.get().featureLevel();
+    if (request.command().featureLevel() > level) {
+      calls.refuse(
+          operation,
+          WireErrors.levelTooLow(level, request.command().featureLevel()),
+          arrival.reply());
+      return;
+    }
+    Error noRoom = space.refusal(request.command(), operation.getSerializedSize());
+    if (noRoom != null) {
+      calls.refuse(operation, noRoom, arrival.reply());
+      return;
+    }
+    ProposalPlan plan = ProposalPlan.of(request, operation.getSerializedSize());
+    if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
+      return;
+    }
+    space.admitted(request.command(), operation.getSerializedSize());
+    AnnouncedEviction eviction =
+        AnnouncedEviction.of(request.command(), arrival.reply().proof(), arrival.nowNanos());
+    if (eviction != null) {
+      arrival.reply().connection().announce(eviction);
+    }
+    Request.Once once = request.once();
+    if (once != null) {
+      sessions.heard(once.session(), arrival.nowNanos());
+    }
+    Mutation mutation = mutations.create(operation, plan, arrival);
+    boolean mayAnswerLong = plan.readBytes() > 0 && !plan.beginsShort();
+    if (mayAnswerLong && !mutation.reserve()) {
+      return;
+    }
+    calls.submit(mutation, arrival);
+  }
+
+  /** Handles a mutation that its caller may not do; returns false if the log has to decide. */
+  private boolean isDenied(Operation operation, Request request, Arrival arrival) {
+    List<Need> needs = Needs.of(request);
+    Denied denied = Authorizer.judge(state.get().policy(), request.caller(), needs);
+    boolean hasSession = request.once() != null;
+    if (denied == null) {
+      return false;
+    }
+    if (arrival.reply().proof() instanceof Proof.Nothing) {
+      calls.refuse(operation, Recheck.errorOf(denied, hasSession), arrival.reply());
+    } else if (!leadership.isHere()) {
+      calls.refuse(operation, leadership.refusalWithoutLeader(), arrival.reply());
+    } else if (hasSession && request.caller() instanceof Caller.Known) {
+      return false; // The session may have the answer to an earlier attempt.
+    } else {
+      reads.take(operation, new Recheck(operation, request, arrival, reads), arrival);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,117 @@
+package dev.palisade.kv.edge.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.raft.clock.TimeSource;
+import org.junit.jupiter.api.Test;
+
+/** Closes connections for which this node holds much data while their clients read nothing. */
+class ConnectionsTest {
+  private final Clock clock = new Clock();
+  private final Connections connections = new Connections(clock);
+
+  private static final class Clock implements TimeSource {
+    private long seconds;
+
+    @Override
+    public long wallMillis() {
+      return seconds * 1_000;
+    }
+
+    @Override
+    public long monotonicNanos() {
+      return seconds * 1_000_000_000;
+    }
+  }
+
+  private SilentConnection open() {
+    SilentConnection connection = new SilentConnection();
+    connections.opened(connection);
+    return connection;
+  }
+
+  private void lookAfter(int seconds) {
+    clock.seconds += seconds;
+    connections.closeStalled();
+  }
+
+  @Test
+  void aConnectionThatTakesNothingIsClosedAfterFifteenSeconds() {
+    SilentConnection deaf = open();
+    SilentConnection idle = open();
+    deaf.hold(1_000_000);
+    lookAfter(0);
+    lookAfter(15);
+    assertThat(deaf.closed).isEmpty();
+    lookAfter(1);
+    assertThat(deaf.closed)
+        .containsExactly(
+            "1,000,000 bytes wait for it, and the client has read nothing for 16,000 ms");
+    assertThat(idle.closed).isEmpty();
+  }
+
+  @Test
+  void aConnectionThatTakesItsAnswersSlowlyStaysOpen() {
+    SilentConnection slow = open();
+    slow.hold(10_000_000);
+    for (int i = 0; i < 12; i++) {
+      slow.wrote(20_000);
+      lookAfter(10);
+    }
+    assertThat(slow.closed).isEmpty();
+  }
+
+  @Test
+  void answersBeyondTwiceItsShareCloseAConnection() {
+    AnswerMemory memory = new AnswerMemory(4_000, connections);
+    SilentConnection greedy = open();
+    assertThat(memory.hasRoom(greedy, false)).isTrue();
+    memory.hold(greedy, 1_000);
+    assertThat(memory.hasRoom(greedy, true)).as("its share is a quarter").isFalse();
+    memory.hold(greedy, 1_000);
+    assertThat(greedy.closed).isEmpty();
+    memory.hold(greedy, 1);
+    assertThat(greedy.closed).hasSize(1);
+    memory.release(greedy, 2_001);
+    assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void largeAnswersLeaveAQuarterOfTheMemoryToSmallOnes() {
+    AnswerMemory memory = new AnswerMemory(4_000, connections);
+    for (int i = 0; i < 3; i++) {
+      memory.hold(open(), 1_000);
+    }
+    SilentConnection another = open();
+    assertThat(memory.hasRoom(another, false)).isFalse();
+    assertThat(memory.hasRoom(another, true)).isTrue();
+  }
+
+  @Test
+  void nobodyIsClosedForWhatAClosedConnectionHasNotReleasedYet() {
+    SilentConnection greedy = open();
+    greedy.holdPartial(1_000);
+    SilentConnection modest = open();
+    modest.holdPartial(10);
+    connections.closeGreediest(800);
+    connections.ended(greedy);
+
+    connections.closeGreediest(800);
+
+    assertThat(greedy.closed).hasSize(1);
+    assertThat(modest.closed).isEmpty();
+  }
+
+  @Test
+  void whenMemoryIsShortTheConnectionThatHoldsMostIsClosed() {
+    AnswerMemory memory = new AnswerMemory(400, connections);
+    for (int i = 0; i < 4; i++) {
+      memory.hold(open(), 190);
+    }
+    SilentConnection greediest = open();
+    greediest.holdPartial(1_000);
+    memory.hold(greediest, 50);
+    assertThat(greediest.closed)
+        .containsExactly("memory is short, and it holds 1,050 bytes, more than any other");
+  }
+}

@@ -1,0 +1,64 @@
+package dev.palisade.kv.edge.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.OneNode;
+import dev.palisade.proto.kv.WatchItem;
+import dev.palisade.proto.kv.WatchRequest;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WatchLimitsTest {
+  private final OneNode node = OneNode.leading();
+  private long lastId;
+
+  WatchLimitsTest() throws IOException {}
+
+  /** Opens another stream on this connection, and starts watches of keys with this prefix. */
+  private void watch(TestWatcher client, int count, String prefix) throws IOException {
+    WatchStream stream = node.edge.watch(client, Proof.NOTHING, client);
+    for (int i = 0; i < count; i++) {
+      lastId++;
+      stream.take(
+          WatchRequest.newBuilder().addStart(TestWatcher.key(lastId, prefix + lastId, 0)).build());
+    }
+    node.settle();
+  }
+
+  private long open() throws IOException {
+    node.pass(2_000); // The figure is not renewed in every turn.
+    return node.edge.figures().watching().open();
+  }
+
+  private static List<String> refusals(TestWatcher client) {
+    return client.items.stream()
+        .filter(WatchItem::hasEnded)
+        .map(item -> item.getEnded().getMessage())
+        .toList();
+  }
+
+  @Test
+  void aConnectionHasHalfOfTheWatchesOfANode() throws IOException {
+    for (int i = 0; i < 2; i++) {
+      TestWatcher client = new TestWatcher(node);
+      watch(client, WatchLimits.MOST_OF_STREAM, "k");
+      watch(client, WatchLimits.MOST_OF_STREAM, "k");
+      watch(client, 1, "k");
+      assertThat(refusals(client)).singleElement().asString().startsWith("this connection has");
+    }
+    TestWatcher third = new TestWatcher(node);
+    watch(third, 1, "k");
+    assertThat(refusals(third)).singleElement().asString().startsWith("this node has");
+    assertThat(open()).isEqualTo(WatchLimits.MOST_OF_NODE);
+  }
+
+  @Test
+  void watchesOfLongKeysReachALimitInBytes() throws IOException {
+    TestWatcher client = new TestWatcher(node);
+    watch(client, 1_100, "k".repeat(1_000));
+    assertThat(refusals(client)).isNotEmpty().allMatch(why -> why.contains("bytes of keys"));
+    assertThat(open()).isBetween(500L, 1_048L);
+  }
+}
