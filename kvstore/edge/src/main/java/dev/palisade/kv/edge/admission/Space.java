@@ -1,5 +1,7 @@
 package dev.palisade.kv.edge.admission;
 
+import static java.util.Comparator.comparingDouble;
+
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.TxnOp;
@@ -74,14 +76,22 @@ public final class Space {
    *
    * @param refusal shared by all calls that are refused until the next measurement; null if none
    *     are
+   * @param tightest the resource with the fewest bytes left for puts; it need not be the fullest
    * @param dataUpTo no further put begins once {@link #admittedBytes} has reached this
    * @param fullAt nor one that would take it beyond this
    */
   private record View(
-      Level level, Usage scarcest, @Nullable Error refusal, long dataUpTo, long fullAt) {}
+      Level level,
+      Usage scarcest,
+      @Nullable Error refusal,
+      Usage tightest,
+      long dataUpTo,
+      long fullAt) {}
+
+  private static final Usage UNMEASURED = new Usage("disk", 0, 0);
 
   private volatile View view =
-      new View(Level.ENOUGH, new Usage("disk", 0, 0), null, Long.MAX_VALUE, Long.MAX_VALUE);
+      new View(Level.ENOUGH, UNMEASURED, null, UNMEASURED, Long.MAX_VALUE, Long.MAX_VALUE);
 
   /** Of all puts so far. They arrive faster than the usage is measured. */
   private final AtomicLong admittedBytes = new AtomicLong();
@@ -113,6 +123,12 @@ public final class Space {
             now,
             scarcest,
             now == Level.ENOUGH ? null : noRoom(scarcest),
+            usages.stream()
+                .filter(each -> each.limitBytes() > 0)
+                .min(
+                    comparingDouble(
+                        each -> NO_NEW_DATA_FROM * each.limitBytes() - each.usedBytes()))
+                .orElse(scarcest),
             admittedAt(NO_NEW_DATA_FROM, usages),
             admittedAt(1, usages));
     admittedBefore = admittedBytes.get();
@@ -162,7 +178,7 @@ public final class Space {
     if (now.level() == Level.ENOUGH) {
       long admitted = admittedBytes.get();
       boolean fits = admitted <= now.dataUpTo() && admitted + bytes <= now.fullAt();
-      return fits || !bringsData(command) ? null : tooLittleRoom(now.scarcest(), bytes);
+      return fits || !bringsData(command) ? null : tooLittleRoom(now.tightest(), bytes);
     }
     if (makesRoom(command)) {
       return null;

@@ -32,6 +32,20 @@ class SpaceTest {
   }
 
   @Test
+  void aPutThatDoesNotFitHearsOfTheResourceThatLacksTheRoom() throws Exception {
+    OneNode node = OneNode.leading();
+    TestClient client = new TestClient(node);
+    node.edge
+        .space()
+        .observe(List.of(new Usage("disk", 720_000, 1_000_000), new Usage("state", 0, 100)));
+
+    client.send(TestClient.put(1, "a", "x".repeat(200)));
+    node.settle();
+
+    assertThat(client.results.getLast().getError().getMessage()).contains("of the state is used");
+  }
+
+  @Test
   void aLimitEndsOnlyWhenSomeRoomIsFreeAgain() {
     Space space = new Space();
     used(space, 95, 0);
