@@ -52,6 +52,7 @@
     <module>kvstore/guards/requests</module>
     <module>kvstore/guards/shedlock</module>
     <module>kvstore/guards/spring</module>
+    <module>jepsen-tests/model</module>
     <module>jepsen-tests/simulator</module>
     <module>jepsen-tests/simulations</module>
     <module>jepsen-tests/fuzz</module>
@@ -461,6 +462,11 @@
       <dependency>
         <groupId>dev.palisade</groupId>
         <artifactId>palisade-checker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-model</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -27,6 +27,11 @@
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-checker</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-model</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

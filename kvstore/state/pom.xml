@@ -32,6 +32,23 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- jepsen-tests/model depends on this module, so the tests here cannot depend on it. They
+           compile its sources, and other modules' tests get the classes with them. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../../jepsen-tests/model/src/main/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The model and its generator also drive the machine over RocksDB. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -3,6 +3,7 @@ package dev.palisade.sim.mutant;
 import com.google.protobuf.ByteString;
 import dev.palisade.client.engine.ClientEngine;
 import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.core.RaftCore;
@@ -66,6 +67,7 @@ public final class MutantCompiler {
         List.of(
             RaftCore.class,
             KvStateMachine.class,
+            NaiveModel.class,
             Edge.class,
             ClientEngine.class,
             Result.class,
