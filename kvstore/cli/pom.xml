@@ -46,19 +46,6 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- "palisade demo zombie" writes to an SQL table and to a file service. -->
-    <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-requests</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-    </dependency>
     <!-- Only so that ArchitectureTest sees them. -->
     <dependency>
       <groupId>dev.palisade</groupId>

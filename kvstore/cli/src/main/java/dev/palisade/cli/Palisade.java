@@ -18,7 +18,6 @@ import dev.palisade.cli.base.Version;
 import dev.palisade.cli.certs.CertsCommand;
 import dev.palisade.cli.debug.DebugCommand;
 import dev.palisade.cli.demo.DemoCommand;
-import dev.palisade.cli.demo.ZombieCommand;
 import dev.palisade.cli.hold.ElectCommand;
 import dev.palisade.cli.hold.LeaseCommand;
 import dev.palisade.cli.hold.LockCommand;
@@ -219,7 +218,7 @@ public final class Palisade implements Runnable {
 
   private static CommandLine demo(GlobalOptions options) {
     CommandLine demo = new CommandLine(new DemoCommand(options));
-    demo.addSubcommand(new ZombieCommand(options));
+    providers().forEach(each -> each.demos(options).forEach(demo::addSubcommand));
     return demo;
   }
 

@@ -10,9 +10,18 @@ import java.util.function.Function;
  * on them.
  */
 public interface CommandProvider {
-  /** Makers of top-level commands, by name, in the order of the help text. */
-  Map<String, Function<GlobalOptions, Object>> commands();
+  /** Makers of top-level commands, by name. */
+  default Map<String, Function<GlobalOptions, Object>> commands() {
+    return Map.of();
+  }
 
   /** New commands below {@code palisade bench}. */
-  List<Object> benchmarks(GlobalOptions options);
+  default List<Object> benchmarks(GlobalOptions options) {
+    return List.of();
+  }
+
+  /** New commands below {@code palisade demo}. */
+  default List<Object> demos(GlobalOptions options) {
+    return List.of();
+  }
 }

@@ -1,12 +1,12 @@
-package dev.palisade.cli.demo;
+package dev.palisade.cli.zombie;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.demo.ZombieTrials.Violation;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.zombie.ZombieTrials.Violation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
           + " refuse it. Runs on a temporary cluster of three processes; exits with 7 if a late"
           + " write lands, or if the first one is not told of its loss."
     })
-public final class ZombieCommand implements Callable<Integer> {
+final class ZombieCommand implements Callable<Integer> {
   private static final Duration START = Duration.ofSeconds(60);
 
   /** Rounds without a single refusal after which something else must be wrong. */
@@ -48,8 +48,7 @@ public final class ZombieCommand implements Callable<Integer> {
       description = "How many holders are stopped, up to 10 at once (default: ${DEFAULT-VALUE}).")
   private int trials;
 
-  /** With the options of all commands. */
-  public ZombieCommand(GlobalOptions options) {
+  ZombieCommand(GlobalOptions options) {
     this.options = options;
   }
 

@@ -1,6 +1,6 @@
-package dev.palisade.cli.demo;
+package dev.palisade.cli.zombie;
 
-import dev.palisade.cli.demo.GuardedReports.Place;
+import dev.palisade.cli.zombie.GuardedReports.Place;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.LockHandle;

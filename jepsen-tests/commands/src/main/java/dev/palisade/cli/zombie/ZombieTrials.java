@@ -1,7 +1,7 @@
-package dev.palisade.cli.demo;
+package dev.palisade.cli.zombie;
 
-import dev.palisade.cli.demo.GuardedReports.Place;
 import dev.palisade.cli.local.ServerProgram;
+import dev.palisade.cli.zombie.GuardedReports.Place;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;

@@ -1,4 +1,4 @@
-package dev.palisade.cli.demo;
+package dev.palisade.cli.zombie;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;

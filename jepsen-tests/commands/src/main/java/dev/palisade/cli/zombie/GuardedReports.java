@@ -1,4 +1,4 @@
-package dev.palisade.cli.demo;
+package dev.palisade.cli.zombie;
 
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
