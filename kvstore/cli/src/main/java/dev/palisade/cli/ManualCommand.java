@@ -1,5 +1,7 @@
 package dev.palisade.cli;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Version;
@@ -12,6 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -70,6 +73,8 @@ final class ManualCommand implements Callable<Integer> {
 
   private static void describe(StringBuilder page, String heading, String title, CommandLine of) {
     Help help = new Help(of.getCommandSpec(), Help.defaultColorScheme(Ansi.OFF));
+    IHelpSectionRenderer commands =
+        of.getHelpSectionMap().getOrDefault(SECTION_KEY_COMMAND_LIST, Help::commandList);
     if (!title.isEmpty()) {
       page.append('.').append(heading).append(" \"").append(title).append("\"\n");
     }
@@ -77,7 +82,7 @@ final class ManualCommand implements Callable<Integer> {
     section(page, title.isEmpty() ? "DESCRIPTION" : "", help.description());
     section(page, title.isEmpty() ? "ARGUMENTS" : "", help.parameterList());
     section(page, title.isEmpty() ? "OPTIONS" : "", help.optionList());
-    section(page, title.isEmpty() ? "COMMANDS" : "", help.commandList());
+    section(page, title.isEmpty() ? "COMMANDS" : "", commands.render(help));
     section(page, title.isEmpty() ? "NOTES" : "", help.footer());
   }
 

@@ -175,12 +175,13 @@ public final class Palisade implements Runnable {
     root.setExecutionExceptionHandler((e, line, result) -> failed(options, e));
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setExpandAtFiles(false); // A key may begin with @; arguments are used unchanged.
+    CommandGroup.useInHelpOf(root);
     root.setUsageHelpAutoWidth(false);
     root.setUsageHelpWidth(helpColumns(options.environment()));
     return root;
   }
 
-  /** The subcommands of this module in the order of the help text, by name. */
+  /** The subcommands of this module, by name. {@link CommandGroup} orders them for the help. */
   private static Map<String, Function<GlobalOptions, Object>> subcommands() {
     Map<String, Function<GlobalOptions, Object>> all = new LinkedHashMap<>();
     all.put("put", PutCommand::new);
