@@ -78,6 +78,19 @@
               <resources>
                 <resource>
                   <directory>../../kvstore/cli/target/lib</directory>
+                  <excludes>
+                    <exclude>palisade-cli-tools.jar</exclude>
+                    <exclude>tools/**</exclude>
+                  </excludes>
+                </resource>
+                <!-- The process that steers the nodes also needs these. -->
+                <resource>
+                  <directory>../../kvstore/cli/target/lib</directory>
+                  <includes>
+                    <include>tools/palisade-checker-*.jar</include>
+                    <include>tools/palisade-harness-*.jar</include>
+                    <include>tools/palisade-test-commands-*.jar</include>
+                  </includes>
                 </resource>
               </resources>
             </configuration>

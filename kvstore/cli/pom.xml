@@ -36,11 +36,12 @@
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-kvstore-command</artifactId>
     </dependency>
-    <!-- Commands that register themselves. Nothing here is compiled against them, only tests are. -->
+    <!-- The tools: commands that register themselves, and all that only they need. The scope keeps
+         them off a node's class path; ArchitectureTest checks that nothing here uses them. -->
     <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-test-commands</artifactId>
-      <scope>runtime</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -113,7 +114,8 @@
   <build>
     <finalName>palisade-cli</finalName>
     <plugins>
-      <!-- Jars carry versions in their names: those of another commit would stay on the class path. -->
+      <!-- Jars carry versions in their names: those of another commit would stay on the class path.
+           The warm-up cache is valid only for the jars that it was made with. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -128,15 +130,54 @@
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
-                  <directory>${project.build.directory}/lib</directory>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lib/**</include>
+                    <include>palisade.aot</include>
+                  </includes>
                 </fileset>
               </filesets>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- target/lib holds the whole class path, for scripts/palisade. This jar is written last and
-           anew each time: its age tells the script whether a build is needed. -->
+      <!-- target/lib gets the product, and target/lib/tools what only the tools need. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>product</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>tools</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <outputDirectory>${project.build.directory}/lib/tools</outputDirectory>
+              <outputProperty>tools.class.path</outputProperty>
+              <prefix>tools</prefix>
+              <fileSeparator>/</fileSeparator>
+              <!-- A manifest wants a space, but Maven ignores a value that is only a space. -->
+              <pathSeparator xml:space="preserve"> ./</pathSeparator>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- palisade-cli.jar is written last and anew each time: its age tells scripts/palisade whether
+           a build is needed. The other two jars hold only a manifest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -149,27 +190,57 @@
             </manifest>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- A node's whole class path. It names the jars of the product in a fixed order, which
+               the warm-up cache needs. -->
           <execution>
-            <id>class-path</id>
+            <id>server</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>copy-dependencies</goal>
+              <goal>jar</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <classifier>server</classifier>
+              <excludes>
+                <exclude>**</exclude>
+              </excludes>
+              <archive>
+                <manifest>
+                  <addClasspath>true</addClasspath>
+                  <useUniqueVersions>false</useUniqueVersions>
+                </manifest>
+                <manifestEntries>
+                  <Class-Path>palisade-cli.jar</Class-Path>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <!-- Names the tools, so that lib/* reaches every class, as it does in earlier releases:
+               the compatibility tests run the same programs against both. -->
+          <execution>
+            <id>tools</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>tools</classifier>
+              <excludes>
+                <exclude>**</exclude>
+              </excludes>
+              <archive>
+                <manifestEntries>
+                  <Class-Path>${tools.class.path}</Class-Path>
+                </manifestEntries>
+              </archive>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <!-- Unpacks RocksDB's native library for this machine, which each node would do anew, then
            runs nodes, commands and a short load, and records the classes and the profiles of
-           methods that they use: later starts begin with them. -->
+           methods that they use: later starts begin with them. The record serves every class path
+           that begins with a node's. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -182,7 +253,7 @@
             </goals>
             <configuration>
               <executable>${java.command}</executable>
-              <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/*" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
+              <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
               <outputFile>${project.build.directory}/warm-up.log</outputFile>
               <!-- Without the record all works, only slower. -->
               <successCodes>

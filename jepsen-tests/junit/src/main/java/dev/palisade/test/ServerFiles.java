@@ -22,18 +22,15 @@ import java.util.stream.Stream;
  */
 final class ServerFiles {
   private static final String INSIDE = "palisade-server/";
-  private static final String MAIN = "dev/palisade/cli/Palisade.class";
 
   private ServerFiles() {}
 
-  /** The options of Java that name the class path. */
+  /** The options of Java for the process that steers the nodes; it gives them the product alone. */
   static List<String> options() throws IOException {
-    if (ServerFiles.class.getClassLoader().getResource(MAIN) != null) {
-      // In this project's own build, the server is on the class path of the tests.
-      return List.of("-cp", System.getProperty("java.class.path"));
-    }
     Path home = unpacked(ownArchive());
-    return List.of("-Dpalisade.home=" + home, "-cp", home.resolve("lib") + File.separator + "*");
+    String product = home.resolve("lib/palisade-cli-server.jar").toString();
+    String tools = home.resolve("lib/tools") + File.separator + "*";
+    return List.of("-Dpalisade.home=" + home, "-cp", product + File.pathSeparator + tools);
   }
 
   private static Path ownArchive() throws IOException {

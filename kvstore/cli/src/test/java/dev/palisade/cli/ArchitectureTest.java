@@ -266,6 +266,16 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(HARNESS, SIMULATOR, CHECKER);
 
+  /** Its compiler sees the tools, but a node does not have them. */
+  @ArchTest
+  static final ArchRule theCommandUsesNoTool =
+      noClasses()
+          .that(comeFrom(".*/kvstore/cli/target/classes/.*"))
+          .should()
+          .dependOnClassesThat(
+              comeFrom(".*/(jepsen-tests/\\w+/target/|palisade-(test-commands|model)-).*")
+                  .or(resideInAnyPackage("dev.palisade.guards..", "org.h2..")));
+
   @ArchTest
   static final ArchRule roomsHaveNoCycles =
       slices().matching("dev.palisade.(**)").should().beFreeOfCycles();
@@ -323,6 +333,16 @@ class ArchitectureTest {
             "Request",
             "Store")
         .anyMatch(each -> name.equals(each) || name.startsWith(each + "$"));
+  }
+
+  private static DescribedPredicate<JavaClass> comeFrom(String place) {
+    return DescribedPredicate.describe(
+        "come from " + place,
+        javaClass ->
+            javaClass
+                .getSource()
+                .filter(from -> from.getUri().toString().matches(place))
+                .isPresent());
   }
 
   static DescribedPredicate<JavaClass> named(String... names) {

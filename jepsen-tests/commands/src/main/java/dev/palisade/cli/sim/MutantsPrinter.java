@@ -36,7 +36,7 @@ final class MutantsPrinter {
   static MutantsPrinter hunt(
       GlobalOptions options, long from, long most, int jobs, @Nullable String only)
       throws InterruptedException {
-    List<Mutant> mutants = only == null ? Mutant.all() : List.of(SimOptions.mutant(only));
+    List<Mutant> mutants = only == null ? SimOptions.mutants() : List.of(SimOptions.mutant(only));
     AtomicInteger done = new AtomicInteger();
     List<Caught> hunted;
     try (Progress progress =

@@ -1,9 +1,13 @@
 package dev.palisade.cli.sim;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.mutant.Mutant;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -54,9 +58,20 @@ final class SimOptions {
     }
   }
 
+  /** All mutants. The archive of a release has neither their sources nor a compiler. */
+  static List<Mutant> mutants() {
+    if (ToolProvider.getSystemJavaCompiler() == null) {
+      throw new CommandFailed(
+          ExitCode.ERROR,
+          "mutants are compiled from the sources of Palisade, which needs a checkout and a JDK;"
+              + " run ./scripts/palisade in the repository");
+    }
+    return Mutant.all();
+  }
+
   /** The mutant of this name. */
   static Mutant mutant(String name) {
-    return Mutant.all().stream()
+    return mutants().stream()
         .filter(mutant -> mutant.name().equals(name))
         .findFirst()
         .orElseThrow(

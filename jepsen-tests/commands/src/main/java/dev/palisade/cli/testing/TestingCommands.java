@@ -19,8 +19,9 @@ public final class TestingCommands implements CommandProvider {
   @Override
   public Map<String, Function<GlobalOptions, Object>> commands() {
     Map<String, Function<GlobalOptions, Object>> all = new LinkedHashMap<>();
-    all.put("sim", SimCommand::new);
-    all.put("chaos", ChaosCommand::commandLine);
+    // Method references would load these two commands, whose libraries palisade-test lacks.
+    all.put("sim", options -> new SimCommand(options));
+    all.put("chaos", options -> ChaosCommand.commandLine(options));
     all.put("check", CheckCommand::new);
     all.put("steered-cluster", SteeredClusterCommand::new);
     return all;

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +19,8 @@ import java.util.stream.Stream;
 final class MutantHome {
   /** The system property with the folder from which a command starts servers. */
   static final String PROPERTY = "palisade.home";
+
+  private static final String SERVER_JAR = "lib/palisade-cli-server.jar";
 
   private static final Path ORIGINAL =
       Path.of(System.getProperty(PROPERTY, "target")).toAbsolutePath();
@@ -33,7 +34,7 @@ final class MutantHome {
 
   /**
    * Makes a home in a folder: one jar, whose class path is a directory of the changed classes and
-   * then all original jars.
+   * then the original jars of a node.
    *
    * @throws IllegalStateException if an edit does not fit the sources, or does not compile
    */
@@ -49,13 +50,14 @@ final class MutantHome {
 
   /** The same with changed classes from a directory. */
   static Path of(Path changed, Path folder) throws IOException {
+    Path product = ORIGINAL.resolve(SERVER_JAR);
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     manifest
         .getMainAttributes()
-        .put(Attributes.Name.CLASS_PATH, changed.toUri() + " " + originalJars());
-    Path lib = Files.createDirectories(folder.resolve("lib"));
-    new JarOutputStream(Files.newOutputStream(lib.resolve("mutant.jar")), manifest).close();
+        .put(Attributes.Name.CLASS_PATH, changed.toUri() + " " + product.toUri());
+    Files.createDirectories(folder.resolve("lib"));
+    new JarOutputStream(Files.newOutputStream(folder.resolve(SERVER_JAR)), manifest).close();
     Path natives = Files.createDirectories(folder.resolve("native"));
     if (Files.exists(ORIGINAL.resolve("native"))) {
       try (Stream<Path> libraries = Files.list(ORIGINAL.resolve("native"))) {
@@ -65,15 +67,5 @@ final class MutantHome {
       }
     }
     return folder;
-  }
-
-  private static String originalJars() throws IOException {
-    try (Stream<Path> files = Files.list(ORIGINAL.resolve("lib"))) {
-      return files
-          .filter(file -> file.toString().endsWith(".jar"))
-          .sorted()
-          .map(file -> file.toUri().toString())
-          .collect(Collectors.joining(" "));
-    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.palisade.cli.local;
 
 import dev.palisade.processes.JavaProgram;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,8 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
-/** The server, and other programs, as processes with the same Java and class path as this one. */
+/**
+ * The server, and other programs, as processes with the same Java and jars as this one. The server
+ * gets only the product; other programs also get the tools.
+ */
 public final class ServerProgram {
   private static final String SERVER_OPTIONS = "server.options";
   private static final String LOAD_OPTIONS = "bench.options";
@@ -24,17 +29,18 @@ public final class ServerProgram {
 
   /** The command line of {@code palisade server}, without its settings. */
   public static List<String> command() throws IOException {
-    return command(SERVER_OPTIONS, fromHome(), "dev.palisade.cli.Palisade", "server");
+    return command(
+        SERVER_OPTIONS, fromHome(ServerProgram::product), "dev.palisade.cli.Palisade", "server");
   }
 
   /** The command line for a main class, with the JVM options of a node. */
   public static List<String> serving(Class<?> main) throws IOException {
-    return command(SERVER_OPTIONS, fromHome(), main.getName());
+    return command(SERVER_OPTIONS, fromHome(ServerProgram::productAndTools), main.getName());
   }
 
   /** The command line for a main class, with the JVM options of a load generator. */
   public static List<String> loading(Class<?> main) throws IOException {
-    return command(LOAD_OPTIONS, fromHome(), main.getName());
+    return command(LOAD_OPTIONS, fromHome(ServerProgram::productAndTools), main.getName());
   }
 
   /**
@@ -73,8 +79,10 @@ public final class ServerProgram {
   /**
    * Class path, warm-up and native library from the folder that the build has filled, which the
    * launcher names; without it the class path of this process.
+   *
+   * @param classPath makes the class path from the folder of the jars
    */
-  private static List<String> fromHome() {
+  private static List<String> fromHome(Function<Path, String> classPath) {
     String home = System.getProperty("palisade.home");
     if (home == null) {
       return List.of("-cp", System.getProperty("java.class.path", ""));
@@ -85,8 +93,19 @@ public final class ServerProgram {
     if (Files.exists(warm)) {
       options.addAll(List.of("-XX:AOTCache=" + warm, "-Xlog:aot=off", "-Xlog:cds=off"));
     }
-    options.addAll(List.of("-cp", Path.of(home, "lib") + "/*"));
+    options.addAll(List.of("-cp", classPath.apply(Path.of(home, "lib"))));
     return options;
+  }
+
+  /** One jar names all jars of the product. Release 0.1.0, which upgrade tests start, lacks it. */
+  private static String product(Path lib) {
+    Path jar = lib.resolve("palisade-cli-server.jar");
+    return Files.exists(jar) ? jar.toString() : lib + "/*";
+  }
+
+  /** The product comes first: the warm-up cache is valid only for class paths that begin so. */
+  private static String productAndTools(Path lib) {
+    return product(lib) + File.pathSeparator + lib + "/tools/*";
   }
 
   /** JVM options for the launcher also apply to the nodes that it starts. */
