@@ -253,7 +253,7 @@
             </goals>
             <configuration>
               <executable>${java.command}</executable>
-              <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
+              <commandlineArgs>"@${project.basedir}/../command/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
               <outputFile>${project.build.directory}/warm-up.log</outputFile>
               <!-- Without the record all works, only slower. -->
               <successCodes>

@@ -26,7 +26,7 @@ final class Containers {
       done
       mkdir -p root/opt/palisade; cd root/opt/palisade; mkdir bin lib options runtime
       cp "$repository/scripts/palisade" bin/
-      cp "$repository"/kvstore/cli/src/main/resources/dev/palisade/cli/local/*.options options/
+      cp "$repository"/kvstore/command/src/main/resources/dev/palisade/cli/local/*.options options/
       for each in options/*; do echo -XX:TieredStopAtLevel=1 >>$each; done
       chmod -R a+rX ../..
       echo 'hosts: files' >../../../nsswitch.conf
