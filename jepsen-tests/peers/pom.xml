@@ -16,6 +16,7 @@
     <zookeeper.version>3.9.5</zookeeper.version>
     <jraft.version>1.3.15</jraft.version>
     <command.sources>${project.basedir}/../../kvstore/command/src/main/java</command.sources>
+    <driver.sources>${project.basedir}/../commands/src/main/java</driver.sources>
   </properties>
 
   <!-- What the peers were built for, not what Palisade uses. -->
@@ -122,6 +123,7 @@
             <configuration>
               <sources>
                 <source>${command.sources}</source>
+                <source>${driver.sources}</source>
               </sources>
             </configuration>
           </execution>

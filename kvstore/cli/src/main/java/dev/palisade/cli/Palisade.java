@@ -33,9 +33,6 @@ import dev.palisade.cli.kv.TokenFactory;
 import dev.palisade.cli.kv.TxnCommand;
 import dev.palisade.cli.kv.WatchCommand;
 import dev.palisade.cli.load.BenchCommand;
-import dev.palisade.cli.load.LeaseBenchCommand;
-import dev.palisade.cli.load.OverheadCommand;
-import dev.palisade.cli.load.WatchBenchCommand;
 import dev.palisade.cli.members.MemberCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.RawText;
@@ -225,9 +222,6 @@ public final class Palisade implements Runnable {
 
   private static CommandLine bench(GlobalOptions options) {
     CommandLine bench = new CommandLine(new BenchCommand(options));
-    bench.addSubcommand(new WatchBenchCommand(options));
-    bench.addSubcommand(new LeaseBenchCommand(options));
-    bench.addSubcommand(new OverheadCommand(options));
     providers().forEach(each -> each.benchmarks(options).forEach(bench::addSubcommand));
     return bench;
   }

@@ -37,7 +37,7 @@ final class PeersModule {
           MODULE + "/pom.xml",
           MODULE + "/src",
           "kvstore/command/src/main/java/dev/palisade/cli/bench",
-          "kvstore/command/src/main/java/dev/palisade/cli/driver");
+          "jepsen-tests/commands/src/main/java/dev/palisade/cli/driver");
 
   private final Path root;
 

@@ -7,14 +7,17 @@ import dev.palisade.cli.check.CheckCommand;
 import dev.palisade.cli.compare.CompareCommand;
 import dev.palisade.cli.failover.FailoverCommand;
 import dev.palisade.cli.growth.GrowthCommand;
+import dev.palisade.cli.leases.LeaseBenchCommand;
+import dev.palisade.cli.overhead.OverheadCommand;
 import dev.palisade.cli.sim.SimCommand;
 import dev.palisade.cli.steered.SteeredClusterCommand;
+import dev.palisade.cli.watchers.WatchBenchCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The commands that simulate, attack, judge and compare. */
+/** The commands that simulate, attack, judge and measure. */
 public final class TestingCommands implements CommandProvider {
   @Override
   public Map<String, Function<GlobalOptions, Object>> commands() {
@@ -30,6 +33,11 @@ public final class TestingCommands implements CommandProvider {
   @Override
   public List<Object> benchmarks(GlobalOptions options) {
     return List.of(
-        new FailoverCommand(options), new CompareCommand(options), new GrowthCommand(options));
+        new WatchBenchCommand(options),
+        new LeaseBenchCommand(options),
+        new OverheadCommand(options),
+        new FailoverCommand(options),
+        new CompareCommand(options),
+        new GrowthCommand(options));
   }
 }

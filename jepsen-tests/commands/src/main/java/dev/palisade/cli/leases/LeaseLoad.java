@@ -1,4 +1,4 @@
-package dev.palisade.cli.load;
+package dev.palisade.cli.leases;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;

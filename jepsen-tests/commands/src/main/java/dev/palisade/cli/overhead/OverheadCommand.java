@@ -1,4 +1,4 @@
-package dev.palisade.cli.load;
+package dev.palisade.cli.overhead;
 
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;

@@ -1,3 +1,4 @@
+/** Tests of {@code dev.palisade.cli.storm}. */
 @NullMarked
 package dev.palisade.cli.storm;
 

@@ -1,4 +1,4 @@
-package dev.palisade.cli.load;
+package dev.palisade.cli.watchers;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
@@ -7,7 +7,6 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
-import dev.palisade.cli.nodes.PeakMemory;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.Changes;

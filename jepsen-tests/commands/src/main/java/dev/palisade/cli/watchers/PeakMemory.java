@@ -1,10 +1,12 @@
-package dev.palisade.cli.nodes;
+package dev.palisade.cli.watchers;
 
+import dev.palisade.cli.nodes.AdminPages;
+import dev.palisade.cli.nodes.Scrape;
 import java.util.List;
 import java.util.Optional;
 
 /** The most memory that any node has reported in its metrics. Not thread-safe. */
-public final class PeakMemory {
+final class PeakMemory {
   private static final String HEAP = "area=\"heap\"";
 
   private final AdminPages pages;
@@ -14,13 +16,13 @@ public final class PeakMemory {
   private double residentBytes;
 
   /** Of the nodes with these admin ports, each HOST:PORT. */
-  public PeakMemory(AdminPages pages, List<String> adminEndpoints) {
+  PeakMemory(AdminPages pages, List<String> adminEndpoints) {
     this.pages = pages;
     this.adminEndpoints = adminEndpoints;
   }
 
   /** Reads the metrics of all nodes that answer. */
-  public void sample() throws InterruptedException {
+  void sample() throws InterruptedException {
     for (String endpoint : adminEndpoints) {
       Optional<String> page = pages.read(endpoint, "/metrics");
       if (page.isPresent()) {
@@ -33,17 +35,17 @@ public final class PeakMemory {
   }
 
   /** The used heap in MiB, including garbage; 0 if no node answered. */
-  public long heapMib() {
+  long heapMib() {
     return mib(heapBytes);
   }
 
   /** How many MiB the heap may have. */
-  public long heapLimitMib() {
+  long heapLimitMib() {
     return mib(heapLimitBytes);
   }
 
   /** The resident memory in MiB; 0 if no node reported it. */
-  public long residentMib() {
+  long residentMib() {
     return mib(residentBytes);
   }
 

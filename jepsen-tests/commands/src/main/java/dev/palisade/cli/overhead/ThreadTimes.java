@@ -1,4 +1,4 @@
-package dev.palisade.cli.load;
+package dev.palisade.cli.overhead;
 
 import dev.palisade.cli.local.LocalCluster;
 import java.io.IOException;

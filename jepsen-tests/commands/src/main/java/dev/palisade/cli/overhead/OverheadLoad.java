@@ -1,4 +1,4 @@
-package dev.palisade.cli.load;
+package dev.palisade.cli.overhead;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.palisade.cli.base.CommandFailed;
@@ -8,6 +8,7 @@ import dev.palisade.cli.bench.BenchKeys;
 import dev.palisade.cli.bench.ClosedLoop;
 import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
+import dev.palisade.cli.load.BenchCommand;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;

@@ -1,4 +1,4 @@
-package dev.palisade.cli.load;
+package dev.palisade.cli.leases;
 
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.LockHandle;
