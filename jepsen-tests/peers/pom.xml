@@ -49,19 +49,6 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- The client of etcd: gRPC with a Netty of its own, since RheaKV brings an old one. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-    </dependency>
     <!-- Server and client of ZooKeeper. Without TLS it needs no Netty. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

@@ -2,8 +2,8 @@ package dev.palisade.cli.compare;
 
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Operation;
+import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** A system to measure, with three nodes on the loopback address. */
@@ -28,17 +28,8 @@ interface ComparedSystem {
   /**
    * Starts it on fresh data.
    *
-   * @param folder empty, deleted by the caller after the end
+   * @param folder empty; the nodes end when the caller closes it
+   * @return the command line of the process that drives it, without the {@link DriverPlan}
    */
-  Running start(Path folder) throws IOException, InterruptedException;
-
-  /** A cluster that runs or is starting. */
-  interface Running extends AutoCloseable {
-    /** The process that drives it. */
-    List<String> driver(DriverPlan plan) throws IOException;
-
-    /** Ends all of its processes. */
-    @Override
-    void close() throws IOException, InterruptedException;
-  }
+  List<String> start(TemporaryFolder folder) throws IOException, InterruptedException;
 }

@@ -1,11 +1,10 @@
 package dev.palisade.cli.compare;
 
-import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.ServerProgram;
+import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -41,22 +40,11 @@ final class EchoContender implements ComparedSystem {
   }
 
   @Override
-  public Running start(Path folder) throws IOException {
+  public List<String> start(TemporaryFolder folder) throws IOException {
     int port = FreePorts.choose(1, ThreadLocalRandom.current()).getFirst();
-    TiedProcesses processes = new TiedProcesses(folder);
     List<String> server = new ArrayList<>(ServerProgram.serving(EchoServer.class));
     server.add(Integer.toString(port));
-    processes.start("server", server);
-    return new Running() {
-      @Override
-      public List<String> driver(DriverPlan plan) throws IOException {
-        return LoadDriver.command("echo", List.of("127.0.0.1:" + port), plan);
-      }
-
-      @Override
-      public void close() throws IOException, InterruptedException {
-        processes.close();
-      }
-    };
+    TiedProcesses.in(folder).start("server", server);
+    return LoadDriver.command("echo", List.of("127.0.0.1:" + port));
   }
 }

@@ -1,16 +1,14 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.base.Logging;
+import dev.palisade.cli.rig.RawMessages;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
@@ -20,10 +18,7 @@ final class EchoServer {
 
   /** The only method; its messages are bytes. */
   static final MethodDescriptor<byte[], byte[]> CALL =
-      MethodDescriptor.newBuilder(new Bytes(), new Bytes())
-          .setType(MethodType.UNARY)
-          .setFullMethodName("palisade.compare.Echo/Call")
-          .build();
+      RawMessages.method("palisade.compare.Echo/Call");
 
   private EchoServer() {}
 
@@ -52,21 +47,5 @@ final class EchoServer {
         call.close(Status.OK, new Metadata());
       }
     };
-  }
-
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-    @Override
-    public InputStream stream(byte[] message) {
-      return new ByteArrayInputStream(message);
-    }
-
-    @Override
-    public byte[] parse(InputStream stream) {
-      try {
-        return stream.readAllBytes();
-      } catch (IOException e) {
-        throw Status.INTERNAL.withCause(e).asRuntimeException();
-      }
-    }
   }
 }

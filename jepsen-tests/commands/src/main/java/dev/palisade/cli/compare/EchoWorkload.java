@@ -1,29 +1,22 @@
 package dev.palisade.cli.compare;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import dev.palisade.cli.bench.Workload;
-import io.grpc.CallOptions;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import dev.palisade.cli.rig.PlainCall;
+import dev.palisade.cli.rig.PlainNodes;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Calls of the {@link EchoServer}. */
 final class EchoWorkload implements Workload {
-  private static final long DEADLINE_SECONDS = 5;
+  private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final ManagedChannel channel;
+  private final PlainNodes server;
 
   EchoWorkload(String endpoint) {
-    channel =
-        Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
-            .executor(MoreExecutors.directExecutor()) // Completions only start the next call.
-            .build();
+    server = new PlainNodes(List.of(endpoint), false);
   }
 
   @Override
@@ -39,30 +32,12 @@ final class EchoWorkload implements Workload {
   }
 
   private CompletionStage<?> call(byte[] message) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
-    ClientCalls.asyncUnaryCall(
-        channel.newCall(EchoServer.CALL, options),
-        message,
-        new StreamObserver<byte[]>() {
-          @Override
-          public void onNext(byte[] empty) {
-            answer.complete(empty);
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
-          }
-
-          @Override
-          public void onCompleted() {}
-        });
-    return answer;
+    return server.callInTurn(
+        PlainCall.of(EchoServer.CALL, message, Function.identity()), DEADLINE_NANOS);
   }
 
   @Override
   public void close() {
-    channel.shutdownNow();
+    server.close();
   }
 }

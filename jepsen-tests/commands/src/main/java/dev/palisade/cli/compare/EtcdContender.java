@@ -1,20 +1,26 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.driver.Operation;
-import dev.palisade.cli.local.FreePorts;
+import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.TemporaryFolder;
+import dev.palisade.harness.net.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Optional;
 
 /** The etcd of this machine. */
-record EtcdContender(PeersModule module) implements ComparedSystem {
-  private static final int NODES = 3;
+final class EtcdContender implements ComparedSystem {
 
   /** The default of 2 GB would be full after some minutes, because etcd drops no history. */
   private static final long QUOTA_BYTES = 8L << 30;
+
+  /** Why it cannot run on this machine; empty if it can. */
+  static Optional<String> unavailableReason() {
+    return Programs.find("etcd").isPresent()
+        ? Optional.empty()
+        : Optional.of("etcd is not on the PATH; on Debian, install etcd-server");
+  }
 
   @Override
   public String title() {
@@ -50,34 +56,9 @@ record EtcdContender(PeersModule module) implements ComparedSystem {
   }
 
   @Override
-  public Running start(Path folder) throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.choose(2 * NODES, ThreadLocalRandom.current());
-    List<String> members = new ArrayList<>();
-    List<String> clients = new ArrayList<>();
-    for (int node = 0; node < NODES; node++) {
-      clients.add("127.0.0.1:" + ports.get(node));
-      members.add("node" + node + "=http://127.0.0.1:" + ports.get(NODES + node));
-    }
-    TiedProcesses processes = new TiedProcesses(folder);
-    for (int node = 0; node < NODES; node++) {
-      String peer = "http://127.0.0.1:" + ports.get(NODES + node);
-      processes.start(
-          "node" + node,
-          List.of(
-              "etcd",
-              "--name=node" + node,
-              "--data-dir=" + folder.resolve("data" + node),
-              "--listen-client-urls=http://" + clients.get(node),
-              "--advertise-client-urls=http://" + clients.get(node),
-              "--listen-peer-urls=" + peer,
-              "--initial-advertise-peer-urls=" + peer,
-              "--initial-cluster=" + String.join(",", members),
-              "--initial-cluster-state=new",
-              "--quota-backend-bytes=" + QUOTA_BYTES,
-              "--logger=zap",
-              "--log-outputs=stderr"));
-    }
-    return new PeerCluster(
-        processes, module, "dev.palisade.peers.EtcdDriver", List.of(), String.join(",", clients));
+  public List<String> start(TemporaryFolder folder) throws IOException, InterruptedException {
+    ClusterSetup setup =
+        ClusterSetup.etcd().flags(_ -> List.of("--quota-backend-bytes=" + QUOTA_BYTES));
+    return LoadDriver.command("etcd", setup.startIn(folder).endpoints());
   }
 }

@@ -8,15 +8,17 @@ import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.load.ClientWorkload;
 import dev.palisade.cli.load.UnaryWorkload;
 import dev.palisade.cli.local.ServerProgram;
+import dev.palisade.cli.rig.EtcdWorkload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
- * Drives Palisade or the echo, in a separate process, like the drivers of other systems: {@code
- * LoadDriver client|unary|echo HOST:PORT,… PLAN}.
+ * Drives Palisade, etcd or the echo, in a separate process, like the drivers of other systems:
+ * {@code LoadDriver client|unary|etcd|echo HOST:PORT,… PLAN}.
  */
 final class LoadDriver {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -26,13 +28,12 @@ final class LoadDriver {
 
   private LoadDriver() {}
 
-  /** Its command line. */
-  static List<String> command(String kind, List<String> endpoints, DriverPlan plan)
-      throws IOException {
+  /** Its command line, without the plan. */
+  static List<String> command(String kind, List<String> endpoints) throws IOException {
     List<String> command = new ArrayList<>(ServerProgram.loading(LoadDriver.class));
     command.add(kind);
     command.add(String.join(",", endpoints));
-    command.addAll(plan.words());
+
     return command;
   }
 
@@ -49,18 +50,19 @@ final class LoadDriver {
       throws InterruptedException {
     return switch (kind) {
       case "client" -> new ClientWorkload(endpoints, TIMEOUT);
-      case "unary" -> unary(endpoints);
+      case "unary" -> atLeader(() -> new UnaryWorkload(endpoints, TIMEOUT));
+      case "etcd" -> atLeader(() -> EtcdWorkload.ofLeader(endpoints, TIMEOUT));
       case "echo" -> new EchoWorkload(endpoints.getFirst());
       default -> throw new IllegalArgumentException("no workload is called '" + kind + "'");
     };
   }
 
   /** On a busy machine, nodes that have just started may change their leader again. */
-  private static Workload unary(List<String> endpoints) throws InterruptedException {
+  private static Workload atLeader(Supplier<Workload> connect) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (true) {
       try {
-        return new UnaryWorkload(endpoints, TIMEOUT);
+        return connect.get();
       } catch (CommandFailed noLeader) {
         if (System.nanoTime() - deadline >= 0) {
           throw noLeader;

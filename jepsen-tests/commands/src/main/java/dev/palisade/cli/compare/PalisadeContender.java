@@ -1,17 +1,15 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.base.Version;
-import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Operation;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Palisade as started by {@code palisade cluster up}.
+ * Palisade with default settings.
  *
  * @param title as in the table
  * @param workload what {@link LoadDriver} calls the client
@@ -19,8 +17,6 @@ import java.util.List;
  */
 record PalisadeContender(String title, String workload, boolean bundles) implements ComparedSystem {
   static final String NAME = "palisade";
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** Through the Java client. */
   static PalisadeContender bundled() {
@@ -56,25 +52,8 @@ record PalisadeContender(String title, String workload, boolean bundles) impleme
   }
 
   @Override
-  public Running start(Path folder) throws IOException, InterruptedException {
-    TemporaryCluster own = TemporaryCluster.create(3);
-    try {
-      LocalClusterStart.startAll(own.cluster());
-      LocalClusterStart.awaitLeader(own.cluster(), PATIENCE);
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      own.close();
-      throw e;
-    }
-    return new Running() {
-      @Override
-      public List<String> driver(DriverPlan plan) throws IOException {
-        return LoadDriver.command(workload, own.cluster().file().clientEndpoints(), plan);
-      }
-
-      @Override
-      public void close() {
-        own.close();
-      }
-    };
+  public List<String> start(TemporaryFolder folder) throws IOException, InterruptedException {
+    return LoadDriver.command(
+        workload, ClusterSetup.palisade(Map.of()).startIn(folder).endpoints());
   }
 }

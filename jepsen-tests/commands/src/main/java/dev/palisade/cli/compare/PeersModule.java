@@ -1,12 +1,14 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.base.Reasons;
+import dev.palisade.cli.local.ServerProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The module {@code jepsen-tests/peers} of the repository that this command was built in: drivers
- * of other systems and those systems' jars. Maven builds it when it is first needed.
+ * of ZooKeeper and RheaKV, and their jars. Maven builds it when it is first needed.
  */
 final class PeersModule {
   private static final String MODULE = "jepsen-tests/peers";
@@ -112,6 +114,18 @@ final class PeersModule {
         .map(line -> line.substring("[ERROR] ".length()).strip())
         .findFirst()
         .orElse(lines.isEmpty() ? "no reason given" : lines.getLast().strip());
+  }
+
+  /**
+   * The command line of a driver, without its plan.
+   *
+   * @param options of its JVM, in addition to those of every load generator
+   */
+  List<String> driver(String main, List<String> options, List<String> endpoints)
+      throws IOException {
+    List<String> command = new ArrayList<>(ServerProgram.loading(classPath(), options, main));
+    command.add(String.join(",", endpoints));
+    return command;
   }
 
   /** Class path of drivers and servers. */

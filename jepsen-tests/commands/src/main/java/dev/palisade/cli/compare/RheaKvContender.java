@@ -2,6 +2,7 @@ package dev.palisade.cli.compare;
 
 import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.local.FreePorts;
+import dev.palisade.cli.rig.TemporaryFolder;
 import dev.palisade.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,12 +51,13 @@ record RheaKvContender(PeersModule module) implements ComparedSystem {
   }
 
   @Override
-  public Running start(Path folder) throws IOException {
+  public List<String> start(TemporaryFolder temporary) throws IOException {
+    Path folder = temporary.path();
     List<String> servers =
         FreePorts.choose(NODES, ThreadLocalRandom.current()).stream()
             .map(port -> "127.0.0.1:" + port)
             .toList();
-    TiedProcesses processes = new TiedProcesses(folder);
+    TiedProcesses processes = TiedProcesses.in(temporary);
     for (int node = 0; node < NODES; node++) {
       Path data = Files.createDirectory(folder.resolve("data" + node));
       List<String> command = new ArrayList<>(List.of(JavaProgram.java(), "-Xmx1g"));
@@ -70,12 +72,7 @@ record RheaKvContender(PeersModule module) implements ComparedSystem {
               data.toString()));
       processes.start("node" + node, command);
     }
-    return new PeerCluster(
-        processes,
-        module,
-        "dev.palisade.peers.RheaKvDriver",
-        options(folder),
-        String.join(",", servers));
+    return module.driver("dev.palisade.peers.RheaKvDriver", options(folder), servers);
   }
 
   /** Its libraries write logs to the user's home and native code to the temporary folder. */

@@ -5,8 +5,8 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Measurement;
+import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ final class Rounds {
     takePart(PalisadeContender.bundled());
     takePart(PalisadeContender.unary());
     invite(peers);
-    try (WorkFolder folder = WorkFolder.create()) {
+    try (TemporaryFolder folder = TemporaryFolder.create()) {
       Machine machine = Machine.here(folder.path());
       for (int round = 1; round <= rounds; round++) {
         options.progress("round " + round + " of " + rounds + ": fdatasync …");
@@ -48,7 +48,7 @@ final class Rounds {
         List<ComparedSystem> order = new ArrayList<>(contenders);
         Collections.rotate(order, 1 - round);
         for (ComparedSystem contender : order) {
-          turn(contender, round, folder);
+          turn(contender, round);
         }
       }
       return new Comparison(
@@ -67,15 +67,20 @@ final class Rounds {
   }
 
   private void invite(List<Peer> peers) throws IOException, InterruptedException {
-    List<Peer> here = peers.stream().filter(peer -> peer.unavailableReason().isEmpty()).toList();
     Optional<PeersModule> module = PeersModule.find();
-    Optional<String> missing = here.isEmpty() ? Optional.empty() : whyNoDrivers(module);
+    boolean needsModule = peers.stream().anyMatch(peer -> peer != Peer.etcd);
+    Optional<String> noDrivers = needsModule ? whyNoDrivers(module) : Optional.empty();
     for (Peer peer : peers) {
-      Optional<String> why = peer.unavailableReason().or(() -> missing);
-      if (why.isEmpty() && module.isPresent()) {
-        takePart(peer.contender(module.get()));
+      Optional<String> why = peer == Peer.etcd ? EtcdContender.unavailableReason() : noDrivers;
+      if (why.isPresent()) {
+        participants.put(peer.name(), Participant.notRun(peer.name(), why.get()));
       } else {
-        participants.put(peer.name(), Participant.notRun(peer.name(), why.orElse("")));
+        takePart(
+            switch (peer) {
+              case etcd -> new EtcdContender();
+              case zookeeper -> new ZooKeeperContender(module.orElseThrow());
+              case rheakv -> new RheaKvContender(module.orElseThrow());
+            });
       }
     }
   }
@@ -98,12 +103,11 @@ final class Rounds {
    * Measures a system once. If it fails, it gets fresh data and a second chance, because on a busy
    * machine a leader may be lost while keys are written. After a second failure it is left out.
    */
-  private void turn(ComparedSystem contender, int round, WorkFolder folder)
-      throws IOException, InterruptedException {
-    Optional<String> failure = attempt(contender, round, folder);
+  private void turn(ComparedSystem contender, int round) throws IOException, InterruptedException {
+    Optional<String> failure = attempt(contender, round);
     if (failure.isPresent()) {
       options.note(contender.title() + " failed and starts again: " + failure.get());
-      failure = attempt(contender, round, folder);
+      failure = attempt(contender, round);
     }
     if (failure.isPresent()) {
       String how = "failed twice in round %d of %d: %s".formatted(round, rounds, failure.get());
@@ -115,29 +119,29 @@ final class Rounds {
   }
 
   /** Returns why it failed, if it did. */
-  private Optional<String> attempt(ComparedSystem contender, int round, WorkFolder folder)
+  private Optional<String> attempt(ComparedSystem contender, int round)
       throws IOException, InterruptedException {
     String title = contender.title();
     String prefix = "round " + round + " of " + rounds + ": " + title;
     options.progress(prefix + " …");
-    Path own = folder.fresh(title);
+    TemporaryFolder folder = TemporaryFolder.create();
     DriverPlan ownPlan = plan.only(contender.operations());
     try {
-      ComparedSystem.Running running = contender.start(own);
-      folder.runs(running);
+      List<String> driver = new ArrayList<>(contender.start(folder));
+      driver.addAll(ownPlan.words());
       results.add(
           title,
           DriverRun.run(
-              running.driver(ownPlan),
+              driver,
               ownPlan,
-              own,
+              folder.path(),
               measurement -> options.progress(prefix + line(measurement))));
       return Optional.empty();
     } catch (IOException | CommandFailed e) {
-      String exitReason = TiedProcesses.exitReason(own);
+      String exitReason = TiedProcesses.exitReason(folder.path());
       return Optional.of(Reasons.of(e) + (exitReason.isEmpty() ? "" : " (" + exitReason + ")"));
     } finally {
-      folder.clear();
+      folder.close();
     }
   }
 

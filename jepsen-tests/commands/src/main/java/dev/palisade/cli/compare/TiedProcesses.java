@@ -1,12 +1,17 @@
 package dev.palisade.cli.compare;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.ServerProgram;
+import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,13 +23,20 @@ final class TiedProcesses implements AutoCloseable {
   private static final int KILL_SECONDS = 10;
 
   private final Path folder;
-  private final List<Process> shells = new ArrayList<>();
+  private final List<Process> shells = new CopyOnWriteArrayList<>();
 
   /**
    * @param folder working folder of the servers, which also gets their output
    */
   TiedProcesses(Path folder) {
     this.folder = folder;
+  }
+
+  /** Servers that also end when this folder is closed. */
+  static TiedProcesses in(TemporaryFolder folder) {
+    TiedProcesses processes = new TiedProcesses(folder.path());
+    folder.beforeRemoval(processes::close);
+    return processes;
   }
 
   /** Starts a server, whose output goes to {@code NAME.log}. */
@@ -39,7 +51,18 @@ final class TiedProcesses implements AutoCloseable {
 
   /** Kills the servers and waits until they have ended. */
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() {
+    try {
+      end();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailed(ExitCode.INTERRUPTED, "interrupted");
+    }
+  }
+
+  private void end() throws IOException, InterruptedException {
     for (Process shell : shells) {
       shell.getOutputStream().close();
     }
@@ -55,20 +78,22 @@ final class TiedProcesses implements AutoCloseable {
   /** The last line that each server of a folder wrote, for an error; empty if there is none. */
   static String exitReason(Path folder) throws IOException {
     List<String> words = new ArrayList<>();
-    try (var files = Files.list(folder)) {
-      for (Path log : files.filter(TiedProcesses::isLogOfServer).sorted().toList()) {
+    try (var files = Files.walk(folder, 2)) {
+      for (Path log : files.filter(file -> isLogOfServer(folder, file)).sorted().toList()) {
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
             .lines()
             .filter(line -> !line.isBlank())
             .reduce((earlier, later) -> later)
-            .ifPresent(line -> words.add(log.getFileName() + " ends: " + line.strip()));
+            .ifPresent(line -> words.add(folder.relativize(log) + " ends: " + line.strip()));
       }
     }
     return String.join("; ", words);
   }
 
-  private static boolean isLogOfServer(Path file) {
+  private static boolean isLogOfServer(Path folder, Path file) {
     String name = file.getFileName().toString();
-    return name.endsWith(".log") && !name.equals(DriverRun.LOG);
+    return folder.equals(file.getParent())
+        ? name.endsWith(".log") && !name.equals(DriverRun.LOG)
+        : name.equals("node.log"); // Of a RigCluster.
   }
 }

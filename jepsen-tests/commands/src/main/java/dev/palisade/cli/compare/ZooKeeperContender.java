@@ -2,6 +2,7 @@ package dev.palisade.cli.compare;
 
 import dev.palisade.cli.driver.Operation;
 import dev.palisade.cli.local.FreePorts;
+import dev.palisade.cli.rig.TemporaryFolder;
 import dev.palisade.processes.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,8 @@ record ZooKeeperContender(PeersModule module) implements ComparedSystem {
   }
 
   @Override
-  public Running start(Path folder) throws IOException {
+  public List<String> start(TemporaryFolder temporary) throws IOException {
+    Path folder = temporary.path();
     List<Integer> ports = FreePorts.choose(3 * NODES, ThreadLocalRandom.current());
     List<String> clients = new ArrayList<>();
     List<String> servers = new ArrayList<>();
@@ -49,7 +51,7 @@ record ZooKeeperContender(PeersModule module) implements ComparedSystem {
       servers.add(
           "server.%d=127.0.0.1:%d:%d".formatted(node, ports.get(at + 1), ports.get(at + 2)));
     }
-    TiedProcesses processes = new TiedProcesses(folder);
+    TiedProcesses processes = TiedProcesses.in(temporary);
     for (int node = 1; node <= NODES; node++) {
       Path data = Files.createDirectory(folder.resolve("data" + node));
       Files.writeString(data.resolve("myid"), Integer.toString(node));
@@ -75,11 +77,6 @@ record ZooKeeperContender(PeersModule module) implements ComparedSystem {
               "org.apache.zookeeper.server.quorum.QuorumPeerMain",
               file.toString()));
     }
-    return new PeerCluster(
-        processes,
-        module,
-        "dev.palisade.peers.ZooKeeperDriver",
-        List.of(),
-        String.join(",", clients));
+    return module.driver("dev.palisade.peers.ZooKeeperDriver", List.of(), clients);
   }
 }

@@ -6,7 +6,7 @@
  * Results} gathers what the drivers print; {@code Comparison} is shown as table, Markdown, JSON and
  * picture.
  *
- * <p>Imports {@code cli}, {@code cli.bench}, {@code cli.driver}, {@code cli.load}, {@code
+ * <p>Imports {@code cli.rig}, {@code cli.bench}, {@code cli.driver}, {@code cli.load}, {@code
  * cli.local} and {@code cli.output}, and from the harness the class that finds programs. {@code
  * CompareIT} shows a run, {@code ResultsTest} the medians and ratios.
  */

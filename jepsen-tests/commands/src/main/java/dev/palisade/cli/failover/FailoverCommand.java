@@ -5,6 +5,9 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.MeasuredSystem;
+import dev.palisade.cli.rig.RigCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +32,9 @@ import picocli.CommandLine.Option;
 public final class FailoverCommand implements Callable<Integer> {
   private static final Duration LONGEST_GAP = Duration.ofSeconds(30);
   private static final int MOST_FAULTS = 10_000;
+
+  /** A put that waits longer fails; the next one tries again. */
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final GlobalOptions options;
 
@@ -56,7 +62,7 @@ public final class FailoverCommand implements Callable<Integer> {
       description =
           "What to measure: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). etcd must be"
               + " installed, and runs with its default settings.")
-  private FailingSystem system = FailingSystem.palisade;
+  private MeasuredSystem system = MeasuredSystem.palisade;
 
   @Option(
       names = "--settle",
@@ -98,31 +104,31 @@ public final class FailoverCommand implements Callable<Integer> {
   private Gaps measure(LeaderFault fault) throws IOException, InterruptedException {
     List<Long> gaps = new ArrayList<>();
     options.progress("starting three nodes …");
-    try (FailoverCluster cluster = system.start(fault)) {
-      cluster.awaitLeader();
-      try (SteadyPuts puts = new SteadyPuts(cluster.connect())) {
-        while (gaps.size() < kills) {
-          gaps.add(lose(cluster, puts, fault));
-          options.progress(
-              "%s, %d of %d: %d ms"
-                  .formatted(fault.title(), gaps.size(), kills, gaps.getLast() / 1_000_000));
-        }
+    ClusterSetup setup = fault == LeaderFault.cut ? system.setup().proxied() : system.setup();
+    try (RigCluster cluster = setup.start();
+        SteadyPuts puts = new SteadyPuts(system.connect(cluster.endpoints(), DEADLINE))) {
+      while (gaps.size() < kills) {
+        gaps.add(lose(cluster, puts, fault));
+        options.progress(
+            "%s, %d of %d: %d ms"
+                .formatted(fault.title(), gaps.size(), kills, gaps.getLast() / 1_000_000));
       }
     }
     return new Gaps(fault, gaps);
   }
 
   /** Makes the leader fail once and returns the gap in nanoseconds. */
-  private long lose(FailoverCluster cluster, SteadyPuts puts, LeaderFault fault)
-      throws IOException, InterruptedException {
+  private long lose(RigCluster cluster, SteadyPuts puts, LeaderFault fault)
+      throws InterruptedException {
+    cluster.awaitReady();
     int leader = cluster.awaitLeader();
     // So that faults occur at any moment between two heartbeats, in a cluster that has settled.
     TimeUnit.MILLISECONDS.sleep(
         ThreadLocalRandom.current().nextLong(settleMillis, settleMillis + 500));
     puts.begin();
-    cluster.inject(fault, leader);
+    Runnable heal = fault.inject(cluster.nodes(), leader);
     long gap = puts.awaitGap(LONGEST_GAP);
-    cluster.heal(fault, leader);
+    heal.run();
     if (gap < 0) {
       throw new CommandFailed(
           ExitCode.UNHEALTHY,

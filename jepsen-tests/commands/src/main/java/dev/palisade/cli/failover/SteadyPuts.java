@@ -1,9 +1,10 @@
 package dev.palisade.cli.failover;
 
+import dev.palisade.cli.bench.Workload;
+import dev.palisade.cli.rig.SteadyLoad;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,16 +12,12 @@ import java.util.concurrent.TimeUnit;
  * measures the longest time without an acknowledgement around a fault. Thread-safe.
  */
 final class SteadyPuts implements AutoCloseable {
-  /** Milliseconds between two puts. */
-  static final int EVERY_MILLIS = 5;
+  private static final int PER_SECOND = 200;
 
   private static final int KEYS = 64;
 
-  private final Writer client;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("steady-puts").factory());
-  private long number;
+  private final Workload client;
+  private final SteadyLoad load;
 
   /** Guarded by this, as all below. */
   private long lastNanos = System.nanoTime();
@@ -33,18 +30,17 @@ final class SteadyPuts implements AutoCloseable {
   private CountDownLatch over = new CountDownLatch(1);
 
   /** Begins at once, and closes the client at the end. */
-  SteadyPuts(Writer client) {
+  SteadyPuts(Workload client) {
     this.client = client;
-    var unused = timer.scheduleAtFixedRate(this::put, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    load = SteadyLoad.start(PER_SECOND, this::put);
   }
 
-  private void put() {
+  private void put(long number) {
     long sent = System.nanoTime();
-    long key = number++ % KEYS;
+    byte[] key = ("failover/" + number % KEYS).getBytes(StandardCharsets.UTF_8);
     var unused =
         client
-            .put()
-            .apply("failover/" + key, Long.toString(number))
+            .put(key, Long.toString(number).getBytes(StandardCharsets.UTF_8))
             .whenComplete(
                 (result, failure) -> {
                   if (failure == null) {
@@ -93,7 +89,8 @@ final class SteadyPuts implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
-    client.close().run();
+    try (client) {
+      load.close();
+    }
   }
 }

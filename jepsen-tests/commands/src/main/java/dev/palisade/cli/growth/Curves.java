@@ -5,6 +5,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.nodes.AdminPages;
+import dev.palisade.cli.rig.Puts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,7 +73,7 @@ final class Curves {
     if (!steady.isEmpty()) {
       return;
     }
-    try (MeasuredCluster cluster = MeasuredCluster.start(3)) {
+    try (MeasuredCluster cluster = MeasuredCluster.start()) {
       options.progress("in flight: warming up …");
       for (int second = 0; second < WARM_UPS_UNTIL_STEADY * plan.warmUpSeconds(); second++) {
         cluster.run(Puts.STANDARD.withInFlight(AT_START.get(second % AT_START.size())), 1);
@@ -89,7 +90,7 @@ final class Curves {
     List<Curve.Row> rows = new ArrayList<>();
     for (int level : AT_START) {
       options.progress("start: " + level + " in flight …");
-      try (MeasuredCluster cluster = MeasuredCluster.start(3)) {
+      try (MeasuredCluster cluster = MeasuredCluster.start()) {
         double first =
             cluster.run(Puts.STANDARD.withInFlight(level), plan.seconds()).operationsPerSecond();
         double later = steady(level).load().operationsPerSecond();
@@ -109,7 +110,7 @@ final class Curves {
 
   private Curve keys() throws IOException, InterruptedException, TimeoutException {
     List<Curve.Row> rows = new ArrayList<>();
-    try (MeasuredCluster cluster = MeasuredCluster.start(3)) {
+    try (MeasuredCluster cluster = MeasuredCluster.start()) {
       cluster.run(Puts.STANDARD.withKeys(GrowthCommand.LEAST_KEYS), plan.warmUpSeconds());
       for (int keys = GrowthCommand.LEAST_KEYS; keys <= plan.mostKeys(); keys *= 10) {
         options.progress(String.format(Locale.ROOT, "keys: %,d …", keys));
@@ -124,7 +125,7 @@ final class Curves {
   private Curve values() throws IOException, InterruptedException, TimeoutException {
     Puts puts = Puts.STANDARD.withInFlight(32);
     List<Curve.Row> rows = new ArrayList<>();
-    try (MeasuredCluster cluster = MeasuredCluster.start(3)) {
+    try (MeasuredCluster cluster = MeasuredCluster.start()) {
       cluster.run(puts, plan.warmUpSeconds());
       for (int bytes : List.of(16, 128, 1 << 10, 8 << 10, 64 << 10)) {
         options.progress("values: " + bytes + " bytes …");
@@ -159,7 +160,8 @@ final class Curves {
   /** Measures once the history is full, so that each put also drops an old version. */
   private Point whenWarm(int nodes, int revisions)
       throws IOException, InterruptedException, TimeoutException {
-    try (MeasuredCluster cluster = MeasuredCluster.start(nodes, "keep-revisions=" + revisions)) {
+    try (MeasuredCluster cluster =
+        MeasuredCluster.start(nodes, Map.of("keep-revisions", String.valueOf(revisions)))) {
       long puts = 0;
       for (int second = 0; second < plan.warmUpSeconds() || puts < revisions; second++) {
         LoadResult result = cluster.run(Puts.STANDARD, 1);
@@ -174,7 +176,7 @@ final class Curves {
 
   private List<Curve> time() throws IOException, InterruptedException, TimeoutException {
     Puts puts = Puts.STANDARD.withKeys(Math.min(KEYS_OF_LONG_RUN, plan.mostKeys()));
-    try (MeasuredCluster cluster = MeasuredCluster.start(3);
+    try (MeasuredCluster cluster = MeasuredCluster.start();
         AdminPages pages = AdminPages.withoutTls(options.timeout())) {
       options.progress(String.format(Locale.ROOT, "time: writing %,d keys …", puts.keys()));
       cluster.fill(puts);

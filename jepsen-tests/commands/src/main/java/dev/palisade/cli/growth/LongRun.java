@@ -2,6 +2,7 @@ package dev.palisade.cli.growth;
 
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.Scrape;
+import dev.palisade.cli.rig.Puts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,17 +3,15 @@ package dev.palisade.cli.growth;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.Reasons;
-import dev.palisade.cli.bench.BenchKeys;
 import dev.palisade.cli.bench.ClosedLoop;
 import dev.palisade.cli.bench.KeyFill;
 import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.load.BenchCommand;
-import dev.palisade.cli.local.ClusterFile;
-import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
-import dev.palisade.client.Bytes;
+import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.Puts;
+import dev.palisade.cli.rig.Retries;
+import dev.palisade.cli.rig.RigCluster;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
@@ -21,73 +19,61 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
 /** A temporary cluster, and a client that puts it under load. Not thread-safe. */
 final class MeasuredCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final double MIB = 1 << 20;
-  private static final PatientWrites FILLING =
-      new PatientWrites(OverloadedException.class, Duration.ofMillis(500));
+  private static final Retries FILLING =
+      new Retries(OverloadedException.class, Duration.ofMillis(500), 10);
 
-  private final TemporaryCluster temporary;
+  private final RigCluster cluster;
   private final PalisadeClient client;
   private int writtenKeys;
 
-  private MeasuredCluster(TemporaryCluster temporary) {
-    this.temporary = temporary;
+  private MeasuredCluster(RigCluster cluster) {
+    this.cluster = cluster;
     client = connect();
   }
 
-  /**
-   * Starts it and waits for a leader.
-   *
-   * @param settings of all nodes, each KEY=VALUE
-   */
-  static MeasuredCluster start(int nodes, String... settings)
-      throws IOException, InterruptedException {
-    TemporaryCluster temporary = TemporaryCluster.create(nodes);
-    try {
-      temporary.configure(settings);
-      LocalClusterStart.startAll(temporary.cluster());
-      LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
-      return new MeasuredCluster(temporary);
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      temporary.close();
-      throw e;
-    }
+  /** Three nodes with default settings. */
+  static MeasuredCluster start() throws IOException, InterruptedException {
+    return start(3, Map.of());
   }
 
-  LocalCluster nodes() {
-    return temporary.cluster();
+  /** Starts it and waits for a leader. */
+  static MeasuredCluster start(int nodes, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    return new MeasuredCluster(ClusterSetup.palisade(settings).nodes(nodes).start());
+  }
+
+  RigCluster rig() {
+    return cluster;
   }
 
   /** A new client, which the caller closes. */
   PalisadeClient connect() {
-    return PalisadeClient.builder()
-        .endpoints(nodes().file().clientEndpoints())
-        .timeout(Duration.ofSeconds(10))
-        .build();
+    return cluster.client(Duration.ofSeconds(10)).build();
   }
 
   /** The status of each node. */
   List<NodeStatus> statuses() {
-    return nodes().file().clientEndpoints().stream().map(client::status).toList();
+    return cluster.endpoints().stream().map(client::status).toList();
   }
 
   /** Writes those of the keys that it has not written before, in order. */
   void fill(Puts puts) throws InterruptedException, TimeoutException {
-    BenchKeys content = new BenchKeys(puts.valueBytes(), new Random(1));
+    IntFunction<CompletableFuture<?>> put = puts.ofKey(client);
     int first = writtenKeys;
     try {
       KeyFill.run(
-          number -> FILLING.write(() -> put(first + number, content)),
+          number -> FILLING.call(() -> put.apply(first + number).thenRun(() -> {})),
           puts.keys() - first,
           BenchCommand::reason);
     } catch (IllegalStateException failed) {
@@ -98,18 +84,12 @@ final class MeasuredCluster implements AutoCloseable {
 
   /** Starts one of these puts with each call. */
   IntFunction<CompletionStage<?>> operation(Puts puts) {
-    BenchKeys content = new BenchKeys(puts.valueBytes(), new Random(1));
-    return _ -> put(ThreadLocalRandom.current().nextInt(puts.keys()), content);
-  }
-
-  private CompletionStage<?> put(int number, BenchKeys content) {
-    return client.putAsync(Bytes.wrap(BenchKeys.key(number)), Bytes.wrap(content.value(number)));
+    return puts.operation(client);
   }
 
   /** Runs the puts without measuring the nodes. */
   LoadResult run(Puts puts, int seconds) throws InterruptedException, TimeoutException {
-    Load load = new Load(operation(puts), BenchCommand::reason, Load.Progress.NONE);
-    return ClosedLoop.run(puts.inFlight(), TimeUnit.SECONDS.toNanos(seconds), load);
+    return puts.run(client, TimeUnit.SECONDS.toNanos(seconds));
   }
 
   Point measure(Puts puts, int seconds) throws IOException, InterruptedException, TimeoutException {
@@ -156,8 +136,8 @@ final class MeasuredCluster implements AutoCloseable {
   /** In the order of the nodes' numbers, which begin at 1. */
   private List<ProcessUse> uses() throws IOException {
     List<ProcessUse> uses = new ArrayList<>();
-    for (ClusterFile.Node node : nodes().file().nodes()) {
-      uses.add(ProcessUse.of(node.process().orElseThrow().pid()));
+    for (ProcessHandle process : cluster.processes()) {
+      uses.add(ProcessUse.of(process.pid()));
     }
     return uses;
   }
@@ -165,6 +145,6 @@ final class MeasuredCluster implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-    temporary.close();
+    cluster.close();
   }
 }

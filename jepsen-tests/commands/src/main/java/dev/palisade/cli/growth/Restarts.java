@@ -2,18 +2,20 @@ package dev.palisade.cli.growth;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.ClusterFile;
-import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.cli.rig.Puts;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.harness.cluster.Cluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -22,7 +24,10 @@ import java.util.stream.Stream;
 /** Kills all nodes of a cluster whose log grows, and measures how long they take to serve again. */
 final class Restarts {
   /** So that the nodes take no snapshot, which would shorten the log. */
-  private static final String KEEP_THE_LOG = "snapshot-log-bytes=" + (1L << 40);
+  private static final Map<String, String> KEEP_THE_LOG =
+      Map.of("snapshot-log-bytes", String.valueOf(1L << 40));
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final int VALUE_BYTES = 1 << 10;
 
@@ -49,8 +54,9 @@ final class Restarts {
           cluster.fill(new Puts(entries, VALUE_BYTES, 1));
           long logMib = cluster.statuses().getFirst().commitIndex() * RECORD_BYTES / (1 << 20);
           double one = restartFollower(cluster);
-          cluster.nodes().killAll();
-          double read = readLog(cluster.nodes().folder().resolve("node-1/data/log"));
+          Cluster nodes = cluster.rig().nodes();
+          nodes.nodes().forEach(nodes::kill);
+          double read = readLog(nodes.system().logDirectory(nodes.plan(1)));
           rows.add(Curve.Row.of(logMib, restartAll(cluster), one, read));
         }
       }
@@ -67,11 +73,11 @@ final class Restarts {
   }
 
   /** Milliseconds from the start of the processes until a put is acknowledged. */
-  private static double restartAll(MeasuredCluster cluster)
-      throws IOException, InterruptedException {
+  private static double restartAll(MeasuredCluster cluster) throws InterruptedException {
+    Cluster nodes = cluster.rig().nodes();
     long began = System.nanoTime();
-    LocalClusterStart.startAll(cluster.nodes());
-    awaitPorts(cluster.nodes().file().nodes());
+    nodes.nodes().forEach(nodes::start);
+    awaitPorts(nodes, nodes.nodes());
     try (PalisadeClient client = cluster.connect()) {
       client.put(Bytes.of("bench/restart"), Bytes.of("served"));
     }
@@ -79,17 +85,18 @@ final class Restarts {
   }
 
   /** Milliseconds from the start of the process until it has applied all that was committed. */
-  private static double restartFollower(MeasuredCluster cluster)
-      throws IOException, InterruptedException {
-    int leader = LocalClusterStart.awaitLeader(cluster.nodes(), MeasuredCluster.PATIENCE);
+  private static double restartFollower(MeasuredCluster cluster) throws InterruptedException {
+    cluster.rig().awaitReady();
+    Cluster nodes = cluster.rig().nodes();
+    int leader = cluster.rig().awaitLeader();
     long committed = cluster.statuses().get(leader - 1).commitIndex();
-    ClusterFile.Node follower = cluster.nodes().file().node(leader % 3 + 1);
-    cluster.nodes().kill(follower.number());
+    int follower = leader % 3 + 1;
+    nodes.kill(follower);
     long began = System.nanoTime();
-    cluster.nodes().start(follower.number());
-    awaitPorts(List.of(follower));
+    nodes.start(follower);
+    awaitPorts(nodes, List.of(follower));
     try (PalisadeClient client = cluster.connect()) {
-      while (client.status(follower.clientEndpoint()).appliedIndex() < committed) {
+      while (client.status(nodes.clientAddress(follower).toString()).appliedIndex() < committed) {
         pause(began, follower);
       }
     }
@@ -97,10 +104,10 @@ final class Restarts {
   }
 
   /** A client that connected earlier would add the pause before its next attempt. */
-  private static void awaitPorts(List<ClusterFile.Node> nodes) throws InterruptedException {
+  private static void awaitPorts(Cluster cluster, List<Integer> nodes) throws InterruptedException {
     long began = System.nanoTime();
-    for (ClusterFile.Node node : nodes) {
-      while (!isListening(node.clientPort())) {
+    for (int node : nodes) {
+      while (!isListening(cluster.clientAddress(node).port())) {
         pause(began, node);
       }
     }
@@ -114,12 +121,11 @@ final class Restarts {
     }
   }
 
-  private static void pause(long beganNanos, ClusterFile.Node node) throws InterruptedException {
-    if (millisSince(beganNanos) > MeasuredCluster.PATIENCE.toMillis()) {
+  private static void pause(long beganNanos, int node) throws InterruptedException {
+    if (millisSince(beganNanos) > PATIENCE.toMillis()) {
       throw new CommandFailed(
           ExitCode.UNHEALTHY,
-          "node %d does not serve %d s after its restart"
-              .formatted(node.number(), MeasuredCluster.PATIENCE.toSeconds()));
+          "node %d does not serve %d s after its restart".formatted(node, PATIENCE.toSeconds()));
     }
     TimeUnit.MILLISECONDS.sleep(10);
   }

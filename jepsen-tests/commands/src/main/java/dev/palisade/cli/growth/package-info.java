@@ -5,8 +5,8 @@
  * <p>{@code Curves} says what each curve varies, a {@code MeasuredCluster} measures its points, and
  * a {@code Curve} is shown as table, Markdown, JSON and picture.
  *
- * <p>Imports the local cluster, {@code cli.bench}, {@code cli.load} and the client. {@code
- * GrowthIT} shows the command, {@code TimelineTest} how a long run is summarized.
+ * <p>Imports {@code cli.rig}, {@code cli.bench}, {@code cli.load} and the client. {@code GrowthIT}
+ * shows the command, {@code TimelineTest} how a long run is summarized.
  */
 @NullMarked
 package dev.palisade.cli.growth;

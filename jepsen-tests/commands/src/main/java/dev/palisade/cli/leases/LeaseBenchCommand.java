@@ -2,13 +2,14 @@ package dev.palisade.cli.leases;
 
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.RigCluster;
 import dev.palisade.client.PalisadeClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Option;
           + " leases; many leases end at the same moment while a client writes."
     })
 public final class LeaseBenchCommand implements Callable<Integer> {
-  private static final Duration START = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int FEW_WAITERS = 10;
 
   private final GlobalOptions options;
@@ -77,14 +78,12 @@ public final class LeaseBenchCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--waiters, --renewed, --ending and --seconds must be at least 1");
     }
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
-      LocalClusterStart.startAll(throwAway.cluster());
-      int leader = LocalClusterStart.awaitLeader(throwAway.cluster(), START);
+    try (RigCluster cluster = ClusterSetup.palisade(Map.of()).start()) {
+      ProcessHandle leader = cluster.processes().get(cluster.awaitLeader() - 1);
       LongAdder calls = new LongAdder();
       try (PalisadeClient client =
-          PalisadeClient.builder()
-              .endpoints(throwAway.cluster().file().clientEndpoints())
-              .timeout(START)
+          cluster
+              .client(TIMEOUT)
               .onCalls(
                   _ -> {
                     calls.increment();
@@ -97,7 +96,7 @@ public final class LeaseBenchCommand implements Callable<Integer> {
         options.progress("measuring …");
         LockRelay.Result few = load.handOvers(FEW_WAITERS);
         LockRelay.Result many = load.handOvers(waiters);
-        LeaseLoad.Share core = load.renewals(renewed, seconds, throwAway.cluster(), leader);
+        LeaseLoad.Share core = load.renewals(renewed, seconds, leader);
         show(few, many, core, load.ending(ending, seconds));
       }
     }

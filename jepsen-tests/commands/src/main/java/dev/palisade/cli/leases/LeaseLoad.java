@@ -2,7 +2,8 @@ package dev.palisade.cli.leases;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.LocalCluster;
+import dev.palisade.cli.rig.Retries;
+import dev.palisade.cli.rig.SteadyLoad;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.Lease;
 import dev.palisade.client.LeaseList;
@@ -12,13 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -29,8 +27,9 @@ final class LeaseLoad {
   private static final int GRANTS_AT_ONCE = 500;
   private static final int MEASURED_GRANTS = 2_000;
   private static final int WARM_UP_GRANTS = 5_000;
-  private static final long RETRY_MILLIS = 100;
-  private static final long PUT_EVERY_NANOS = 5_000_000;
+  private static final Retries UNTIL_ADMITTED =
+      new Retries(OverloadedException.class, Duration.ofMillis(100), Integer.MAX_VALUE);
+  private static final int PUTS_PER_SECOND = 200;
   private static final long LOOK_EVERY_NANOS = 20_000_000;
 
   private static final Bytes KEY = Bytes.of("bench/leases");
@@ -46,22 +45,16 @@ final class LeaseLoad {
     this.calls = calls;
   }
 
-  private static Histogram histogram() {
-    return new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(10), 3);
-  }
-
   /** Lets the JVMs compile hand-overs, puts and expiries. Leaves no lease. */
   void warmUp(int waiters, int seconds) throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    AtomicBoolean isOver = new AtomicBoolean();
-    CompletableFuture<Void> puts = CompletableFuture.runAsync(() -> put(histogram(), isOver));
-    while (endNanos - System.nanoTime() > 0) {
-      grantUntil(WARM_UP_GRANTS, System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
-      handOvers(waiters);
+    try (var _ = new TimedPuts()) {
+      while (endNanos - System.nanoTime() > 0) {
+        grantUntil(WARM_UP_GRANTS, System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+        handOvers(waiters);
+      }
+      awaitNoLeases();
     }
-    awaitNoLeases();
-    isOver.set(true);
-    puts.join();
   }
 
   /** Looks seldom while many are left, because long lists slow the leader down. */
@@ -87,24 +80,17 @@ final class LeaseLoad {
   record Share(double idle, double busy) {}
 
   /** Measures the leader's load while this client renews leases. */
-  Share renewals(int count, int seconds, LocalCluster cluster, int leader) {
-    ProcessHandle process =
-        cluster.file().nodes().stream()
-            .filter(node -> node.number() == leader)
-            .flatMap(node -> node.process().stream())
-            .flatMap(identity -> ProcessHandle.of(identity.pid()).stream())
-            .findFirst()
-            .orElseThrow();
-    double idle = coreShare(process, seconds);
+  Share renewals(int count, int seconds, ProcessHandle leader) {
+    double idle = coreShare(leader, seconds);
     List<CompletableFuture<Lease>> granted = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      granted.add(untilAdmitted(() -> client.leases().grantAsync(USUAL)));
+      granted.add(UNTIL_ADMITTED.call(() -> client.leases().grantAsync(USUAL)));
       if (i % GRANTS_AT_ONCE == 0) {
         granted.getLast().join();
       }
     }
     List<Lease> leases = granted.stream().map(CompletableFuture::join).toList();
-    double busy = coreShare(process, seconds);
+    double busy = coreShare(leader, seconds);
     long lost = leases.stream().filter(lease -> !lease.isHeld()).count();
     leases.stream().map(Lease::closeAsync).toList().forEach(CompletableFuture::join);
     if (lost > 0) {
@@ -132,18 +118,16 @@ final class LeaseLoad {
 
   /** Grants leases that all end at one moment, and waits for it while it puts. */
   Ending ending(int count, int seconds) throws InterruptedException {
-    AtomicBoolean isOver = new AtomicBoolean();
-    Histogram before = histogram();
-    CompletableFuture<Void> puts = CompletableFuture.runAsync(() -> put(before, isOver));
-    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(seconds));
-    isOver.set(true);
-    puts.join();
+    TimedPuts before = new TimedPuts();
+    try (before) {
+      TimeUnit.SECONDS.sleep(seconds);
+    }
 
     long start = System.nanoTime();
     grantUntil(MEASURED_GRANTS, start + LONG.toNanos());
     long each = (System.nanoTime() - start) / MEASURED_GRANTS;
     client.leases().list().stream()
-        .map(lease -> untilAdmitted(() -> client.leases().revokeAsync(lease.lease())))
+        .map(lease -> UNTIL_ADMITTED.call(() -> client.leases().revokeAsync(lease.lease())))
         .toList()
         .forEach(CompletableFuture::join);
     long end = System.nanoTime() + 2 * each * count + TimeUnit.SECONDS.toNanos(5);
@@ -153,17 +137,13 @@ final class LeaseLoad {
           ExitCode.ERROR, "the machine is too busy: the first leases ended too early");
     }
     LockSupport.parkNanos(end - System.nanoTime());
-    isOver.set(false);
-    Histogram meanwhile = histogram();
-    puts = CompletableFuture.runAsync(() -> put(meanwhile, isOver));
-    while (client.leases().state(last).isPresent()) { // Cheaper than a list.
-      LockSupport.parkNanos(LOOK_EVERY_NANOS);
+    try (TimedPuts meanwhile = new TimedPuts()) {
+      while (client.leases().state(last).isPresent()) { // Cheaper than a list.
+        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+      }
+      awaitNoLeases();
+      return new Ending(System.nanoTime() - end, before.latencies, meanwhile.latencies);
     }
-    awaitNoLeases();
-    long gone = System.nanoTime() - end;
-    isOver.set(true);
-    puts.join();
-    return new Ending(gone, before, meanwhile);
   }
 
   /** Returns the id of the last lease. */
@@ -173,7 +153,8 @@ final class LeaseLoad {
     for (int i = 0; i < count; i++) {
       room.acquire();
       granted.add(
-          untilAdmitted(() -> client.leases().grantUnrenewedAsync(timeUntil(endNanos)))
+          UNTIL_ADMITTED
+              .call(() -> client.leases().grantUnrenewedAsync(timeUntil(endNanos)))
               .whenComplete((_, _) -> room.release()));
     }
     return granted.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
@@ -183,30 +164,24 @@ final class LeaseLoad {
     return Duration.ofNanos(Math.max(1_000_000, endNanos - System.nanoTime()));
   }
 
-  /** A leader refuses a part of a burst, especially before its JVM has compiled the code. */
-  private static <T> CompletableFuture<T> untilAdmitted(Supplier<CompletableFuture<T>> call) {
-    // Not on the common pool: on two cores, the puts take its only thread.
-    Executor later =
-        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
-    return call.get()
-        .exceptionallyComposeAsync(
-            failure ->
-                failure instanceof OverloadedException
-                        || failure.getCause() instanceof OverloadedException
-                    ? untilAdmitted(call)
-                    : CompletableFuture.failedFuture(failure),
-            later);
-  }
+  /** Puts in the background; closing waits for their answers. */
+  private final class TimedPuts implements AutoCloseable {
+    private final Histogram latencies = new ConcurrentHistogram(LONG.toNanos(), 3);
+    private final List<CompletableFuture<?>> all = new ArrayList<>();
+    private final SteadyLoad load = SteadyLoad.start(PUTS_PER_SECOND, _ -> put());
 
-  private void put(Histogram latencies, AtomicBoolean isOver) {
-    List<CompletableFuture<?>> all = new ArrayList<>();
-    while (!isOver.get()) {
+    private void put() {
       long start = System.nanoTime();
       all.add(
-          untilAdmitted(() -> client.putAsync(KEY, KEY))
+          UNTIL_ADMITTED
+              .call(() -> client.putAsync(KEY, KEY))
               .thenRun(() -> latencies.recordValue(System.nanoTime() - start)));
-      LockSupport.parkNanos(PUT_EVERY_NANOS);
     }
-    all.forEach(CompletableFuture::join);
+
+    @Override
+    public void close() {
+      load.close();
+      all.forEach(CompletableFuture::join);
+    }
   }
 }

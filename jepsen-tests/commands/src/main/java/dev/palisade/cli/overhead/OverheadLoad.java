@@ -2,17 +2,13 @@ package dev.palisade.cli.overhead;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.palisade.cli.base.CommandFailed;
-import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.bench.BenchKeys;
-import dev.palisade.cli.bench.ClosedLoop;
-import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
-import dev.palisade.cli.load.BenchCommand;
-import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
-import dev.palisade.client.Bytes;
+import dev.palisade.cli.rig.Certificates;
+import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.Puts;
+import dev.palisade.cli.rig.RigCluster;
+import dev.palisade.cli.rig.TemporaryFolder;
 import dev.palisade.client.PalisadeClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +23,6 @@ import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -47,9 +42,6 @@ final class OverheadLoad implements AutoCloseable {
     tls
   }
 
-  private static final int IN_FLIGHT = 256;
-  private static final int KEYS = 100_000;
-  private static final int VALUE_BYTES = 128;
   private static final int CALLS_PER_TRACE = 100;
   private static final long SCRAPE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -60,7 +52,6 @@ final class OverheadLoad implements AutoCloseable {
 
   private record Target(PalisadeClient client, List<String> adminEndpoints, ThreadTimes senders) {}
 
-  private final BenchKeys content = new BenchKeys(VALUE_BYTES, new Random(1));
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final Map<Feature, Target> targets = new EnumMap<>(Feature.class);
   private final AtomicLong traceBytes = new AtomicLong();
@@ -109,8 +100,7 @@ final class OverheadLoad implements AutoCloseable {
       }
       untilScrapeNanos -= nanos;
     }
-    Load load = new Load(_ -> put(target.client), BenchCommand::reason, Load.Progress.NONE);
-    LoadResult result = ClosedLoop.run(IN_FLIGHT, nanos, load);
+    LoadResult result = Puts.STANDARD.run(target.client, nanos);
     scraped.join();
     if (result.failed() > 0) {
       throw new CommandFailed(ExitCode.ERROR, "some puts failed: " + result.errors());
@@ -131,11 +121,6 @@ final class OverheadLoad implements AutoCloseable {
     if (feature == Feature.traces && traceBytes.get() == 0) {
       throw new CommandFailed(ExitCode.ERROR, "no trace reached the collector; raise --seconds");
     }
-  }
-
-  private CompletableFuture<?> put(PalisadeClient client) {
-    int number = ThreadLocalRandom.current().nextInt(KEYS);
-    return client.putAsync(Bytes.wrap(BenchKeys.key(number)), Bytes.wrap(content.value(number)));
   }
 
   private void scrape(String endpoint) {
@@ -165,24 +150,22 @@ final class OverheadLoad implements AutoCloseable {
   }
 
   private Target start(Feature security) throws IOException, InterruptedException {
-    TemporaryCluster temporary = TemporaryCluster.create(3);
-    closers.push(temporary::close);
-    LocalCluster cluster = temporary.cluster();
-    temporary.configure("trace-to=http://127.0.0.1:" + collector.getAddress().getPort());
-    if (security == Feature.tls) {
-      cluster.secure();
-    }
-    LocalClusterStart.startAll(cluster);
-    LocalClusterStart.awaitLeader(cluster, PATIENCE);
-    List<String> endpoints = cluster.file().clientEndpoints();
-    PalisadeClient client =
-        Connection.builder(endpoints, PATIENCE, cluster.tls())
-            .traceParent(this::traceParent)
-            .build();
+    Map<String, String> settings =
+        Map.of("trace-to", "http://127.0.0.1:" + collector.getAddress().getPort());
+    TemporaryFolder folder = TemporaryFolder.create();
+    closers.push(folder::close);
+    ClusterSetup setup =
+        security == Feature.tls
+            ? ClusterSetup.palisade(settings, Certificates.issue(folder.path().resolve("certs")))
+            : ClusterSetup.palisade(settings);
+    RigCluster cluster = setup.startIn(folder);
+    PalisadeClient client = cluster.client(PATIENCE).traceParent(this::traceParent).build();
     closers.push(client::close);
     return new Target(
         client,
-        endpoints.stream().map(each -> client.status(each).adminEndpoint().orElseThrow()).toList(),
+        cluster.endpoints().stream()
+            .map(each -> client.status(each).adminEndpoint().orElseThrow())
+            .toList(),
         new ThreadTimes(cluster, SENDERS_OF_TRACES));
   }
 

@@ -1,6 +1,6 @@
 package dev.palisade.cli.overhead;
 
-import dev.palisade.cli.local.LocalCluster;
+import dev.palisade.cli.rig.RigCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The processor time of some threads of a local cluster, from Linux' /proc. Not thread-safe. */
+/** The processor time of some threads of a cluster, from Linux' /proc. Not thread-safe. */
 final class ThreadTimes {
   private final List<Path> processes;
   private final Pattern names;
@@ -21,11 +21,10 @@ final class ThreadTimes {
   /**
    * @param names must match the beginning of a thread's name; Linux keeps 15 characters of it
    */
-  ThreadTimes(LocalCluster cluster, Pattern names) {
+  ThreadTimes(RigCluster cluster, Pattern names) {
     this.names = names;
     processes =
-        cluster.file().nodes().stream()
-            .flatMap(node -> node.process().stream())
+        cluster.processes().stream()
             .map(process -> Path.of("/proc", Long.toString(process.pid()), "task"))
             .toList();
   }

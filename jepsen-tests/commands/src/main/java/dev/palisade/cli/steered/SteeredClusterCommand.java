@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
+import dev.palisade.cli.local.FileTree;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterShape;
@@ -16,14 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -66,7 +65,7 @@ public final class SteeredClusterCommand implements Callable<Integer> {
         Cluster cluster = Cluster.start(system, shape)) {
       obey(new Orders(cluster));
     } finally {
-      remove(folder);
+      FileTree.delete(folder);
     }
     return ExitCode.OK;
   }
@@ -90,14 +89,6 @@ public final class SteeredClusterCommand implements Callable<Integer> {
       return "error\tinterrupted";
     } catch (IOException | RuntimeException e) {
       return "error\t" + Reasons.of(e).replaceAll("\\s*\\R\\s*", " ");
-    }
-  }
-
-  private static void remove(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 }

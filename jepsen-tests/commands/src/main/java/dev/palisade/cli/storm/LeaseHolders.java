@@ -1,5 +1,7 @@
 package dev.palisade.cli.storm;
 
+import dev.palisade.cli.rig.PlainNodes;
+import dev.palisade.cli.rig.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -18,14 +20,14 @@ final class LeaseHolders implements AutoCloseable {
   /** The cluster may still work on what the measurement of its capacity left. */
   private static final long GRANT_SECONDS = 60;
 
-  private final StormTarget target;
+  private final Protocol protocol;
   private final PlainNodes nodes;
   private final List<Long> leases = new CopyOnWriteArrayList<>();
   private final Set<Long> lost = ConcurrentHashMap.newKeySet();
   private final Set<Long> renewing = ConcurrentHashMap.newKeySet();
 
-  LeaseHolders(StormTarget target, List<String> endpoints) {
-    this.target = target;
+  LeaseHolders(Protocol protocol, List<String> endpoints) {
+    this.protocol = protocol;
     nodes = new PlainNodes(endpoints, false);
   }
 
@@ -35,7 +37,7 @@ final class LeaseHolders implements AutoCloseable {
       try {
         leases.add(
             nodes
-                .untilItSucceeds(target.grant(TTL), Goodput.PATIENCE_NANOS)
+                .untilItSucceeds(protocol.grant(TTL), Goodput.PATIENCE_NANOS)
                 .get(GRANT_SECONDS, TimeUnit.SECONDS));
       } catch (ExecutionException | TimeoutException e) {
         throw new TimeoutException("the cluster granted no lease within " + GRANT_SECONDS + " s");
@@ -54,7 +56,7 @@ final class LeaseHolders implements AutoCloseable {
           if (renewing.add(lease)) {
             var unused =
                 nodes
-                    .untilItSucceeds(target.renew(lease), Goodput.PATIENCE_NANOS)
+                    .untilItSucceeds(protocol.renew(lease), Goodput.PATIENCE_NANOS)
                     .thenAccept(
                         exists -> {
                           renewing.remove(lease);

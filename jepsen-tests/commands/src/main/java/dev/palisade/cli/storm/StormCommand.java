@@ -6,11 +6,14 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
+import dev.palisade.cli.rig.MeasuredSystem;
+import dev.palisade.cli.rig.RigCluster;
 import dev.palisade.cli.storm.StormResult.Judgement;
 import dev.palisade.cli.storm.StormResult.Verdict;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.Preload;
 import dev.palisade.harness.net.NetException;
+import dev.palisade.sim.storm.ClientKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +80,7 @@ public final class StormCommand implements Callable<Integer> {
       paramLabel = "NAME",
       defaultValue = "palisade",
       description = "palisade, or the etcd of this machine (default: ${DEFAULT-VALUE}).")
-  private StormTarget.Kind system = StormTarget.Kind.palisade;
+  private MeasuredSystem system = MeasuredSystem.palisade;
 
   @Option(
       names = "--runs",
@@ -111,10 +114,10 @@ public final class StormCommand implements Callable<Integer> {
     if (runs < 1) {
       throw new IllegalArgumentException("--runs is " + runs + "; expected at least 1");
     }
-    boolean isEtcd = system == StormTarget.Kind.etcd;
+    boolean isEtcd = system == MeasuredSystem.etcd;
     ClientKind kind =
-        Objects.requireNonNullElse(clients, isEtcd ? ClientKind.grpc : ClientKind.ours);
-    if (isEtcd && (kind == ClientKind.ours || triggers.contains(Trigger.flood))) {
+        Objects.requireNonNullElse(clients, isEtcd ? ClientKind.GRPC : ClientKind.OURS);
+    if (isEtcd && (kind == ClientKind.OURS || triggers.contains(Trigger.flood))) {
       throw new IllegalArgumentException(
           "--clients ours and --trigger flood use Palisade's protocol; choose others for --system etcd");
     }
@@ -142,16 +145,15 @@ public final class StormCommand implements Callable<Integer> {
     Consumer<String> progress = options::progress;
     progress.accept("starting three nodes …");
     Set<Preload> preloads = triggers.contains(Trigger.disk) ? Set.of(Preload.DISK) : Set.of();
-    try (StormTarget target = system.open();
-        StormCluster cluster = StormCluster.start(new DirectLinks(target.system()), preloads);
-        StormLoad load = new StormLoad(target, cluster.endpoints(), kind);
+    try (RigCluster cluster = system.setup().preloads(preloads).start();
+        StormLoad load = new StormLoad(system.protocol(), cluster.endpoints(), kind);
         NodeGauges gauges =
-            system == StormTarget.Kind.palisade ? new NodeGauges(cluster.endpoints()) : null) {
+            system == MeasuredSystem.palisade ? new NodeGauges(cluster.endpoints()) : null) {
       progress.accept("warming up …");
       if (gauges != null) {
         gauges.sample(); // A node's first scrape loads many classes.
       }
-      StormDrill.Stage stage = new StormDrill.Stage(target, cluster, load, gauges, progress);
+      StormDrill.Stage stage = new StormDrill.Stage(system, cluster, load, gauges, progress);
       StormDrill.warmUp(stage, warmUp.toNanos());
       List<StormResult> results = new ArrayList<>();
       for (Trigger trigger : triggers) {

@@ -1,5 +1,10 @@
 package dev.palisade.cli.storm;
 
+import dev.palisade.cli.rig.MeasuredSystem;
+import dev.palisade.cli.rig.RigCluster;
+import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Preloaded.Disk;
+import dev.palisade.sim.storm.ClientKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +47,8 @@ final class StormDrill {
    * @param progress gets a line when the next step begins
    */
   record Stage(
-      StormTarget target,
-      StormCluster cluster,
+      MeasuredSystem system,
+      RigCluster cluster,
       StormLoad load,
       @Nullable NodeGauges gauges,
       Consumer<String> progress) {}
@@ -72,7 +77,8 @@ final class StormDrill {
 
   /** Makes puts and renews leases, so that no drill is the first to run this code. */
   static void warmUp(Stage stage, long nanos) throws InterruptedException, TimeoutException {
-    try (LeaseHolders holders = new LeaseHolders(stage.target(), stage.cluster().endpoints())) {
+    try (LeaseHolders holders =
+        new LeaseHolders(stage.system().protocol(), stage.cluster().endpoints())) {
       holders.grant();
       CompletableFuture<Void> renewals =
           inParallel(() -> holders.renew(nanos, new Goodput(() -> 0, 0)));
@@ -87,7 +93,8 @@ final class StormDrill {
     double capacity = stage.load().capacity(CAPACITY);
     double unloaded = stage.load().unloadedP99Millis(SECOND);
     int rate = Math.max(1, (int) (OFFERED * capacity));
-    try (LeaseHolders holders = new LeaseHolders(stage.target(), stage.cluster().endpoints())) {
+    try (LeaseHolders holders =
+        new LeaseHolders(stage.system().protocol(), stage.cluster().endpoints())) {
       holders.grant();
       stage.progress().accept("%,d calls per second …".formatted(rate));
       beganNanos = System.nanoTime();
@@ -100,7 +107,7 @@ final class StormDrill {
       Optional<NodeGauges.Sample> first = sample();
       sleepUntil(TRIGGER);
       stage.progress().accept("the trigger begins …");
-      Runnable heal = stage.cluster().disturb(trigger, stage.target());
+      Runnable heal = disturb();
       long neededTerm =
           switch (trigger) {
             case leader, restart -> stage.cluster().term();
@@ -119,6 +126,37 @@ final class StormDrill {
           new StormResult.Harm(extra, holders.lost(), renewedShare()),
           nodes);
     }
+  }
+
+  /**
+   * Makes a node or its disk fail, if this is what the trigger does.
+   *
+   * @return heals it
+   */
+  private Runnable disturb() throws InterruptedException {
+    Cluster nodes = stage.cluster().nodes();
+    int leader = stage.cluster().awaitLeader();
+    switch (trigger) {
+      case load, flood, ranges, sessions -> {}
+      case leader -> {
+        nodes.kill(leader);
+        TimeUnit.SECONDS.sleep(1);
+        nodes.start(leader);
+      }
+      case node -> {
+        int follower = leader % nodes.nodes().size() + 1;
+        nodes.kill(follower);
+        return () -> nodes.start(follower);
+      }
+      case disk -> {
+        return stage.system().failDisk(nodes, leader, Disk.SLOW);
+      }
+      case restart -> {
+        nodes.nodes().forEach(nodes::kill);
+        nodes.nodes().forEach(nodes::start);
+      }
+    }
+    return () -> {};
   }
 
   /** Ends the trigger in time, and samples the nodes during and after it. */
@@ -174,7 +212,7 @@ final class StormDrill {
 
   /** What further clients do during the trigger. */
   private void more(double capacity, int rate) throws InterruptedException, TimeoutException {
-    String leader = stage.cluster().leader();
+    String leader = stage.cluster().endpoints().get(stage.cluster().awaitLeader() - 1);
     sleepUntil(TRIGGER);
     long nanos = endNanos - TRIGGER;
     switch (trigger) {

@@ -3,6 +3,10 @@ package dev.palisade.cli.storm;
 import dev.palisade.cli.bench.ClosedLoop;
 import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.OpenLoop;
+import dev.palisade.cli.rig.PlainCall;
+import dev.palisade.cli.rig.PlainNodes;
+import dev.palisade.cli.rig.Protocol;
+import dev.palisade.sim.storm.ClientKind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,14 +27,14 @@ final class StormLoad implements AutoCloseable {
   private static final long LONG_CALL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final CompletionStage<?> STARTED = CompletableFuture.completedFuture(null);
 
-  private final StormTarget target;
+  private final Protocol protocol;
   private final List<String> endpoints;
   private final Users users;
 
-  StormLoad(StormTarget target, List<String> endpoints, ClientKind kind) {
-    this.target = target;
+  StormLoad(Protocol protocol, List<String> endpoints, ClientKind kind) {
+    this.protocol = protocol;
     this.endpoints = endpoints;
-    users = new Users(kind, target, endpoints);
+    users = new Users(kind, protocol, endpoints);
   }
 
   /** How many puts per second the cluster can answer. */
@@ -84,12 +88,12 @@ final class StormLoad implements AutoCloseable {
 
   /** Reads as many large ranges as possible. */
   void ranges(long nanos) throws InterruptedException {
-    repeat(target.range(KEYS_OF_RANGE), READERS, RANGES, nanos);
+    repeat(protocol.range(KEYS_OF_RANGE), READERS, RANGES, nanos);
   }
 
   /** Opens as many sessions as possible, and never uses them. */
   void sessions(long nanos) throws InterruptedException {
-    repeat(target.shortSession(), 1, IN_FLIGHT, nanos);
+    repeat(protocol.shortSession(), 1, IN_FLIGHT, nanos);
   }
 
   private void repeat(PlainCall<?> call, int connections, int inFlight, long nanos)

@@ -1,6 +1,7 @@
 package dev.palisade.cli.storm;
 
 import dev.palisade.cli.output.Json;
+import dev.palisade.sim.storm.ClientKind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -133,7 +134,7 @@ record StormResult(
       return Judgement.failed(
           "only %.2f %% of the renewals were answered in time", 100 * harm.renewed());
     }
-    if (clients == ClientKind.ours && rates.during() < DURING_OVERLOAD * rates.capacity()) {
+    if (clients == ClientKind.OURS && rates.during() < DURING_OVERLOAD * rates.capacity()) {
       return Judgement.failed(
           "during the trigger, %.0f calls per second were answered in time, of %.0f possible",
           rates.during(), rates.capacity());
@@ -165,7 +166,7 @@ record StormResult(
     Judgement judgement = judge();
     return Json.object()
         .put("trigger", trigger.name())
-        .put("clients", clients.name())
+        .put("clients", clients.toString())
         .put("capacity", Math.round(rates.capacity()))
         .put("offered", Math.round(rates.offered()))
         .put("made", Math.round(rates.made()))

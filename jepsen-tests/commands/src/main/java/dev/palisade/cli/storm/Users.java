@@ -4,7 +4,11 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.cli.bench.BenchKeys;
 import dev.palisade.cli.bench.Workload;
 import dev.palisade.cli.load.ClientWorkload;
+import dev.palisade.cli.rig.PlainCall;
+import dev.palisade.cli.rig.PlainNodes;
+import dev.palisade.cli.rig.Protocol;
 import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.sim.storm.ClientKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,18 +30,18 @@ final class Users implements AutoCloseable {
       CompletableFuture.failedStage(new TimeoutException("all threads wait for answers"));
 
   private final ClientKind kind;
-  private final StormTarget target;
+  private final Protocol protocol;
   private final PlainNodes nodes;
   private final @Nullable Workload ours;
   private final Semaphore threads = new Semaphore(THREADS);
   private final BenchKeys keys = new BenchKeys(VALUE_BYTES, ThreadLocalRandom.current());
 
-  Users(ClientKind kind, StormTarget target, List<String> endpoints) {
+  Users(ClientKind kind, Protocol protocol, List<String> endpoints) {
     this.kind = kind;
-    this.target = target;
-    nodes = new PlainNodes(endpoints, kind == ClientKind.grpc);
+    this.protocol = protocol;
+    nodes = new PlainNodes(endpoints, kind == ClientKind.GRPC);
     Duration patience = Duration.ofNanos(Goodput.PATIENCE_NANOS);
-    ours = kind == ClientKind.ours ? new ClientWorkload(endpoints, patience) : null;
+    ours = kind == ClientKind.OURS ? new ClientWorkload(endpoints, patience) : null;
   }
 
   /** Starts the put of a random key. */
@@ -50,9 +54,9 @@ final class Users implements AutoCloseable {
       return ALL_BUSY;
     }
     PutRequest put = request(number);
-    PlainCall<?> call = target.put(put.getKey(), put.getValue());
+    PlainCall<?> call = protocol.put(put.getKey(), put.getValue());
     CompletableFuture<?> answer =
-        kind == ClientKind.naive
+        kind == ClientKind.NAIVE
             ? nodes.untilItSucceeds(call, Goodput.PATIENCE_NANOS)
             : nodes.call(call, Goodput.PATIENCE_NANOS);
     return answer.whenComplete((_, _) -> threads.release());

@@ -1,12 +1,10 @@
 /**
- * Drills with real processes, which the simulator also runs. {@code palisade chaos storm} shows
- * whether a cluster serves again soon after an overload or a short failure; {@code chaos detect}
- * and {@code chaos evacuate} show how it deals with partial failures.
+ * {@code palisade chaos storm}: whether a cluster of real processes serves again soon after an
+ * overload or a short failure. The simulator runs the same drill.
  *
- * <p>May import the harness' cluster, faults and systems, {@code tls.issue}, {@code cli.nodes}, the
- * loops of {@code cli.bench}, {@code cli.load}, {@code cli.local}, {@code cli.base} and {@code
- * cli.output}. Start reading at {@code StormDrill}; {@code StormResultTest} shows how a drill is
- * judged.
+ * <p>Imports {@code cli.rig}, {@code cli.bench}, {@code cli.load}, {@code cli.nodes}, the harness'
+ * cluster and the simulator's kinds of clients. Start reading at {@code StormDrill}; {@code
+ * StormResultTest} shows how a drill is judged.
  */
 @NullMarked
 package dev.palisade.cli.storm;

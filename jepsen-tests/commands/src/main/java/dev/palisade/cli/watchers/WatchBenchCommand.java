@@ -5,6 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
+import dev.palisade.cli.bench.Pacer;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.output.Json;
@@ -159,14 +160,15 @@ public final class WatchBenchCommand implements Callable<Integer> {
 
   /** Starts each put when it is due, whether or not earlier ones were answered. */
   private void write(PalisadeClient writer, long puts) {
-    long start = System.nanoTime();
-    measuredFromNanos = start + TimeUnit.SECONDS.toNanos(warmUpSeconds);
-    for (long i = 0; i < puts; i++) {
-      long due = start + i * TimeUnit.SECONDS.toNanos(1) / rate;
-      for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-        LockSupport.parkNanos(left);
+    Pacer pacer = new Pacer(rate);
+    try {
+      measuredFromNanos = pacer.awaitTurn(0) + TimeUnit.SECONDS.toNanos(warmUpSeconds);
+      for (long i = 0; i < puts; i++) {
+        long due = pacer.awaitTurn(i);
+        var unused = writer.putAsync(key(i), Bytes.of(Long.toString(due)));
       }
-      var unused = writer.putAsync(key(i), Bytes.of(Long.toString(due)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The missing changes fail the command.
     }
   }
 

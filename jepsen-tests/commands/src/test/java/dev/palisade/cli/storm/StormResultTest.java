@@ -7,6 +7,7 @@ import dev.palisade.cli.storm.StormResult.Harm;
 import dev.palisade.cli.storm.StormResult.Nodes;
 import dev.palisade.cli.storm.StormResult.Rates;
 import dev.palisade.cli.storm.StormResult.Verdict;
+import dev.palisade.sim.storm.ClientKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +24,7 @@ class StormResultTest {
   }
 
   private static StormResult result(Trigger trigger, Rates rates, Harm harm, Nodes nodes) {
-    return new StormResult(trigger, ClientKind.ours, rates, 5, 20, harm, Optional.of(nodes));
+    return new StormResult(trigger, ClientKind.OURS, rates, 5, 20, harm, Optional.of(nodes));
   }
 
   private static StormResult overload(Rates rates) {

@@ -3,7 +3,6 @@ package dev.palisade.cli.bench;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Starts operations at a fixed rate, whether or not earlier ones were answered, as users do. A
@@ -15,13 +14,12 @@ public final class OpenLoop {
   static final int MOST_WAITING = 8_192;
 
   private static final long DRAIN_SECONDS = 15;
-  private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final int rate;
   private final Load load;
   private final Outcomes outcomes;
   private final Semaphore places = new Semaphore(MOST_WAITING);
-  private final long start = System.nanoTime();
+
   private long nextSecond = TimeUnit.SECONDS.toNanos(1);
 
   private OpenLoop(int rate, Load load) {
@@ -43,10 +41,11 @@ public final class OpenLoop {
   }
 
   private LoadResult run(long nanos) throws InterruptedException, TimeoutException {
-    long count = Math.max(1, Math.round(rate * (nanos / NANOS)));
+    Pacer pacer = new Pacer(rate);
+    long count = pacer.turnsIn(nanos);
     for (long number = 0; number < count; number++) {
-      long intended = start + Math.round(number * (NANOS / rate));
-      sleepUntil(intended);
+      long intended = pacer.awaitTurn(number);
+      reportProgress(pacer);
       if (!places.tryAcquire(DRAIN_SECONDS, TimeUnit.SECONDS)) {
         throw unanswered();
       }
@@ -57,11 +56,12 @@ public final class OpenLoop {
                 places.release();
               });
     }
-    sleepUntil(start + nanos);
+    pacer.awaitElapsed(nanos);
+    reportProgress(pacer);
     if (!places.tryAcquire(MOST_WAITING, DRAIN_SECONDS, TimeUnit.SECONDS)) {
       throw unanswered();
     }
-    return outcomes.result(rate, System.nanoTime() - start);
+    return outcomes.result(rate, pacer.elapsedNanos());
   }
 
   private TimeoutException unanswered() {
@@ -70,19 +70,11 @@ public final class OpenLoop {
         waiting + " operations were not answered within " + DRAIN_SECONDS + " s");
   }
 
-  private void sleepUntil(long nanoTime) throws InterruptedException {
-    for (long now = System.nanoTime(); ; now = System.nanoTime()) {
-      if (now - start >= nextSecond) {
-        outcomes.secondIsOver();
-        nextSecond += TimeUnit.SECONDS.toNanos(1);
-      }
-      if (nanoTime - now <= 0) {
-        return;
-      }
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      LockSupport.parkNanos(Math.min(nanoTime - now, nextSecond - (now - start)));
+  /** A turn is due at each full second, because the rate is a whole number. */
+  private void reportProgress(Pacer pacer) {
+    if (pacer.elapsedNanos() >= nextSecond) {
+      outcomes.secondIsOver();
+      nextSecond += TimeUnit.SECONDS.toNanos(1);
     }
   }
 }

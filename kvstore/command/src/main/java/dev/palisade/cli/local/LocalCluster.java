@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +113,7 @@ public final class LocalCluster {
     if (life(node) != Life.GONE) {
       throw new IOException("node " + node + " is still running; stop it first");
     }
-    deleteTree(launch.nodeFolder(node));
+    FileTree.delete(launch.nodeFolder(node));
   }
 
   /** Waits until a node's process ends by itself; false if it does not in time. */
@@ -284,9 +283,9 @@ public final class LocalCluster {
       }
     }
     for (ClusterFile.Node node : file.nodes()) {
-      deleteTree(launch.nodeFolder(node.number()));
+      FileTree.delete(launch.nodeFolder(node.number()));
     }
-    deleteTree(LocalCertificates.folder(folder));
+    FileTree.delete(LocalCertificates.folder(folder));
     Files.deleteIfExists(folder.resolve(ClusterFile.NAME));
     Files.deleteIfExists(folder.resolve(FolderLock.NAME));
     try (Stream<Path> left = Files.list(folder)) {
@@ -299,16 +298,5 @@ public final class LocalCluster {
 
   private synchronized Optional<ProcessIdentity> processOf(int node) {
     return file.node(node).process();
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(root)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
   }
 }

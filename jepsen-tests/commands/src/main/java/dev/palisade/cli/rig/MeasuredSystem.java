@@ -1,0 +1,48 @@
+package dev.palisade.cli.rig;
+
+import dev.palisade.cli.bench.Workload;
+import dev.palisade.cli.load.ClientWorkload;
+import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Preloaded.Disk;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** A system that the rig can start, call and disturb. The names are those of the command line. */
+public enum MeasuredSystem {
+  palisade,
+  /** The etcd on the PATH. */
+  etcd;
+
+  /** Three nodes with default settings. */
+  public ClusterSetup setup() throws IOException {
+    return this == palisade ? ClusterSetup.palisade(Map.of()) : ClusterSetup.etcd();
+  }
+
+  /** Its plain gRPC calls. */
+  public Protocol protocol() {
+    return this == palisade ? new PalisadeProtocol() : new EtcdProtocol();
+  }
+
+  /** A client that finds its way among the nodes as the system's own does. */
+  public Workload connect(List<String> endpoints, Duration timeout) {
+    return this == palisade
+        ? new ClientWorkload(endpoints, timeout)
+        : new EtcdWorkload(endpoints, timeout);
+  }
+
+  /**
+   * Makes a node's disk slow or stalled.
+   *
+   * @return heals it
+   */
+  public Runnable failDisk(Cluster cluster, int node, Disk how) throws InterruptedException {
+    if (this == etcd) {
+      Duration delay = how == Disk.STALLED ? Duration.ofMinutes(10) : Duration.ofMillis(100);
+      return DelayedSyncs.of(cluster.pid(node).orElseThrow(), delay);
+    }
+    cluster.preloaded(node).setDisk(how);
+    return () -> cluster.preloaded(node).setDisk(Disk.FINE);
+  }
+}
