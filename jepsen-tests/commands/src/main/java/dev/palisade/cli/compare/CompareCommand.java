@@ -148,11 +148,11 @@ public final class CompareCommand implements Callable<Integer> {
 
   private void show(Comparison comparison) {
     if (json || options.wantsJson()) {
-      options.environment().out().println(CompareJson.of(comparison));
+      options.environment().out().println(CompareTable.json(comparison));
     } else {
       options.environment().out().print(options.fit(CompareTable.results(comparison)));
       options.environment().out().println();
-      options.environment().out().print(CompareTable.syncs(comparison));
+      options.environment().out().print(CompareTable.syncs(comparison).text());
       String problems = CompareTable.problems(comparison);
       if (!problems.isEmpty()) {
         options.environment().out().print("\n" + problems);
@@ -164,7 +164,7 @@ public final class CompareCommand implements Callable<Integer> {
   private void write(Comparison comparison, Path folder) throws IOException {
     try {
       Files.writeString(folder.resolve("compare.md"), CompareMarkdown.of(comparison, PICTURE));
-      Files.writeString(folder.resolve("compare.json"), CompareJson.of(comparison) + "\n");
+      Files.writeString(folder.resolve("compare.json"), CompareTable.json(comparison) + "\n");
       Files.writeString(folder.resolve(PICTURE), ThroughputPicture.of(comparison));
     } catch (IOException e) {
       throw Reasons.whileTrying("cannot write the comparison into " + folder, e);

@@ -29,8 +29,18 @@ record Comparison(
     return participants.stream().filter(each -> !each.title().equals(EchoContender.NAME)).toList();
   }
 
+  /** What was measured of the {@link #systems}. */
+  List<Results.Row> rowsOfSystems() {
+    return results.rows().stream().filter(row -> !row.system().equals(EchoContender.NAME)).toList();
+  }
+
+  /** What an answer guarantees in a row. */
+  String guarantee(Results.Row row) {
+    return of(row).guarantee(row.operation());
+  }
+
   /** The participant that a row is about. */
-  Participant of(Results.Row row) {
+  private Participant of(Results.Row row) {
     return participants.stream()
         .filter(each -> each.title().equals(row.system()))
         .findFirst()
@@ -52,11 +62,15 @@ record Comparison(
     return row.system().equals(EchoContender.NAME) ? "echo" : row.operation().name();
   }
 
+  /** Palisade's throughput divided by that of a row; the echo has none. */
+  OptionalDouble exactRatio(Results.Row row) {
+    return row.system().equals(EchoContender.NAME) ? OptionalDouble.empty() : results.ratio(row);
+  }
+
   /** The ratio of a row, as in {@code 1.25}; a dash if it has none. */
   String ratio(Results.Row row) {
-    OptionalDouble ratio =
-        row.system().equals(EchoContender.NAME) ? OptionalDouble.empty() : results.ratio(row);
-    return ratio.isPresent() ? decimal(ratio.getAsDouble()) : "-";
+    OptionalDouble ratio = exactRatio(row);
+    return ratio.isPresent() ? String.format(Locale.ROOT, "%.2f", ratio.getAsDouble()) : "-";
   }
 
   /** The ratio to a system at one level; a dash when there is none. */
@@ -66,10 +80,5 @@ record Comparison(
         .map(this::ratio)
         .findFirst()
         .orElse("-");
-  }
-
-  /** With two decimals. */
-  static String decimal(double value) {
-    return String.format(Locale.ROOT, "%.2f", value);
   }
 }

@@ -2,9 +2,9 @@ package dev.palisade.cli.detect;
 
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.cli.detect.DetectionTrials.Result;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.output.Table;
 import dev.palisade.cli.rig.TrialOptions;
 import dev.palisade.harness.fault.PartialFault;
 import java.time.Duration;
@@ -59,9 +59,8 @@ public final class DetectCommand implements Callable<Integer> {
       tasks.add(() -> DetectionTrials.run(fault, trials.trials(), options::progress));
     }
     List<Result> results = trials.run(tasks);
-    options.show(
-        () -> Json.object().put("failures", results.stream().map(DetectCommand::json).toList()),
-        () -> text(results));
+    ResultTable<Result> table = table(results);
+    options.show(() -> Json.object().put("failures", table.json()), table.text()::toString);
     return results.stream()
             .allMatch(each -> each.named().within(IN_TIME) >= 0.95 * each.named().trials())
         ? ExitCode.OK
@@ -86,25 +85,16 @@ public final class DetectCommand implements Callable<Integer> {
     return fault.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static String text(List<Result> results) {
-    Table table = new Table("FAILURE", "NAMED", "WITHIN 10 S", "FALSELY ACCUSED", "ELECTIONS");
-    for (Result each : results) {
-      table.row(
-          each.fault().sentence(),
-          each.named(),
-          each.named().within(IN_TIME),
-          each.accusations().size(),
-          each.elections());
-    }
-    return table.toString();
-  }
-
-  private static Json json(Result result) {
-    return Json.object()
-        .put("failure", nameOf(result.fault()))
-        .put("trials", result.named().trials())
-        .put("named_after_seconds", result.named().seconds())
-        .put("false_accusations", result.accusations())
-        .put("elections", result.elections());
+  private static ResultTable<Result> table(List<Result> results) {
+    return new ResultTable<>(results)
+        .column("failure", each -> each.fault().sentence())
+        .field("failure", each -> nameOf(each.fault()))
+        .column("named", Result::named)
+        .field("trials", each -> each.named().trials())
+        .column("within 10 s", each -> each.named().within(IN_TIME))
+        .field("named_after_seconds", each -> each.named().seconds())
+        .column("falsely accused", each -> each.accusations().size())
+        .field("false_accusations", Result::accusations)
+        .column("elections", "elections", Result::elections);
   }
 }

@@ -2,11 +2,11 @@ package dev.palisade.cli.evacuate;
 
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.cli.evacuate.EvacuationTrials.Failure;
 import dev.palisade.cli.evacuate.EvacuationTrials.Result;
 import dev.palisade.cli.evacuate.EvacuationTrials.Store;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.output.Table;
 import dev.palisade.cli.rig.TrialOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,24 +60,17 @@ public final class EvacuateCommand implements Callable<Integer> {
         tasks.add(() -> EvacuationTrials.run(system, failure, trials.trials(), options::progress));
       }
     }
-    Table table = new Table("DISK", "SYSTEM", "LEADER REPLACED", "P50 MS", "P90 MS", "P99 MS");
-    List<Json> json = new ArrayList<>();
-    for (Result each : trials.run(tasks)) {
-      long p50 = each.millis().getValueAtPercentile(50);
-      long p90 = each.millis().getValueAtPercentile(90);
-      long p99 = each.millis().getValueAtPercentile(99);
-      table.row(each.failure(), each.system(), each.replaced(), p50, p90, p99);
-      json.add(
-          Json.object()
-              .put("disk", each.failure().name())
-              .put("system", each.system().name())
-              .put("trials", each.replaced().trials())
-              .put("replaced_after_seconds", each.replaced().seconds())
-              .put("p50_ms", p50)
-              .put("p90_ms", p90)
-              .put("p99_ms", p99));
-    }
-    options.show(() -> Json.object().put("leaders", json), table::toString);
+    ResultTable<Result> table =
+        new ResultTable<>(trials.run(tasks))
+            .column("disk", "disk", each -> each.failure().name())
+            .column("system", "system", each -> each.system().name())
+            .column("leader replaced", Result::replaced)
+            .field("trials", each -> each.replaced().trials())
+            .field("replaced_after_seconds", each -> each.replaced().seconds())
+            .column("p50 ms", "p50_ms", each -> each.millis().getValueAtPercentile(50))
+            .column("p90 ms", "p90_ms", each -> each.millis().getValueAtPercentile(90))
+            .column("p99 ms", "p99_ms", each -> each.millis().getValueAtPercentile(99));
+    options.show(() -> Json.object().put("leaders", table.json()), table.text()::toString);
     return ExitCode.OK;
   }
 }

@@ -90,12 +90,9 @@ public final class FailoverCommand implements Callable<Integer> {
       all.add(measure(fault));
     }
     if (json || options.wantsJson()) {
-      options
-          .environment()
-          .out()
-          .println(Json.object().put("failover", all.stream().map(Gaps::json).toList()));
+      options.environment().out().println(Json.object().put("failover", Gaps.table(all).json()));
     } else {
-      options.environment().out().print(Gaps.table(all));
+      options.environment().out().print(Gaps.table(all).text());
     }
     options.environment().out().flush();
     return ExitCode.OK;

@@ -1,13 +1,11 @@
 package dev.palisade.cli.growth;
 
+import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.output.Table;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Measurements against one variable.
@@ -39,11 +37,13 @@ record Curve(String name, String title, String variable, List<Column> columns, L
     }
   }
 
-  Table table() {
-    Table table =
-        new Table(
-            header().stream().map(each -> each.toUpperCase(Locale.ROOT)).toArray(String[]::new));
-    rows.forEach(row -> table.row(cells(row).toArray()));
+  ResultTable<Row> table() {
+    ResultTable<Row> table = new ResultTable<>(rows).column(variable, Row::at);
+    IntStream.range(0, columns.size())
+        .forEach(
+            i ->
+                table.column(
+                    columns.get(i).title(), row -> columns.get(i).text(row.figures().get(i))));
     return table;
   }
 
@@ -53,9 +53,7 @@ record Curve(String name, String title, String variable, List<Column> columns, L
     if (hasPicture()) {
       text.append("![").append(title).append("](").append(pictureName()).append(")\n\n");
     }
-    text.append(line(header())).append("|---:".repeat(1 + columns.size())).append("|\n");
-    rows.forEach(row -> text.append(line(cells(row))));
-    return text.toString();
+    return text.append(table().markdown()).toString();
   }
 
   /** One point is not a curve. */
@@ -78,21 +76,5 @@ record Curve(String name, String title, String variable, List<Column> columns, L
             rows.stream()
                 .map(row -> Json.object().put("at", row.at()).put("figures", row.figures()))
                 .toList());
-  }
-
-  private List<String> header() {
-    return Stream.concat(Stream.of(variable), columns.stream().map(Column::title)).toList();
-  }
-
-  private List<String> cells(Row row) {
-    return Stream.concat(
-            Stream.of(row.at()),
-            IntStream.range(0, columns.size())
-                .mapToObj(i -> columns.get(i).text(row.figures().get(i))))
-        .toList();
-  }
-
-  private static String line(List<String> cells) {
-    return cells.stream().collect(Collectors.joining(" | ", "| ", " |\n"));
   }
 }

@@ -106,7 +106,7 @@ public final class GrowthCommand implements Callable<Integer> {
       for (Curve curve : curves.measure(variable)) {
         measured.add(curve);
         if (!options.wantsJson()) {
-          options.environment().out().println(curve.title() + "\n" + curve.table());
+          options.environment().out().println(curve.title() + "\n" + curve.table().text());
           options.environment().out().flush();
         }
       }

@@ -3,8 +3,8 @@ package dev.palisade.cli.overhead;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
+import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.output.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,16 +95,6 @@ public final class OverheadCommand implements Callable<Integer> {
       double squares = rounds.stream().mapToDouble(each -> Math.pow(each.ratio() - mean, 2)).sum();
       return Math.sqrt(squares / (rounds.size() - 1) / rounds.size());
     }
-
-    Json json() {
-      return Json.object()
-          .put("feature", feature.name())
-          .put("without", without())
-          .put("with", with())
-          .put("ratio", ratio())
-          .put("standard_error", standardError())
-          .put("rounds", rounds.stream().map(Round::ratio).toList());
-    }
   }
 
   /** With the options of all commands. */
@@ -123,9 +113,8 @@ public final class OverheadCommand implements Callable<Integer> {
         results.add(measure(load, feature));
       }
     }
-    options.show(
-        () -> Json.object().put("features", results.stream().map(Result::json).toList()),
-        () -> table(results));
+    ResultTable<Result> table = table(results);
+    options.show(() -> Json.object().put("features", table.json()), table.text()::toString);
     return ExitCode.OK;
   }
 
@@ -155,12 +144,16 @@ public final class OverheadCommand implements Callable<Integer> {
     return new Result(feature, measured);
   }
 
-  private static String table(List<Result> results) {
-    Table table = new Table("FEATURE", "PUTS/S WITHOUT", "PUTS/S WITH", "RATIO");
-    for (Result each : results) {
-      String ratio = String.format(Locale.ROOT, "%.3f ± %.3f", each.ratio(), each.standardError());
-      table.row(each.feature(), each.without(), each.with(), ratio);
-    }
-    return table.toString();
+  private static ResultTable<Result> table(List<Result> results) {
+    return new ResultTable<>(results)
+        .column("feature", "feature", each -> each.feature().name())
+        .column("puts/s without", "without", Result::without)
+        .column("puts/s with", "with", Result::with)
+        .column(
+            "ratio",
+            each -> String.format(Locale.ROOT, "%.3f ± %.3f", each.ratio(), each.standardError()))
+        .field("ratio", Result::ratio)
+        .field("standard_error", Result::standardError)
+        .field("rounds", each -> each.rounds().stream().map(Round::ratio).toList());
   }
 }

@@ -5,7 +5,6 @@ import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
-import dev.palisade.cli.output.Table;
 import dev.palisade.cli.rig.MeasuredSystem;
 import dev.palisade.cli.rig.RigCluster;
 import dev.palisade.cli.storm.StormResult.Judgement;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -131,7 +129,7 @@ public final class StormCommand implements Callable<Integer> {
       options
           .environment()
           .out()
-          .println(Json.object().put("storms", results.stream().map(StormResult::json).toList()));
+          .println(Json.object().put("storms", StormResult.table(results).json()));
     } else {
       options.environment().out().print(text(results));
     }
@@ -168,44 +166,17 @@ public final class StormCommand implements Callable<Integer> {
     }
   }
 
-  private static String word(Judgement judgement) {
-    return judgement.verdict().name().toLowerCase(Locale.ROOT);
-  }
-
   static String text(List<StormResult> results) {
-    Table table =
-        new Table(
-            "TRIGGER",
-            "CLIENTS",
-            "CAPACITY",
-            "MADE",
-            "BEFORE",
-            "DURING",
-            "AFTER",
-            "RECOVERY",
-            "P99 MS",
-            "RENEWED",
-            "VERDICT");
+
     StringBuilder reasons = new StringBuilder();
     for (StormResult each : results) {
       Judgement judgement = each.judge();
-      table.row(
-          each.trigger(),
-          each.clients(),
-          rate(each.rates().capacity()),
-          rate(each.rates().made()),
-          rate(each.rates().before()),
-          rate(each.rates().during()),
-          rate(each.rates().after()),
-          each.recovery(),
-          rate(each.unloadedP99Millis()) + " → " + rate(each.p99Millis()),
-          String.format(Locale.ROOT, "%.1f %%", 100 * each.harm().renewed()),
-          word(judgement));
+
       if (judgement.verdict() != Verdict.PASSED) {
         reasons.append(each.trigger()).append(": ").append(judgement.reason()).append('\n');
       }
     }
-    return table
+    return StormResult.table(results).text()
         + "\nCalls per second. MADE: during the trigger. BEFORE, DURING, AFTER: answered within 500 ms.\n"
         + "P99 MS: without load, and of the calls that were answered in time during the trigger.\n"
         + reasons;
@@ -217,9 +188,5 @@ public final class StormCommand implements Callable<Integer> {
       return ExitCode.VIOLATION;
     }
     return verdicts.contains(Verdict.UNDECIDED) ? ExitCode.UNDECIDED : ExitCode.OK;
-  }
-
-  private static String rate(double value) {
-    return String.format(Locale.ROOT, "%,.0f", value);
   }
 }

@@ -1,10 +1,11 @@
 package dev.palisade.cli.storm;
 
-import dev.palisade.cli.output.Json;
+import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.sim.storm.ClientKind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * What one drill measured.
@@ -156,35 +157,45 @@ record StormResult(
     return missed > 0 ? Judgement.failed("nodes heard no leader in time %d times", missed) : PASSED;
   }
 
-  String recovery() {
+  private String recovery() {
     return rates.recoveryMillis() < 0
         ? "never"
         : String.format(Locale.ROOT, "%.1f s", rates.recoveryMillis() / 1_000.0);
   }
 
-  Json json() {
-    Judgement judgement = judge();
-    return Json.object()
-        .put("trigger", trigger.name())
-        .put("clients", clients.toString())
-        .put("capacity", Math.round(rates.capacity()))
-        .put("offered", Math.round(rates.offered()))
-        .put("made", Math.round(rates.made()))
-        .put("before", Math.round(rates.before()))
-        .put("during", Math.round(rates.during()))
-        .put("after", Math.round(rates.after()))
-        .put("recovery_ms", rates.recoveryMillis())
-        .put("unloaded_p99_ms", unloadedP99Millis)
-        .put("p99_ms", p99Millis)
-        .put("answered_by_second", rates.seconds().stream().map(Goodput.Second::answered).toList())
-        .put("p99_ms_by_second", rates.seconds().stream().map(Goodput.Second::p99Millis).toList())
-        .put("renewed", harm.renewed())
-        .put("extra_elections", harm.extraElections())
-        .put("leases_lost", harm.leasesLost())
-        .put("resident_mib", nodes.map(Nodes::residentMib).orElse(null))
-        .put("waiting", nodes.map(Nodes::waiting).orElse(null))
-        .put("missed_heartbeats", nodes.map(Nodes::missedHeartbeats).orElse(null))
-        .put("verdict", judgement.verdict().name().toLowerCase(Locale.ROOT))
-        .put("reason", judgement.reason());
+  /** One row for each drill. */
+  static ResultTable<StormResult> table(List<StormResult> results) {
+    return new ResultTable<>(results)
+        .column("trigger", "trigger", each -> each.trigger.name())
+        .column("clients", "clients", each -> each.clients.toString())
+        .column("capacity", "capacity", each -> Math.round(each.rates.capacity()))
+        .field("offered", each -> Math.round(each.rates.offered()))
+        .column("made", "made", each -> Math.round(each.rates.made()))
+        .column("before", "before", each -> Math.round(each.rates.before()))
+        .column("during", "during", each -> Math.round(each.rates.during()))
+        .column("after", "after", each -> Math.round(each.rates.after()))
+        .column("recovery", StormResult::recovery)
+        .field("recovery_ms", each -> each.rates.recoveryMillis())
+        .column(
+            "p99 ms",
+            each -> Math.round(each.unloadedP99Millis) + " → " + Math.round(each.p99Millis))
+        .field("unloaded_p99_ms", StormResult::unloadedP99Millis)
+        .field("p99_ms", StormResult::p99Millis)
+        .field("answered_by_second", each -> each.bySecond(Goodput.Second::answered))
+        .field("p99_ms_by_second", each -> each.bySecond(Goodput.Second::p99Millis))
+        .figure("renewed", "%.1f %%", each -> 100 * each.harm.renewed())
+        .field("renewed", each -> each.harm.renewed())
+        .field("extra_elections", each -> each.harm.extraElections())
+        .field("leases_lost", each -> each.harm.leasesLost())
+        .field("resident_mib", each -> each.nodes.map(Nodes::residentMib).orElse(null))
+        .field("waiting", each -> each.nodes.map(Nodes::waiting).orElse(null))
+        .field("missed_heartbeats", each -> each.nodes.map(Nodes::missedHeartbeats).orElse(null))
+        .column(
+            "verdict", "verdict", each -> each.judge().verdict().name().toLowerCase(Locale.ROOT))
+        .field("reason", each -> each.judge().reason());
+  }
+
+  private List<Number> bySecond(Function<Goodput.Second, Number> figure) {
+    return rates.seconds().stream().map(figure).toList();
   }
 }

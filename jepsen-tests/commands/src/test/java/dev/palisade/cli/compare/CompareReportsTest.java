@@ -43,7 +43,7 @@ class CompareReportsTest {
 
   @Test
   void theJsonHasEachRound() {
-    Object parsed = JsonText.parse(CompareJson.of(comparison).toString(), 1);
+    Object parsed = JsonText.parse(CompareTable.json(comparison).toString(), 1);
     assertThat(parsed).isInstanceOf(Map.class);
     Map<?, ?> fields = (Map<?, ?>) Objects.requireNonNull(parsed);
     assertThat((List<?>) fields.get("results"))

@@ -23,10 +23,10 @@ class GapsTest {
   @Test
   void oneGapIsEveryPercentile() {
     Gaps gaps = new Gaps(LeaderFault.stop, List.of(123_456_789L));
-    assertThat(gaps.json().toString())
+    assertThat(Gaps.table(List.of(gaps)).json().getFirst().toString())
         .isEqualTo(
             "{\"by\": \"stop\", \"faults\": 1, \"p50_ms\": 123.5, \"p90_ms\": 123.5,"
                 + " \"p99_ms\": 123.5, \"max_ms\": 123.5}");
-    assertThat(Gaps.table(List.of(gaps)).toString()).contains("SIGSTOP", "123");
+    assertThat(Gaps.table(List.of(gaps)).text().toString()).contains("SIGSTOP", "123");
   }
 }

@@ -6,13 +6,13 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.bench.BenchKeys;
-import dev.palisade.cli.bench.BenchReport;
 import dev.palisade.cli.bench.ClosedLoop;
 import dev.palisade.cli.bench.KeyChoice;
 import dev.palisade.cli.bench.KeyFill;
 import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.bench.OpenLoop;
+import dev.palisade.cli.bench.ResultTable;
 import dev.palisade.cli.bench.Workload;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.TemporaryCluster;
@@ -282,8 +282,29 @@ public final class BenchCommand implements Callable<Integer> {
     return failure.getClass().getSimpleName().replace("Exception", "");
   }
 
+  private ResultTable<LoadResult> table(List<LoadResult> results) {
+    return new ResultTable<>(results)
+        .column(
+            rates == null ? "in-flight" : "rate",
+            rates == null ? "in_flight" : "rate",
+            LoadResult::level)
+        .column("ops/s", "ops_per_second", each -> Math.round(each.operationsPerSecond()))
+        .millis("p50 ms", "p50_ms", each -> each.millisAt(50))
+        .millis("p99 ms", "p99_ms", each -> each.millisAt(99))
+        .millis("p99.9 ms", "p999_ms", each -> each.millisAt(99.9))
+        .millis("max ms", "max_ms", each -> each.millisAt(100))
+        .column("ops", "operations", each -> each.latencies().getTotalCount())
+        .column("errors", LoadResult::failed)
+        .field("errors", BenchCommand::errors);
+  }
+
+  private static Json errors(LoadResult result) {
+    Json byReason = Json.object();
+    result.errors().forEach(byReason::put);
+    return byReason;
+  }
+
   private int report(List<LoadResult> results) {
-    BenchReport.Level level = rates == null ? BenchReport.Level.IN_FLIGHT : BenchReport.Level.RATE;
     if (json || options.wantsJson()) {
       options
           .environment()
@@ -296,9 +317,9 @@ public final class BenchCommand implements Callable<Integer> {
                   .put("keys", keys)
                   .put("distribution", distribution.name())
                   .put("seconds", seconds)
-                  .put("levels", BenchReport.json(level, results)));
+                  .put("levels", table(results).json()));
     } else {
-      options.environment().out().print(BenchReport.table(level, results));
+      options.environment().out().print(table(results).text());
     }
     options.environment().out().flush();
     long good = results.stream().mapToLong(result -> result.latencies().getTotalCount()).sum();
