@@ -107,6 +107,6 @@ final class ConnectRelay {
   }
 
   void close() {
-    FreePorts.close(socket);
+    PortRange.close(socket);
   }
 }

@@ -60,7 +60,7 @@ final class Proxy {
   }
 
   void close() {
-    FreePorts.close(socket);
+    PortRange.close(socket);
     reset();
   }
 }

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 public final class ProxyNet implements Net {
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final FreePorts range;
+  private final PortRange range;
   private final Map<Integer, Integer> clientPorts = new TreeMap<>();
   private final Map<Integer, Integer> peerPorts = new TreeMap<>();
   private final Map<Link, LinkState> links = new TreeMap<>();
@@ -33,13 +33,13 @@ public final class ProxyNet implements Net {
 
   private final Map<Integer, ConnectRelay> relays = new TreeMap<>();
 
-  private ProxyNet(FreePorts range) {
+  private ProxyNet(PortRange range) {
     this.range = range;
   }
 
   /** Opens the proxies between this many nodes. */
   public static ProxyNet open(int nodes, RandomGenerator rng) {
-    ProxyNet net = new ProxyNet(FreePorts.claim(rng));
+    ProxyNet net = new ProxyNet(PortRange.claim(rng));
     List<ServerSocket> listening = new ArrayList<>(net.range.listen(nodes * nodes));
     List<Integer> ports = net.range.choose(2 * nodes);
     for (int node = 1; node <= nodes; node++) {

@@ -142,7 +142,7 @@ public final class ReplyLosingRelay implements AutoCloseable {
   /** Resets all connections and accepts no more. Idempotent. */
   @Override
   public void close() {
-    FreePorts.close(socket);
+    PortRange.close(socket);
     open.forEach(each -> ProxiedConnection.close(each, true));
   }
 }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * <p>All ranges lie below the ephemeral ports. Otherwise, while a node is down, a peer's connection
  * attempt could be assigned the node's own port and keep the node from restarting. Not thread-safe.
  */
-final class FreePorts implements AutoCloseable {
+final class PortRange implements AutoCloseable {
   private static final int FROM = 20_000;
   private static final int RANGE = 150;
   private static final int RANGES = 80;
@@ -26,7 +26,7 @@ final class FreePorts implements AutoCloseable {
   private final int toExclusive;
   private int next;
 
-  private FreePorts(ServerSocket owner) {
+  private PortRange(ServerSocket owner) {
     this.owner = owner;
     this.next = owner.getLocalPort() + 1;
     this.toExclusive = owner.getLocalPort() + RANGE;
@@ -38,11 +38,11 @@ final class FreePorts implements AutoCloseable {
    * @param rng chooses where to start looking
    * @throws NetException when every range is taken
    */
-  static FreePorts claim(RandomGenerator rng) {
+  static PortRange claim(RandomGenerator rng) {
     int first = rng.nextInt(RANGES);
     for (int tried = 0; tried < RANGES; tried++) {
       try {
-        return new FreePorts(open(FROM + (first + tried) % RANGES * RANGE));
+        return new PortRange(open(FROM + (first + tried) % RANGES * RANGE));
       } catch (IOException taken) {
         // Taken: try the next one.
       }
@@ -72,7 +72,7 @@ final class FreePorts implements AutoCloseable {
       next++;
     }
     if (sockets.size() < count) {
-      sockets.forEach(FreePorts::close);
+      sockets.forEach(PortRange::close);
       throw new NetException(
           "fewer than %d free ports from %d to %d"
               .formatted(count, owner.getLocalPort() + 1, toExclusive - 1));
@@ -84,7 +84,7 @@ final class FreePorts implements AutoCloseable {
   List<Integer> choose(int count) {
     List<ServerSocket> sockets = listen(count);
     List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-    sockets.forEach(FreePorts::close);
+    sockets.forEach(PortRange::close);
     return ports;
   }
 

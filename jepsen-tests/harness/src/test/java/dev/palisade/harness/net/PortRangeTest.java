@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class FreePortsTest {
+class PortRangeTest {
   private static final long SEED = 11;
 
-  private static FreePorts claim() {
-    return FreePorts.claim(new SplittableRandom(SEED));
+  private static PortRange claim() {
+    return PortRange.claim(new SplittableRandom(SEED));
   }
 
   @Test
   void runsWithTheSameSeedGetDifferentPortsEvenIfNoneIsInUse() {
-    try (FreePorts one = claim();
-        FreePorts other = claim()) {
+    try (PortRange one = claim();
+        PortRange other = claim()) {
       List<Integer> ports = one.choose(120);
       assertThat(other.choose(120)).hasSize(120).doesNotContainAnyElementsOf(ports);
     }
@@ -25,7 +25,7 @@ class FreePortsTest {
 
   @Test
   void onlyUnusedPortsAreChosen() throws Exception {
-    try (FreePorts range = claim();
+    try (PortRange range = claim();
         ServerSocket listening = range.listen(1).getFirst()) {
       List<Integer> ports = range.choose(20);
       assertThat(ports).doesNotHaveDuplicates().doesNotContain(listening.getLocalPort());
@@ -38,10 +38,10 @@ class FreePortsTest {
   @Test
   void aReleasedRangeCanBeReservedAgain() {
     List<Integer> before;
-    try (FreePorts range = claim()) {
+    try (PortRange range = claim()) {
       before = range.choose(20);
     }
-    try (FreePorts range = claim()) {
+    try (PortRange range = claim()) {
       assertThat(range.choose(20)).isEqualTo(before);
     }
   }
