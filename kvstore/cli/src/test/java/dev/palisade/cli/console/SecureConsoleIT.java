@@ -47,6 +47,8 @@ class SecureConsoleIT {
     palisade("auth", "enable");
     palisade("auth", "role", "worker", "read,write keys=jobs/* fences=jobs/*");
     String billing = palisade("auth", "add", "billing", "--roles=worker", "--token").strip();
+    Path password = Files.writeString(folder.resolve("password"), " ends with a space \n");
+    palisade("auth", "add", "billing", "--password-file=" + password);
     write();
     String withKey = palisade("console", "--print").strip();
     try (Browser browser = Browser.start(program.orElseThrow(), profile)) {
@@ -65,6 +67,10 @@ class SecureConsoleIT {
       browser.await("#log", "You may not see this: principal 'billing' lacks the verb admin");
       browser.evaluate("[...document.querySelectorAll('.bar button')][0].click()");
       browser.await("#sign-in", "Sign in");
+
+      signIn(browser, "billing: ends with a space ");
+      browser.await(".bar", "Sign out billing");
+      browser.evaluate("[...document.querySelectorAll('.bar button')][0].click()");
 
       signIn(browser, root);
       browser.await("#log", "node ");
