@@ -18,6 +18,7 @@ import dev.palisade.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +48,11 @@ public final class StormRun {
   private static final CostModel COSTS = new CostModel(30_000, 1_000_000, 5_000_000, 1_000_000);
   private static final int RATE = 700;
   private static final int RATE_OF_STORM = 3 * CAPACITY;
+  private static final int RATE_OF_CROWD = 5 * CAPACITY;
   private static final int RANGES_PER_SECOND = 2_000;
   private static final long TICK_NANOS = 5_000_000;
   private static final int CLIENTS = 10;
+  private static final int CROWD = 150;
   private static final int READERS = 4;
   private static final int OWNERS = 4;
   private static final int KEYS = 10_000;
@@ -58,6 +61,8 @@ public final class StormRun {
    * The result of a run. Rates are answers in time per second.
    *
    * @param retries how many calls were sent again during the trigger, per call
+   * @param refusals puts per second that the nodes refused for overload, in the second half of the
+   *     trigger, when clients have had time to slow down
    * @param waiting operations of clients that the nodes hold at the end
    */
   public record Result(
@@ -72,6 +77,7 @@ public final class StormRun {
       int leasesLost,
       int elections,
       double retries,
+      double refusals,
       long waiting) {}
 
   /**
@@ -93,9 +99,12 @@ public final class StormRun {
   private final List<StormClient> clients = new ArrayList<>();
   private final List<Renewals> owners = new ArrayList<>();
   private final List<StormClient> readers = new ArrayList<>();
+  private final List<StormClient> newcomers = new ArrayList<>();
   private double due;
   private long made;
-  private long rangesMade;
+
+  /** Calls that only disturb: their answers do not count. */
+  private long disturbingMade;
 
   /**
    * @param seconds how long the trigger lasts, at least 2
@@ -157,37 +166,47 @@ public final class StormRun {
     world.trace().note("STORM " + trigger);
     long retriesBefore = retries();
     begin();
+    long halfNanos = (endNanos - TRIGGER) / 2;
+    world.scheduler().runUntil(endNanos - halfNanos);
+    long refusedBefore = ofEdges(ProcessEdge::putsRefusedForOverload);
     world.scheduler().runUntil(endNanos);
+    long refused = ofEdges(ProcessEdge::putsRefusedForOverload) - refusedBefore;
     double retries =
-        (double) (retries() - retriesBefore) / (puts.made(TRIGGER, endNanos) + rangesMade);
+        (double) (retries() - retriesBefore) / (puts.made(TRIGGER, endNanos) + disturbingMade);
     world.trace().note("the storm is over");
     end();
     world.scheduler().runUntil(stopNanos);
+    // The clients of a crowd need some seconds until they have enough answers to slow down.
+    long settledNanos = trigger == Trigger.CROWD ? endNanos - halfNanos : TRIGGER + SECOND;
     return new Result(
         trigger,
         kind,
         puts.goodput(MEASURE, TRIGGER),
-        puts.goodput(TRIGGER + SECOND, endNanos),
+        puts.goodput(settledNanos, endNanos),
         puts.goodput(endNanos + RECOVERY, stopNanos - SECOND),
         puts.p99Millis(MEASURE, TRIGGER),
-        puts.p99Millis(TRIGGER + SECOND, endNanos),
+        puts.p99Millis(settledNanos, endNanos),
         renewals.share(MEASURE, stopNanos - SECOND),
         owners.stream().mapToInt(Renewals::lost).sum(),
         world.oracles().elections().count() - elections,
         retries,
-        waiting());
+        (double) refused * SECOND / halfNanos,
+        ofEdges(edge -> edge.figures().operations().used()));
   }
 
   private long retries() {
-    return Stream.concat(clients.stream(), readers.stream()).mapToLong(StormClient::retries).sum();
+    return Stream.of(clients, readers, newcomers)
+        .flatMap(List::stream)
+        .mapToLong(StormClient::retries)
+        .sum();
   }
 
-  /** How many operations of clients all nodes hold. */
-  private long waiting() {
+  /** The sum over the nodes that run. */
+  private long ofEdges(ToLongFunction<ProcessEdge> figure) {
     long all = 0;
     for (SimNode node : world.nodes()) {
       ProcessEdge edge = node.edge();
-      all += edge == null ? 0 : edge.figures().operations().used();
+      all += edge == null ? 0 : figure.applyAsLong(edge);
     }
     return all;
   }
@@ -195,7 +214,7 @@ public final class StormRun {
   /** Runs it, and judges the result. */
   public Verdict judged() {
     Result result = run();
-    return new Verdict(seed, result, StormVerdict.of(result));
+    return new Verdict(seed, result, StormVerdict.of(result, (endNanos - TRIGGER) / SECOND));
   }
 
   /** The simulated world, for its counters. */
@@ -214,30 +233,59 @@ public final class StormRun {
     int rate = isStorm && trigger == Trigger.LOAD ? RATE_OF_STORM : RATE;
     due += rate * (TICK_NANOS / 1e9);
     for (; due >= 1; due--) {
-      StormClient client = rng.pick(clients);
-      long began = puts.began();
-      ByteString key = ByteString.copyFromUtf8("k" + rng.below(KEYS));
-      long call = ++made;
-      client.call(
-          operation -> operation.setPut(PutRequest.newBuilder().setKey(key).setValue(value(call))),
-          _ -> puts.succeeded(began));
+      putOfUser(rng.pick(clients));
     }
     clients.forEach(StormClient::flush);
     if (isStorm) {
       readRanges();
+      putOfNewcomers();
     }
     if (now < stopNanos) {
       world.scheduler().after(TICK_NANOS, this::tick);
     }
   }
 
+  private void putOfUser(StormClient client) {
+    long began = puts.began();
+    put(client, () -> puts.succeeded(began));
+  }
+
+  /** A crowd consists of users. The answers to a greedy client do not count. */
+  private void putOfNewcomers() {
+    if (newcomers.isEmpty()) {
+      return;
+    }
+    boolean isCrowd = trigger == Trigger.CROWD;
+    int rate = (isCrowd ? RATE_OF_CROWD : RATE_OF_STORM) - RATE;
+    for (int i = 0; i < rate * TICK_NANOS / SECOND; i++) {
+      if (isCrowd) {
+        putOfUser(rng.pick(newcomers));
+      } else {
+        disturbingMade++;
+        put(newcomers.getFirst(), () -> {});
+      }
+    }
+    newcomers.forEach(StormClient::flush);
+  }
+
+  private void put(StormClient client, Runnable succeeded) {
+    ByteString key = ByteString.copyFromUtf8("k" + rng.below(KEYS));
+    long call = ++made;
+    client.call(
+        operation ->
+            operation.setPut(PutRequest.newBuilder().setKey(key).setValue(value(client, call))),
+        _ -> succeeded.run());
+  }
+
   /**
    * Oracles distinguish writes by their values. Without a session, each attempt may be a separate
    * write.
    */
-  private ByteString value(long call) {
+  private ByteString value(StormClient client, long call) {
     return ByteString.copyFromUtf8(
-        kind == ClientKind.OURS ? "value " + call : "value " + call + " attempt " + ++made);
+        client instanceof ProductionClient
+            ? "value " + call
+            : "value " + call + " attempt " + ++made);
   }
 
   private void readRanges() {
@@ -245,7 +293,7 @@ public final class StormRun {
       return;
     }
     for (int i = 0; i < RANGES_PER_SECOND * TICK_NANOS / SECOND; i++) {
-      rangesMade++;
+      disturbingMade++;
       rng.pick(readers)
           .call(
               operation ->
@@ -277,12 +325,21 @@ public final class StormRun {
       }
       case SESSIONS -> leader.deliver(() -> expireSessions(leader));
       case RESTART -> world.nodes().forEach(node -> restart(node, SECOND / 2));
+      case CROWD -> addNewcomers(CROWD, ClientKind.OURS);
+      case GREEDY -> addNewcomers(1, kind);
+    }
+  }
+
+  private void addNewcomers(int count, ClientKind theirKind) {
+    for (int i = 0; i < count; i++) {
+      newcomers.add(client(Rng.of(seed, "storm newcomer " + i), theirKind));
     }
   }
 
   private void end() {
     world.nodes().forEach(node -> node.hardware().slowDisk(0));
     readers.clear();
+    newcomers.clear();
   }
 
   private void restart(SimNode node, long afterNanos) {

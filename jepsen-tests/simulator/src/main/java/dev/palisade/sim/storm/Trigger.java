@@ -15,12 +15,16 @@ public enum Trigger {
   NODE,
   /** Each write of the leader's disk takes 50 ms longer. */
   SLOW_DISK,
-  /** Clients request far more large ranges than the cluster can read. */
-  RANGES,
   /** All sessions expire at once, so all clients open new ones. */
   SESSIONS,
   /** All nodes end and start again. */
-  RESTART;
+  RESTART,
+  /** Many Java clients come, each with so few calls that its send window hardly holds one back. */
+  CROWD,
+  /** Clients request far more large ranges than the cluster can read. */
+  RANGES,
+  /** One more client comes, and alone makes more calls than the cluster can answer. */
+  GREEDY;
 
   @Override
   public String toString() {

@@ -17,7 +17,9 @@ import dev.palisade.kv.edge.watch.WatchSink;
 import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Member;
+import dev.palisade.proto.kv.Operation.RequestCase;
 import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.NodeId;
@@ -163,6 +165,11 @@ public final class ProcessEdge {
   /** What the edge holds now. */
   public EdgeFigures figures() {
     return edge().figures();
+  }
+
+  /** How many puts this process has refused because it had too much to do. */
+  public long putsRefusedForOverload() {
+    return edge().counts().failedOf(RequestCase.PUT, ErrorCode.OVERLOADED);
   }
 
   /** The node's status. Called in a turn of the process. */
