@@ -201,6 +201,13 @@ class OverloadedLeaderTest {
   }
 
   @Test
+  void anEndpointGetsFewCallsUntilItHasAnsweredAsLeader() {
+    putMany(500);
+    assertThat(answerAll(1)).isEqualTo(64);
+    assertThat(answerAll(1)).isEqualTo(500 - 64);
+  }
+
+  @Test
   void theCircuitOfAnEndpointOpensWhenItFailsAndClosesWhenItLeads() {
     assertThat(engine.circuits()).isEmpty();
     putMany(1);
