@@ -3,6 +3,7 @@ package dev.palisade.cli;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.Logging;
 import dev.palisade.cli.base.Reasons;
+import dev.palisade.cli.local.FileTree;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.PalisadeServer;
@@ -20,13 +21,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -50,10 +49,10 @@ public final class WarmUp {
     Path home = Path.of(args[0]);
     unpackNativeLibrary(home.resolve("native"));
     Path folder = home.resolve("warm-up");
-    remove(folder);
+    FileTree.delete(folder);
     Files.createDirectories(folder);
     run(folder);
-    remove(folder);
+    FileTree.delete(folder);
   }
 
   private static void unpackNativeLibrary(Path folder) throws IOException {
@@ -162,16 +161,5 @@ public final class WarmUp {
             List.of("bench", operation, endpoints, "--seconds=1", "--warm-up=0", "--keys=20000"));
     words.addAll(List.of(options));
     Palisade.run(environment, words.toArray(String[]::new));
-  }
-
-  private static void remove(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(folder)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
   }
 }

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  * Operations on files and folders that survive a power failure in the order in which they were
  * done.
  */
-final class DurableFiles {
+public final class DurableFiles {
   private static final int CHUNK_BYTES = 1 << 20;
 
   private DurableFiles() {}
@@ -89,7 +89,7 @@ final class DurableFiles {
   }
 
   /** Removes a file, or a folder with its content; does not follow links. */
-  static void delete(Path path) throws IOException {
+  public static void delete(Path path) throws IOException {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }

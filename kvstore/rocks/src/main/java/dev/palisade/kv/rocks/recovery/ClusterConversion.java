@@ -1,5 +1,6 @@
 package dev.palisade.kv.rocks.recovery;
 
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StoredFormat;
@@ -152,7 +153,7 @@ public final class ClusterConversion {
         create(new NewNode(clusterId, member, members, Continuation.SAME_EPOCH), state, place);
         folders.put(member, target.resolve(place));
       }
-      FolderDraft.delete(scratch);
+      DurableFiles.delete(scratch);
       draft.finish();
       return new Converted(
           clusterId, candidate.id(), rebuilt.replayed(), rebuilt.summary().revision(), folders);

@@ -1,5 +1,6 @@
 package dev.palisade.kv.rocks.recovery;
 
+import dev.palisade.kv.rocks.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -85,7 +86,7 @@ final class FolderDraft implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       if (made != null) {
-        delete(made);
+        DurableFiles.delete(made);
       }
       throw e;
     }
@@ -179,10 +180,10 @@ final class FolderDraft implements AutoCloseable {
     lock.close();
     if (!finished) {
       for (Path place : placed) {
-        delete(place);
+        DurableFiles.delete(place);
       }
     }
-    delete(draft);
+    DurableFiles.delete(draft);
     if (!finished && made != null) {
       deleteIfOnlyFolders(made, folder);
     }
@@ -206,25 +207,13 @@ final class FolderDraft implements AutoCloseable {
       all = listed.filter(each -> !each.endsWith(kept)).toList();
     }
     for (Path each : all) {
-      delete(each);
+      DurableFiles.delete(each);
     }
   }
 
   private static void sync(Path folder) throws IOException {
     try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
       channel.force(true);
-    }
-  }
-
-  /** Removes a file, or a folder with its content; does not follow links. */
-  static void delete(Path path) throws IOException {
-    if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(path)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
     }
   }
 }

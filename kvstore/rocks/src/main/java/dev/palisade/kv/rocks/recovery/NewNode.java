@@ -1,6 +1,7 @@
 package dev.palisade.kv.rocks.recovery;
 
 import dev.palisade.kv.rocks.BackupFile;
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
@@ -73,7 +74,7 @@ public record NewNode(
     try {
       return StateBuilder.in(folder.resolve("state")).unpack(backup);
     } finally {
-      FolderDraft.delete(folder);
+      DurableFiles.delete(folder);
     }
   }
 }

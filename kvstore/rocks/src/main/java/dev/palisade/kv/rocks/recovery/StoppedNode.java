@@ -1,5 +1,6 @@
 package dev.palisade.kv.rocks.recovery;
 
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StateInspection;
@@ -149,7 +150,7 @@ final class StoppedNode implements Closeable {
         return use.of(wal);
       }
     } finally {
-      FolderDraft.delete(copy);
+      DurableFiles.delete(copy);
     }
   }
 
