@@ -17,7 +17,7 @@ import dev.palisade.proto.kv.ProclaimResponse;
 import dev.palisade.proto.kv.Result;
 import io.grpc.stub.StreamObserver;
 
-/** Locks, as unary calls. */
+/** Locks, as unary calls. A holder releases a lock by leaving it, or by revoking its lease. */
 public final class LockService extends LocksGrpc.LocksImplBase {
   private final UnaryCalls unary;
 

@@ -1,6 +1,7 @@
 /**
  * Keys with their versions and revisions: puts, deletes and transactions, scans of the present and
- * the past, the changes that watches read, compaction and quotas. Start with {@code Keyspace}.
+ * the past, the changes that watches read, compaction and quotas. Start with {@code Keyspace};
+ * watches get their events from {@code RecentRevisions}.
  *
  * <p>Imports {@code fence} to guard writes, {@code lease} to attach keys, {@code command} and
  * {@code store}. {@code RevisionsTest} and {@code TransactionsTest} show the rules.
