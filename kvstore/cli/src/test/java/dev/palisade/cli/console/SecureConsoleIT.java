@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -47,8 +48,6 @@ class SecureConsoleIT {
     palisade("auth", "enable");
     palisade("auth", "role", "worker", "read,write keys=jobs/* fences=jobs/*");
     String billing = palisade("auth", "add", "billing", "--roles=worker", "--token").strip();
-    Path password = Files.writeString(folder.resolve("password"), " ends with a space \n");
-    palisade("auth", "add", "billing", "--password-file=" + password);
     write();
     String withKey = palisade("console", "--print").strip();
     try (Browser browser = Browser.start(program.orElseThrow(), profile)) {
@@ -68,10 +67,6 @@ class SecureConsoleIT {
       browser.evaluate("[...document.querySelectorAll('.bar button')][0].click()");
       browser.await("#sign-in", "Sign in");
 
-      signIn(browser, "billing: ends with a space ");
-      browser.await(".bar", "Sign out billing");
-      browser.evaluate("[...document.querySelectorAll('.bar button')][0].click()");
-
       signIn(browser, root);
       browser.await("#log", "node ");
       browser.evaluate("location.hash = 'fences'");
@@ -88,6 +83,30 @@ class SecureConsoleIT {
             .isLessThanOrEqualTo(width);
       }
       assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void everySpaceOfAPasswordCounts(@TempDir(cleanup = CleanupMode.NEVER) Path profile)
+      throws Exception {
+    Optional<Path> program = Browser.program();
+    assumeThat(program).as("a Chromium on the path, which this test drives").isPresent();
+    palisade("cluster", "up", "--secure", "--nodes=1");
+    palisade("auth", "add", "admin", "--roles=root");
+    Path password = Files.writeString(folder.resolve("password"), " with spaces \n");
+    palisade("auth", "add", "billing", "--roles=root", "--password-file=" + password);
+    palisade("auth", "enable");
+    // Without an optimizing compiler, the node's first check takes longer than the console waits.
+    Path login = Files.writeString(folder.resolve("login"), "billing: with spaces \n");
+    assertThat(palisade("auth", "who", "--login=" + login)).contains("billing");
+    String withKey = palisade("console", "--print").strip();
+    try (Browser browser = Browser.start(program.orElseThrow(), profile)) {
+      browser.open(withKey.substring(0, withKey.indexOf('?')));
+
+      signIn(browser, "billing: with spaces ");
+
+      browser.await(".bar", "Sign out billing");
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PasswordQueueTest {
@@ -106,6 +107,7 @@ class PasswordQueueTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatAsksAgainHearsAtOnceThatItsPasswordIsWrongUntilRolesChange() throws Exception {
     AtomicReference<Policy> policy = new AtomicReference<>(Policy.OPEN);
     try (Passwords passwords = new Passwords(policy::get)) {
