@@ -134,9 +134,11 @@ final class KeptLeases implements AutoCloseable {
    * the lease lives, because a new leader may count its time from the start again.
    */
   CompletableFuture<Boolean> revoke(KeptLease lease) {
-    forget(lease);
     Duration atMost = lease.ttl().plus(calls.defaultTimeout());
-    return revoke(lease, platform.nanoTime() + atMost.toNanos());
+    CompletableFuture<Boolean> revoked = revoke(lease, platform.nanoTime() + atMost.toNanos());
+    // Until then, closing the client waits for the request instead of dropping it.
+    revoked.whenComplete((existed, failure) -> forget(lease));
+    return revoked;
   }
 
   private CompletableFuture<Boolean> revoke(KeptLease lease, long untilNanos) {
