@@ -34,8 +34,11 @@ class FlightRecordingTest {
                           .setNode(3)))
           .build();
 
+  /** The nodes of other tests record into the same buffer, as node 1. */
   private static List<RecordedEvent> named(List<RecordedEvent> events, String name) {
-    return events.stream().filter(each -> each.getEventType().getName().equals(name)).toList();
+    return events.stream()
+        .filter(each -> each.getEventType().getName().equals(name) && each.getInt("node") == 2)
+        .toList();
   }
 
   @Test
@@ -65,7 +68,6 @@ class FlightRecordingTest {
               call -> {
                 assertThat(call.getDuration("durableAtMajority")).isEqualTo(Duration.ofMillis(299));
                 assertThat(call.getInt("majorityNode")).isEqualTo(3);
-                assertThat(call.getInt("node")).isEqualTo(2);
               });
       assertThat(named(events, "palisade.Role"))
           .singleElement()
