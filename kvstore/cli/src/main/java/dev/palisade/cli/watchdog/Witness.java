@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * A shell in the caller's process group, beside the command. It gets a signal that goes to the
- * whole group, such as Ctrl-C, but not one for {@code palisade lock} alone. And as it is no JVM, it
+ * whole group, such as Ctrl-C, but not one for {@code palisade lock} alone. It is not a JVM, so it
  * is left to kill the command after {@code killall -9 java}. Not thread-safe.
  */
 final class Witness {
