@@ -34,12 +34,14 @@
     <module>jepsen-tests/golden</module>
     <module>jepsen-tests/checker</module>
     <module>proto</module>
+    <module>proto/etcd</module>
     <module>raft/tls</module>
     <module>kvstore/processes</module>
     <module>raft/core</module>
     <module>raft/node</module>
     <module>kvstore/state</module>
     <module>kvstore/edge</module>
+    <module>kvstore/etcd</module>
     <module>kvstore/rocks</module>
     <module>kvstore/server</module>
     <module>kvstore/client</module>
@@ -482,6 +484,16 @@
       <dependency>
         <groupId>dev.palisade</groupId>
         <artifactId>palisade-kvstore-edge</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-kvstore-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-proto-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-proto</artifactId>
     </dependency>
     <dependency>

@@ -1,0 +1,10 @@
+/**
+ * What all services of etcd's API share: the node that they run on, the caller, the way of an
+ * operation through the edge, and etcd's errors.
+ *
+ * <p>Imports the edge. {@code EtcdCallsTest} shows how a call waits for room.
+ */
+@NullMarked
+package dev.palisade.kv.etcd.call;
+
+import org.jspecify.annotations.NullMarked;
