@@ -76,7 +76,7 @@ final class WireResults {
       case DELETE -> delete(result.getDelete());
       case GET -> get(result.getGet());
       case RANGE -> range(result.getRange());
-      case RESULT_NOT_SET ->
+      case TXN, RESULT_NOT_SET ->
           throw new IllegalStateException(
               "the server answered an operation of a transaction with a result that this client"
                   + " does not know; use a client of the server's version");

@@ -11,6 +11,7 @@ package dev.palisade.raft;
  *   <li>1: the features of the first version
  *   <li>2: {@link EntryKind#STATE_MARK} and {@link EntryKind#STATE_VERDICT}
  *   <li>3: {@link #DRAINING}
+ *   <li>4: {@link #ANY_NODE}
  * </ul>
  */
 public final class FeatureLevel {
@@ -26,7 +27,13 @@ public final class FeatureLevel {
    */
   public static final int DRAINING = 3;
 
-  private static final int NEWEST = 3;
+  /**
+   * From this level on, followers forward calls and serve reads, and the state machine has what the
+   * clients of etcd need.
+   */
+  public static final int ANY_NODE = 4;
+
+  private static final int NEWEST = 4;
 
   private FeatureLevel() {}
 

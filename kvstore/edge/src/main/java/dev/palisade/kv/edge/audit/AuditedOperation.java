@@ -105,7 +105,7 @@ public record AuditedOperation(
       case DELETE -> operation.getDelete().getKey();
       case GET -> operation.getGet().getKey();
       case RANGE -> operation.getRange().getKey();
-      case OPERATION_NOT_SET -> NOTHING;
+      case TXN, OPERATION_NOT_SET -> NOTHING;
     };
   }
 

@@ -63,7 +63,7 @@ final class Subjects {
       case DELETE -> first.getDelete().getKey();
       case GET -> first.getGet().getKey();
       case RANGE -> first.getRange().getKey();
-      case OPERATION_NOT_SET -> ByteString.EMPTY;
+      case TXN, OPERATION_NOT_SET -> ByteString.EMPTY;
     };
   }
 }

@@ -206,7 +206,7 @@ public final class WireCommands {
                 direction(range.getDescending()),
                 shape(range.getCountOnly(), range.getKeysOnly())));
       }
-      case OPERATION_NOT_SET ->
+      case TXN, OPERATION_NOT_SET ->
           throw new IllegalArgumentException(
               "an operation of the transaction is empty; set one of put, delete, get, range");
     };
@@ -229,7 +229,7 @@ public final class WireCommands {
       case VERSION -> number(key, operator, Field.VERSION, compare);
       case CREATE_REVISION -> number(key, operator, Field.CREATE_REVISION, compare);
       case MOD_REVISION -> number(key, operator, Field.MOD_REVISION, compare);
-      case UNRECOGNIZED ->
+      case LEASE, TOKEN, UNRECOGNIZED ->
           throw new IllegalArgumentException("unknown compare target " + compare.getTargetValue());
     };
   }
