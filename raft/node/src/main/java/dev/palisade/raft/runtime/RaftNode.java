@@ -28,6 +28,7 @@ import dev.palisade.raft.replica.spi.SnapshotStore;
 import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.replica.spi.TracedEntry;
 import dev.palisade.raft.replica.spi.Transport;
+import dev.palisade.raft.transport.Announcements;
 import dev.palisade.raft.transport.GrpcTransport;
 import dev.palisade.raft.transport.PeerFigures;
 import dev.palisade.raft.transport.PeerListener;
@@ -228,6 +229,11 @@ public final class RaftNode<R> implements AutoCloseable {
 
   public Replica<R> replica() {
     return replica;
+  }
+
+  /** What this node tells its peers about itself, and what they have told it. */
+  public Announcements announcements() {
+    return transport.announcements();
   }
 
   /** Its failure detectors. */

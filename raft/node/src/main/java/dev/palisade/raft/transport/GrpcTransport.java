@@ -74,6 +74,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private volatile long folder = Roster.UNKNOWN_FOLDER;
   private final NonMemberAddresses strangers = new NonMemberAddresses();
   private final PeerLink.Shared shared;
+  private final Announcements announcements;
   private final InboundStreams inbound = new InboundStreams(this::isWanted);
 
   /** Gets the peers whose processes have ended; unset before {@link #service}. */
@@ -111,8 +112,13 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             addresses.featureLevel(),
             () -> folder);
     shared = new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect);
+    announcements = new Announcements(addresses.self(), this::isWanted);
     wanted = new TreeSet<>(addresses.peers().keySet());
     addresses.peers().forEach(this::open);
+  }
+
+  public Announcements announcements() {
+    return announcements;
   }
 
   /** Sets the id of this node's data folder; call it before the first connection. */
@@ -219,7 +225,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     gone = listener::gone;
     PeerService.StreamHooks hooks =
         new PeerService.StreamHooks(
-            this::greeted, this::heard, this::received, inbound, this::isWanted);
+            this::greeted, this::heard, this::received, inbound, this::isWanted, announcements);
     PeerService service = new PeerService(identity, hooks, this::isEarly, listener);
     return ServerInterceptors.intercept(
         ServerInterceptors.useInputStreamMessages(service.bindService()),
@@ -313,7 +319,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public void beat(NodeId to, Beat beat) {
     PeerLinks peer = peers.get(to);
     if (peer != null) {
-      peer.heartbeat().send(BeatCodec.encode(beat));
+      peer.heartbeat().send(announcements.attachTo(BeatCodec.encode(beat)));
     }
   }
 

@@ -52,7 +52,8 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       BiConsumer<NodeId, Message> heard,
       ObjLongConsumer<NodeId> received,
       InboundStreams streams,
-      Predicate<NodeId> isMember) {}
+      Predicate<NodeId> isMember,
+      Announcements announcements) {}
 
   PeerService(
       LinkIdentity identity, StreamHooks door, Predicate<NodeId> isEarly, PeerListener listener) {
@@ -153,6 +154,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       MessageCodec.Inbound inbound;
       try {
         if (frame.hasBeat()) {
+          door.announcements().received(peer, frame);
           listener.received(peer, BeatCodec.decode(frame.getBeat()));
           return;
         }

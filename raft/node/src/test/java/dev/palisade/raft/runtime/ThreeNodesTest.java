@@ -51,6 +51,22 @@ class ThreeNodesTest {
   }
 
   @Test
+  void everyNodeLearnsWhatAPeerAnnouncedLast() throws Exception {
+    try (LocalCluster cluster = new LocalCluster(directory, 3)) {
+      NodeId first = new NodeId(1);
+      for (String text : List.of("http://a:1", "http://b:2")) {
+        cluster.node(first).announcements().announce(text);
+        for (NodeId id : cluster.running()) {
+          Awaitility.await(id + " knows " + text)
+              .atMost(Duration.ofSeconds(60))
+              .until(() -> cluster.node(id).announcements().of(first), text::equals);
+        }
+      }
+      assertThat(cluster.node(first).announcements().of(new NodeId(2))).isEmpty();
+    }
+  }
+
+  @Test
   void everyNodeCountsTheBytesToAndFromItsPeers() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       cluster.propose("x".repeat(PAYLOAD_BYTES));
