@@ -28,7 +28,9 @@ final class Exposure {
     if (config.security().tls().isPresent()) {
       return;
     }
-    Stream.of(config.listen().peers(), config.listen().clients(), config.listen().admin())
+    ServerConfig.Listen listen = config.listen();
+    ServerConfig.Etcd etcd = listen.etcd();
+    Stream.of(listen.peers(), listen.clients(), listen.admin(), etcd == null ? null : etcd.listen())
         .flatMap(Stream::ofNullable)
         .filter(Exposure::isReachable)
         .findFirst()

@@ -7,6 +7,7 @@ import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeConfigs;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -25,6 +26,7 @@ import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.ClientSecurity;
+import dev.palisade.kv.server.port.EtcdPort;
 import dev.palisade.kv.server.port.Passwords;
 import dev.palisade.kv.server.service.AccessService;
 import dev.palisade.kv.server.service.DiagnosticsService;
@@ -112,6 +114,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final Edge edge;
   private final SnapshotService snapshots;
   private final ClientPort port;
+  private final @Nullable EtcdPort etcd;
   private final ServerFigures figures;
   private final AnomalyWatch anomalies;
   private final Canary canary;
@@ -176,15 +179,37 @@ public final class PalisadeServer implements AutoCloseable {
             accepted::traffic);
     anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
     snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
+    AccessGuard access = new AccessGuard(this::policy, this::isCurrent, passwords, clients, audit);
     port =
         new ClientPort(
             config.listen().clients(),
             eventLoops,
             accepted,
-            new ClientPort.Served(
-                services(replica, diagnostics),
-                new AccessGuard(this::policy, this::isCurrent, passwords, clients, audit)),
+            new ClientPort.Served(services(replica, diagnostics), access),
             e -> halted("clients", e));
+    etcd = etcdPort(access);
+  }
+
+  /** Null if the settings ask for none. */
+  private @Nullable EtcdPort etcdPort(AccessGuard access) {
+    ServerConfig.Etcd address = config.listen().etcd();
+    if (address == null) {
+      return null;
+    }
+    EtcdNode served =
+        new EtcdNode(
+            config.clusterId(),
+            config.self().value(),
+            edge,
+            state::machine,
+            leadership,
+            eventLoops.next());
+    return new EtcdPort(
+        address.listen(),
+        eventLoops,
+        new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config)),
+        new EtcdServices(served, access, passwords).served(),
+        e -> halted("clients", e));
   }
 
   /** The roles as of the last applied entry. */
@@ -386,6 +411,9 @@ public final class PalisadeServer implements AutoCloseable {
     node.close();
     clients.run();
     port.close();
+    if (etcd != null) {
+      etcd.close();
+    }
     longReads.close();
     timer.close();
     tracing.close();
@@ -408,6 +436,9 @@ public final class PalisadeServer implements AutoCloseable {
       timer.every(HEALTH_MILLIS, certificate::look);
     }
     port.start();
+    if (etcd != null) {
+      etcd.start();
+    }
     timer.start(edge, connections, leadership, port);
     evictions.start();
     timer.every(HEALTH_MILLIS, () -> port.says(figures.readings()));

@@ -51,7 +51,7 @@ public final class ServerCluster implements AutoCloseable {
   private final Map<NodeId, PalisadeServer> servers = new TreeMap<>();
   private final Map<NodeId, Integer> clientPorts = new TreeMap<>();
   private final Map<NodeId, ManagedChannel> channels = new TreeMap<>();
-  private final Map<String, String> settings;
+  private final Function<NodeId, Map<String, String>> settings;
   final ConcurrentLinkedQueue<String> halts = new ConcurrentLinkedQueue<>();
 
   public ServerCluster(Path directory, Map<String, String> settings) throws IOException {
@@ -63,19 +63,26 @@ public final class ServerCluster implements AutoCloseable {
    */
   public ServerCluster(Path directory, Map<String, String> settings, int absent)
       throws IOException {
+    this(directory, _ -> settings, 3, absent);
+  }
+
+  /** This many nodes, each with settings of its own. */
+  ServerCluster(
+      Path directory, Function<NodeId, Map<String, String>> settings, int size, int absent)
+      throws IOException {
     this.directory = directory;
     this.settings = settings;
     List<String> texts = new ArrayList<>();
-    for (int i = 1; i <= 3 + absent; i++) {
+    for (int i = 1; i <= size + absent; i++) {
       int clientPort = LoopbackPorts.next();
-      if (i <= 3) {
+      if (i <= size) {
         clientPorts.put(new NodeId(i), clientPort);
       }
       texts.add(i + "=127.0.0.1:" + LoopbackPorts.next() + ",127.0.0.1:" + clientPort);
     }
     members = String.join(";", texts);
     startAll();
-    if (!settings.containsKey(ELECTION_TIMEOUT)) {
+    if (size > 1 && !settings.apply(IMPATIENT).containsKey(ELECTION_TIMEOUT)) {
       Awaitility.await("a patient leader")
           .atMost(Duration.ofSeconds(30))
           .pollInterval(Duration.ofMillis(10))
@@ -107,7 +114,7 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   void start(NodeId id) throws IOException {
-    Map<String, String> flags = new TreeMap<>(settings);
+    Map<String, String> flags = new TreeMap<>(settings.apply(id));
     flags.putIfAbsent(ELECTION_TIMEOUT, id.equals(IMPATIENT) ? "600" : "5000");
     flags.putIfAbsent("disk-deadline-millis", "20000");
     flags.putIfAbsent("evacuate-leader", "false");

@@ -29,6 +29,15 @@ public enum ConfigKey {
       "",
       "HOST:PORT on which to listen for clients, if it differs from this node's address in members;"
           + " empty to use that address"),
+  LISTEN_ETCD(
+      "listen-etcd",
+      "",
+      "HOST:PORT on which to serve etcd's API, as gRPC and as JSON; empty for none"),
+  ADVERTISE_ETCD(
+      "advertise-etcd",
+      "",
+      "HOST:PORT at which etcd's clients reach this node, for the list of members; empty to use"
+          + " listen-etcd, with this node's host in members in place of 0.0.0.0"),
   ADMIN_LISTEN(
       "admin-listen",
       "127.0.0.1:0",

@@ -3,6 +3,7 @@ package dev.palisade.kv.server.config;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
+import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
 import dev.palisade.kv.server.config.ServerConfig.Logs;
 import dev.palisade.kv.server.config.ServerConfig.Traces;
@@ -15,6 +16,7 @@ import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.net.InetSocketAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,14 +116,38 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         new Listen(
             endpoint(ConfigKey.LISTEN_PEERS, own.peers()),
             endpoint(ConfigKey.LISTEN_CLIENTS, own.clients()),
-            admin());
+            admin(),
+            etcd(own));
     if (listen.peers().equals(listen.clients())) {
       throw new IllegalArgumentException(
           "node %d would listen on %s both for peers and for clients; give it two ports, with"
                   .formatted(self.value(), MemberEndpoints.show(listen.peers()))
               + " members, listen-peers or listen-clients");
     }
+    Etcd etcd = listen.etcd();
+    if (etcd != null
+        && Arrays.asList(listen.peers(), listen.clients(), listen.admin())
+            .contains(etcd.listen())) {
+      throw wrong(ConfigKey.LISTEN_ETCD, "is another port of this node; give it one of its own");
+    }
     return listen;
+  }
+
+  private @Nullable Etcd etcd(MemberEndpoints own) {
+    String text = get(ConfigKey.LISTEN_ETCD).value().trim();
+    if (text.isEmpty()) {
+      if (!get(ConfigKey.ADVERTISE_ETCD).value().isBlank()) {
+        throw wrong(ConfigKey.ADVERTISE_ETCD, "needs listen-etcd");
+      }
+      return null;
+    }
+    InetSocketAddress listen = endpoint(ConfigKey.LISTEN_ETCD, text);
+    boolean isOnAllAddresses = listen.getHostString().matches("0\\.0\\.0\\.0|\\[?[0:]+]?");
+    InetSocketAddress standard =
+        isOnAllAddresses
+            ? InetSocketAddress.createUnresolved(own.clients().getHostString(), listen.getPort())
+            : listen;
+    return new Etcd(listen, endpoint(ConfigKey.ADVERTISE_ETCD, standard));
   }
 
   private Optional<Path> tls() {

@@ -56,9 +56,20 @@ public record ServerConfig(
    * The addresses of this machine on which a node listens.
    *
    * @param admin for metrics and health checks, with port 0 for a free one; null for none
+   * @param etcd for etcd's API; null for none
    */
   public record Listen(
-      InetSocketAddress peers, InetSocketAddress clients, @Nullable InetSocketAddress admin) {}
+      InetSocketAddress peers,
+      InetSocketAddress clients,
+      @Nullable InetSocketAddress admin,
+      @Nullable Etcd etcd) {}
+
+  /**
+   * The port for etcd's API.
+   *
+   * @param advertised where clients reach it
+   */
+  public record Etcd(InetSocketAddress listen, InetSocketAddress advertised) {}
 
   /**
    * What the audit log records.

@@ -1,6 +1,5 @@
 package dev.palisade.kv.server.port;
 
-import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.transport.FieldLimit;
@@ -37,6 +36,7 @@ public final class CallGuard implements ServerInterceptor {
 
   private final ClientConnections connections;
   private final int mostOpen;
+  private final Api api;
   private final Consumer<Invariant.Violation> broken;
   private final AtomicLong open = new AtomicLong();
   private final AtomicLong unreadable = new AtomicLong();
@@ -49,6 +49,12 @@ public final class CallGuard implements ServerInterceptor {
    */
   public CallGuard(
       ClientConnections connections, int mostOpen, Consumer<Invariant.Violation> broken) {
+    this(connections, mostOpen, Api.NATIVE, broken);
+  }
+
+  CallGuard(
+      ClientConnections connections, int mostOpen, Api api, Consumer<Invariant.Violation> broken) {
+    this.api = api;
     this.connections = connections;
     this.mostOpen = mostOpen;
     this.broken = broken;
@@ -100,8 +106,9 @@ public final class CallGuard implements ServerInterceptor {
     String why =
         "this node has %,d open calls (the limit is %,d), %,d of them from this connection"
             .formatted(open.get(), mostOpen, connection.addOpenCalls(0));
-    StatusRuntimeException refusal = ErrorStatus.of(WireErrors.overloaded(why));
-    call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
+    StatusRuntimeException refusal = api.overloaded(why);
+    call.close(
+        refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
   }
 
   private void closed(ClientConnection connection) {
@@ -115,19 +122,13 @@ public final class CallGuard implements ServerInterceptor {
     }
     Status status;
     if (isUnreadable(cause)) {
-      status =
-          Status.INVALID_ARGUMENT.withDescription(
-              "cannot parse the request of %s; check that client and server use the same kv.proto"
-                  .formatted(call.getMethodDescriptor().getFullMethodName()));
+      status = api.unreadable(call.getMethodDescriptor().getFullMethodName());
       note(
           unreadable,
           "a request of {} could not be read ({} times)",
           call.getMethodDescriptor().getFullMethodName());
     } else if (isTooLarge(cause)) {
-      status =
-          Status.RESOURCE_EXHAUSTED.withDescription(
-              "the request is too large: %s; send less at once"
-                  .formatted(Status.fromThrowable(cause).getDescription()));
+      status = api.tooLarge(String.valueOf(Status.fromThrowable(cause).getDescription()));
       note(
           unreadable,
           "a request of {} is too large ({} times)",
@@ -201,7 +202,7 @@ public final class CallGuard implements ServerInterceptor {
       MethodDescriptor<Q, ?> method = call.getMethodDescriptor();
       Q checked = FieldLimit.check(message, method);
       int bytes = FieldLimit.length(checked);
-      int most = MethodRule.mostBytes(method.getFullMethodName());
+      int most = api.mostBytes(method.getFullMethodName());
       if (bytes > most) {
         throw Status.RESOURCE_EXHAUSTED
             .withDescription(

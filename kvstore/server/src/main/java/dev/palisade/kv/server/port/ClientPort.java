@@ -63,24 +63,30 @@ public final class ClientPort {
     services = served.services();
     access = served.access();
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(
-                new InetSocketAddress(listen.getHostString(), listen.getPort()))
-            .bossEventLoopGroup(eventLoops)
-            .workerEventLoopGroup(eventLoops)
-            .channelFactory(connections::listen)
-            .directExecutor()
-            .permitKeepAliveTime(1, TimeUnit.SECONDS)
-            .permitKeepAliveWithoutCalls(true)
-            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-            .maxInboundMetadataSize(MAX_HEADER_BYTES)
-            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION)
-            .addStreamTracerFactory(new PartialMessages(connections, MAX_PARTIAL_BYTES));
+        builder(listen, eventLoops, connections)
+            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     connections.security().listening(builder);
     guard = new CallGuard(connections, MAX_CALLS, broken);
     services.forEach(service -> builder.addService(guarded(service)));
     builder.addService(guarded(health.getHealthService()));
     builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));
     server = builder.build();
+  }
+
+  /** The thread and the limits that every port for clients has. */
+  static NettyServerBuilder builder(
+      InetSocketAddress listen, EventLoopGroup eventLoops, ClientConnections connections) {
+    return NettyServerBuilder.forAddress(
+            new InetSocketAddress(listen.getHostString(), listen.getPort()))
+        .bossEventLoopGroup(eventLoops)
+        .workerEventLoopGroup(eventLoops)
+        .channelFactory(connections::listen)
+        .directExecutor()
+        .permitKeepAliveTime(1, TimeUnit.SECONDS)
+        .permitKeepAliveWithoutCalls(true)
+        .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+        .maxInboundMetadataSize(MAX_HEADER_BYTES)
+        .addStreamTracerFactory(new PartialMessages(connections, MAX_PARTIAL_BYTES));
   }
 
   public void start() throws IOException {

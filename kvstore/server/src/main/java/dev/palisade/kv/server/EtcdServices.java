@@ -1,0 +1,19 @@
+package dev.palisade.kv.server;
+
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.server.port.AccessGuard;
+import dev.palisade.kv.server.port.CertificateOnly;
+import dev.palisade.kv.server.port.EtcdPort;
+import dev.palisade.kv.server.port.Passwords;
+import io.grpc.BindableService;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The services of etcd's API, and the guard that identifies their callers. */
+record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
+  EtcdPort.Served served() {
+    List<BindableService> services = new ArrayList<>();
+
+    return new EtcdPort.Served(services, new CertificateOnly());
+  }
+}

@@ -1,0 +1,50 @@
+package dev.palisade.kv.server.port;
+
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+
+/** The API of a port decides how large a request may be, and the words in which it is refused. */
+enum Api {
+  NATIVE,
+  ETCD;
+
+  /** The default of etcd's own limit. */
+  private static final int MOST_ETCD_BYTES = 3 << 19;
+
+  /** The longest request of a method in bytes. */
+  int mostBytes(String method) {
+    return this == NATIVE || method.startsWith("grpc.")
+        ? MethodRule.mostBytes(method)
+        : MOST_ETCD_BYTES;
+  }
+
+  StatusRuntimeException overloaded(String why) {
+    return switch (this) {
+      case NATIVE -> ErrorStatus.of(WireErrors.overloaded(why));
+      case ETCD -> EtcdErrors.known(Status.RESOURCE_EXHAUSTED, "too many requests");
+    };
+  }
+
+  Status tooLarge(String why) {
+    return switch (this) {
+      case NATIVE ->
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "the request is too large: %s; send less at once".formatted(why));
+      case ETCD -> EtcdErrors.known(Status.INVALID_ARGUMENT, "request is too large").getStatus();
+    };
+  }
+
+  Status unreadable(String method) {
+    return Status.INVALID_ARGUMENT.withDescription(
+        switch (this) {
+          case NATIVE ->
+              "cannot parse the request of %s; check that client and server use the same kv.proto"
+                  .formatted(method);
+          case ETCD ->
+              "palisade: cannot parse the request of %s: it is malformed, or nested too deeply"
+                  .formatted(method);
+        });
+  }
+}
