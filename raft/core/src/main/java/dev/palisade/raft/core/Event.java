@@ -27,6 +27,13 @@ public sealed interface Event {
    */
   record ReadRequested(long readId) implements Event {}
 
+  /**
+   * The same for reads that a follower may serve too, once it has asked its leader.
+   *
+   * @param asOfHlc the latest timestamp as of which they read; 0 for none
+   */
+  record FollowerReadRequested(long readId, long asOfHlc) implements Event {}
+
   /** Everything up to and including this {@link Effect.Persist} is durable. */
   record Persisted(long sequence) implements Event {}
 

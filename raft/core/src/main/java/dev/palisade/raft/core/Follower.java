@@ -139,6 +139,10 @@ final class Follower implements Role {
         offered(snapshot);
         yield this;
       }
+      case Message.ReadIndexReply(_, _, var readIndex) -> {
+        state.commitTo(Math.min(readIndex, verifiedIndex));
+        yield this;
+      }
       case Message.TimeoutNow _ -> campaignAtOnce();
     };
   }

@@ -88,6 +88,29 @@ final class Leader implements Role {
     askForReads();
   }
 
+  /**
+   * A follower of this term asks for a read index. Its request proves that it knew no later term
+   * after its reads had arrived, as the answer to a heartbeat would. So if the two are a quorum, as
+   * in a cluster of three, no round is needed.
+   */
+  void read(NodeId follower, long requestId) {
+    if (!peers.containsKey(follower)) {
+      return;
+    }
+    boolean areQuorum =
+        Quorum.reached(
+                state.membership(),
+                node -> node.equals(follower) || node.equals(state.self()) ? 1 : 0)
+            == 1;
+    if (areQuorum && state.commitIndex() >= firstIndexOfTerm) {
+      state.send(
+          follower, new Message.ReadIndexReply(state.term(), requestId, state.commitIndex()));
+    } else {
+      reads.add(follower, requestId);
+      askForReads();
+    }
+  }
+
   void transfer(NodeId to) {
     if (to.equals(state.self())) {
       state.emit(new Effect.TransferEnded(true, to + " already leads"));

@@ -71,6 +71,18 @@ public sealed interface Message {
   record HeartbeatReply(long term, long round) implements Answer {}
 
   /**
+   * Linearizable reads wait at this follower: up to which index must it apply the log first (Ongaro
+   * 2014, §6.4)?
+   *
+   * @param id stands for the reads that arrived before the request was first sent
+   * @param asOfHlc the latest timestamp as of which they read, 0 for none; for the leader's driver
+   */
+  record ReadIndexRequest(long term, long id, long asOfHlc) implements Message {}
+
+  /** Answer to a {@link ReadIndexRequest}: the commit index of a leader that a quorum confirmed. */
+  record ReadIndexReply(long term, long id, long readIndex) implements FromLeader {}
+
+  /**
    * My log no longer contains the entries that you need next: fetch this snapshot. The leader
    * repeats this with its heartbeats until the receiver confirms the snapshot with an {@link
    * AppendReply}.

@@ -46,6 +46,7 @@ final class MessageCheck {
     return switch (message) {
       case Message.PreVote(var term, var last) -> ofCandidate(term, last);
       case Message.Vote(var term, var last, _) -> ofCandidate(term, last);
+      case Message.ReadIndexRequest _ -> null;
       case Message.FromLeader order -> ofLeader(from, order);
       case Message.Answer answer -> ofAnswer(answer, role);
     };
@@ -69,6 +70,10 @@ final class MessageCheck {
           case Message.Heartbeat(var term, var commitIndex, var round) ->
               isNumber(term) && isNumber(commitIndex) && isNumber(round);
           case Message.HeartbeatReply(var term, var round) -> isNumber(term) && isNumber(round);
+          case Message.ReadIndexRequest(var term, var id, var asOfHlc) ->
+              isNumber(term) && isNumber(id) && asOfHlc >= 0;
+          case Message.ReadIndexReply(var term, var id, var readIndex) ->
+              isNumber(term) && isNumber(id) && isNumber(readIndex);
           case Message.InstallSnapshot(var term, var snapshot) ->
               isNumber(term) && isId(snapshot.lastIncluded()) && snapshot.index() > 0;
           case Message.Lost(var term, var last) -> isNumber(term) && isId(last);
@@ -100,6 +105,7 @@ final class MessageCheck {
     }
     return switch (message) {
       case Message.PreVote _ -> null; // The answer tells a removed replica of its removal.
+      case Message.ReadIndexRequest _ -> "the sender is not a member";
       case Message.Answer _ -> "the sender is not a member, and this node sent it no request";
       case Message.Vote _, Message.FromLeader _ ->
           role.hearsLeader() && !from.equals(role.leader())
@@ -132,7 +138,7 @@ final class MessageCheck {
           snapshot.lastIncluded().term() > term
               ? "a leader of term " + term + " offers a snapshot at " + snapshot.lastIncluded()
               : null;
-      case Message.TimeoutNow _ -> null;
+      case Message.ReadIndexReply _, Message.TimeoutNow _ -> null;
     };
   }
 

@@ -107,6 +107,7 @@ public final class RaftCore {
   private final Voting voting;
   private final MessageCheck check;
   private final RemovalNotices removalNotices;
+  private final FollowerReads followerReads;
   private final StepInvariants invariants = new StepInvariants();
   private Role role;
   private Effect.RoleChanged announced;
@@ -124,6 +125,7 @@ public final class RaftCore {
     voting = new Voting(state);
     check = new MessageCheck(state);
     removalNotices = new RemovalNotices(state);
+    followerReads = new FollowerReads(state, seed);
     role = new Follower(state, null);
     announced = new Effect.RoleChanged(role.name(), state.term(), null);
   }
@@ -200,6 +202,14 @@ public final class RaftCore {
       case Event.Received(var from, var message) -> received(from, message);
       case Event.Proposed(var storedBytes) -> proposed(storedBytes);
       case Event.ReadRequested(var readId) -> readRequested(readId);
+      case Event.FollowerReadRequested(var readId, var asOfHlc) -> {
+        if (role instanceof Leader leader) {
+          leader.read(readId);
+        } else {
+          followerReads.add(role.leader(), readId, asOfHlc);
+        }
+        yield role;
+      }
       case Event.TransferRequested(var to) -> transferRequested(to);
       case Event.Persisted(var sequence) -> {
         state.durability().done(sequence);
@@ -267,6 +277,12 @@ public final class RaftCore {
         yield role;
       }
       case Message.Vote request -> voteRequested(from, request);
+      case Message.ReadIndexRequest(var term, var id, _) -> {
+        if (role instanceof Leader leader && term == state.term()) {
+          leader.read(from, id);
+        }
+        yield role;
+      }
       case Message.FromLeader order -> ordered(from, order);
       case Message.Answer answer -> answered(from, answer);
     };
@@ -303,6 +319,7 @@ public final class RaftCore {
         role instanceof Follower current && from.equals(current.leader())
             ? current
             : new Follower(state, from);
+    followerReads.heard(from, order);
     return follower.hear(order);
   }
 
@@ -382,6 +399,7 @@ public final class RaftCore {
     if (!now.equals(announced)) {
       announced = now;
       state.emit(now);
+      followerReads.refuseAll();
     }
   }
 }

@@ -1,15 +1,17 @@
 package dev.palisade.raft.core;
 
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Linearizable reads without the log (ReadIndex, Ongaro 2014, §6.4): the leader notes its commit
  * index and begins a round of heartbeats for all waiting reads. Once a quorum has answered that
  * round, this replica still led after the reads arrived, so they can be served at that index. Reads
  * that arrive during a round wait for the next one, because an answer to the current round proves
- * nothing for them.
+ * nothing for them. The requests of {@link FollowerReads} share these rounds.
  */
 final class ReadRounds {
   /** The limit of waiting reads; each may stand for many reads of the caller. */
@@ -18,6 +20,11 @@ final class ReadRounds {
   private final ReplicaState state;
   private List<Long> waiting = new ArrayList<>();
   private List<Long> asking = new ArrayList<>();
+
+  // The id of each follower's request; it has one under way at a time.
+  private final TreeMap<NodeId, Long> waitingFollowers = new TreeMap<>();
+  private final TreeMap<NodeId, Long> askingFollowers = new TreeMap<>();
+
   private long round;
   private long readIndex;
 
@@ -33,14 +40,18 @@ final class ReadRounds {
     }
   }
 
+  void add(NodeId follower, long requestId) {
+    waitingFollowers.put(follower, requestId);
+  }
+
   /** Whether a round is in progress. */
   boolean areAsked() {
-    return !asking.isEmpty();
+    return !asking.isEmpty() || !askingFollowers.isEmpty();
   }
 
   /** Whether there are reads for a next round. */
   boolean areWaiting() {
-    return !waiting.isEmpty();
+    return !waiting.isEmpty() || !waitingFollowers.isEmpty();
   }
 
   /** Begins this round for the waiting reads; its number was never used before in this term. */
@@ -54,6 +65,8 @@ final class ReadRounds {
     readIndex = state.commitIndex();
     asking = waiting;
     waiting = new ArrayList<>();
+    askingFollowers.putAll(waitingFollowers);
+    waitingFollowers.clear();
   }
 
   /** A quorum answered this round or a later one. */
@@ -70,6 +83,9 @@ final class ReadRounds {
       state.emit(new Effect.AnswerRead(readId, readIndex));
     }
     asking.clear();
+    askingFollowers.forEach(
+        (node, id) -> state.send(node, new Message.ReadIndexReply(state.term(), id, readIndex)));
+    askingFollowers.clear();
   }
 
   void refuseAll(Effect.Refusal reason) {

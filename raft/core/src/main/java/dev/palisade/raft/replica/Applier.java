@@ -19,8 +19,10 @@ import dev.palisade.raft.replica.snapshot.Snapshotter;
 import dev.palisade.raft.replica.spi.StateReport;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +59,14 @@ public final class Applier<R> {
    */
   record Turns(TimeSource time, Runnable signal, Runnable ended) {}
 
-  /** A read and the index that must be applied before it. */
-  private record Waiting(long atIndex, PendingRead read) {}
+  private static final long SWEEP_NANOS = 1_000_000_000;
+
+  /**
+   * A read and the index that must be applied before it.
+   *
+   * @param leaderChanges how many there had been when the read was confirmed
+   */
+  private record Waiting(long atIndex, PendingRead read, long leaderChanges) {}
 
   private final Wal wal;
   private final StateMachine<R> stateMachine;
@@ -84,7 +92,12 @@ public final class Applier<R> {
 
   private final DurationCounts times = new DurationCounts();
 
-  private volatile boolean leads;
+  private final AtomicLong leaderChanges = new AtomicLong();
+
+  // Only the applying thread touches them.
+  private long noticedLeaderChanges;
+  private long sweptNanos;
+
   private volatile long committedIndex;
   private volatile long appliedIndex;
   private volatile long lastHlc;
@@ -103,6 +116,7 @@ public final class Applier<R> {
     appliedIndex = stateMachine.appliedIndex();
     lastHlc = stateMachine.lastHlc();
     committedIndex = appliedIndex;
+    sweptNanos = time.monotonicNanos();
   }
 
   /** The last applied index. */
@@ -160,7 +174,7 @@ public final class Applier<R> {
    */
   void read(long atIndex, List<PendingRead> ready) {
     for (PendingRead read : ready) {
-      reads.add(new Waiting(atIndex, read));
+      reads.add(new Waiting(atIndex, read, leaderChanges.get()));
     }
     signal.run();
   }
@@ -172,11 +186,11 @@ public final class Applier<R> {
   }
 
   /**
-   * Says whether this replica leads. If it stops leading, it refuses reads that asked for a leader
-   * and wait for a later timestamp. Only the replica calls it.
+   * The leader has changed. Reads that the earlier one confirmed are refused if they wait for a
+   * later timestamp, because the next leader does not know of them. Only the replica calls it.
    */
-  void leads(boolean now) {
-    leads = now;
+  void leaderChanged() {
+    leaderChanges.incrementAndGet();
     signal.run();
   }
 
@@ -319,7 +333,7 @@ public final class Applier<R> {
   }
 
   private boolean serveReads() {
-    boolean served = false;
+    boolean served = refuseAsOfOfEarlierLeader();
     for (PendingRead read = localReads.poll(); read != null; read = localReads.poll()) {
       serve(read, Asked.REPLICA);
       served = true;
@@ -328,10 +342,45 @@ public final class Applier<R> {
         next != null && next.atIndex() <= appliedIndex;
         next = reads.peek()) {
       reads.poll();
-      serve(next.read(), Asked.LEADER);
+      if (next.leaderChanges() < noticedLeaderChanges
+          && !AsOfReads.isReached(next.read(), lastHlc)) {
+        next.read().refused(Refusal.NOT_LEADER);
+      } else {
+        serve(next.read(), Asked.LEADER);
+      }
       served = true;
     }
+    served |= sweepExpired();
     return serveAsOf() || served;
+  }
+
+  private boolean refuseAsOfOfEarlierLeader() {
+    long changes = leaderChanges.get();
+    if (changes == noticedLeaderChanges) {
+      return false;
+    }
+    noticedLeaderChanges = changes;
+    List<PendingRead> deposed = asOfReads.takeAskedOfLeader();
+    deposed.forEach(read -> read.refused(Refusal.NOT_LEADER));
+    return !deposed.isEmpty();
+  }
+
+  /** A follower can lag for long while its leader confirms reads; they must not pile up. */
+  private boolean sweepExpired() {
+    if (reads.isEmpty() || time.monotonicNanos() - sweptNanos < SWEEP_NANOS) {
+      return false;
+    }
+    sweptNanos = time.monotonicNanos();
+    boolean swept = false;
+    for (Iterator<Waiting> each = reads.iterator(); each.hasNext(); ) {
+      PendingRead read = each.next().read();
+      if (read.deadlineNanos() - sweptNanos < 0) {
+        each.remove();
+        read.expired();
+        swept = true;
+      }
+    }
+    return swept;
   }
 
   private void serve(PendingRead read, Asked asked) {
@@ -350,8 +399,6 @@ public final class Applier<R> {
     reached.forEach(PendingRead::ready);
     List<PendingRead> expired = asOfReads.takeExpired(time.monotonicNanos());
     expired.forEach(PendingRead::expired);
-    List<PendingRead> deposed = leads ? List.of() : asOfReads.takeAskedOfLeader();
-    deposed.forEach(read -> read.refused(Refusal.NOT_LEADER));
-    return !reached.isEmpty() || !expired.isEmpty() || !deposed.isEmpty();
+    return !reached.isEmpty() || !expired.isEmpty();
   }
 }

@@ -23,7 +23,9 @@ import dev.palisade.raft.replica.spi.StateComparison;
 import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.replica.spi.Transport;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,6 +190,9 @@ final class CoreDriver<R> {
         if (receivedEntries.mayTake(from, message, sent)) {
           entries.received(sent);
           step(new Event.Received(from, message));
+          if (message instanceof Message.ReadIndexRequest(_, _, var asOfHlc)) {
+            followerReadsAsOf(from, asOfHlc);
+          }
         }
       }
       case Inbox.Input.Persisted(var sequence) -> step(new Event.Persisted(sequence));
@@ -291,10 +296,32 @@ final class CoreDriver<R> {
 
   private boolean askWaitingReads() {
     List<PendingRead> waiting = inbox.takeReads(time.monotonicNanos());
-    if (!waiting.isEmpty()) {
-      step(new Event.ReadRequested(reads.add(waiting)));
+    if (waiting.isEmpty()) {
+      return false;
     }
-    return !waiting.isEmpty();
+    List<PendingRead> ofLeader = waiting;
+    if (status.role() != RoleName.LEADER) {
+      ofLeader = new ArrayList<>(waiting);
+      ofLeader.removeIf(PendingRead::acceptsFollower);
+      List<PendingRead> others = waiting.stream().filter(PendingRead::acceptsFollower).toList();
+      if (!others.isEmpty()) {
+        step(new Event.FollowerReadRequested(reads.add(others), PendingReads.latestAsOf(others)));
+      }
+    }
+    if (!ofLeader.isEmpty()) {
+      step(new Event.ReadRequested(reads.add(ofLeader)));
+    }
+    return true;
+  }
+
+  /** If the timestamp is too far ahead of this clock, the read waits for ordinary entries. */
+  private void followerReadsAsOf(NodeId follower, long asOfHlc) {
+    if (asOfHlc > 0
+        && status.role() == RoleName.LEADER
+        && membership.isMember(follower)
+        && !(clock.observe(asOfHlc) instanceof HybridClock.Observed.Refused)) {
+      reads.wanted(asOfHlc);
+    }
   }
 
   /**
@@ -382,7 +409,7 @@ final class CoreDriver<R> {
     boolean leads = change.role() == RoleName.LEADER;
     status = core.status(); // A listener that asks for the status must see the change there too.
     audit.leads(leads, time.monotonicNanos());
-    applier.leads(leads);
+    applier.leaderChanged();
     if (leads) {
       // New timestamps must be higher than all in its log, including those that it once refused to
       // merge, and those that it issued itself and lost in a power failure.
@@ -399,7 +426,8 @@ final class CoreDriver<R> {
   /** The listener knows of a new term already, so this is the term that confirmed the reads. */
   private void answer(List<PendingRead> confirmed, long atIndex) {
     long term = status.term();
-    confirmed.forEach(read -> read.confirmed(term));
+    NodeId leader = Objects.requireNonNullElse(status.leader(), self);
+    confirmed.forEach(read -> read.confirmed(leader, term));
     applier.read(atIndex, confirmed);
   }
 }

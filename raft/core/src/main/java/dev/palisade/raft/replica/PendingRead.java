@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica;
 
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.Refusal;
 
 /**
@@ -18,11 +19,16 @@ public interface PendingRead {
     return 0;
   }
 
+  /** Whether a follower may serve it, after it has asked its leader for a read index. */
+  default boolean acceptsFollower() {
+    return false;
+  }
+
   /**
-   * After the read arrived, a majority confirmed that this replica leads in this term; the end
+   * After the read arrived, a majority confirmed that this node leads in this term; the end
    * follows. Not called for a read that needs no confirmation.
    */
-  default void confirmed(long term) {}
+  default void confirmed(NodeId leader, long term) {}
 
   /**
    * The state machine has applied enough. The applying thread calls this between two batches, so

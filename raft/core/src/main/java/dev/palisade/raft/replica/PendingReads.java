@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The reads that wait until a majority has confirmed this leader, in rounds: the core knows each
+ * The reads that wait until a majority has confirmed the leader, in rounds: the core knows each
  * round by its number. Only the replica's turn touches them.
  */
 final class PendingReads {
@@ -18,10 +18,22 @@ final class PendingReads {
   long add(List<PendingRead> reads) {
     lastRound++;
     rounds.put(lastRound, reads);
-    for (PendingRead read : reads) {
-      latestAsOf = Math.max(latestAsOf, read.asOfHlc());
-    }
+    wanted(latestAsOf(reads));
     return lastRound;
+  }
+
+  /** A read here or at a follower waits for an entry with this timestamp or a later one. */
+  void wanted(long asOfHlc) {
+    latestAsOf = Math.max(latestAsOf, asOfHlc);
+  }
+
+  /** The latest timestamp that one of these reads asks for; 0 for none. */
+  static long latestAsOf(List<PendingRead> reads) {
+    long latest = 0;
+    for (PendingRead read : reads) {
+      latest = Math.max(latest, read.asOfHlc());
+    }
+    return latest;
   }
 
   /** Removes the reads of a round that has ended. */

@@ -179,9 +179,10 @@ public final class Replica<R> {
   }
 
   /**
-   * If this replica leads, runs the read once it can see everything acknowledged before now. A read
-   * as of a timestamp also waits until an entry with a later timestamp is applied; if there is none
-   * in the log, the leader creates one.
+   * If this replica leads, or the read {@linkplain PendingRead#acceptsFollower accepts a follower},
+   * runs the read once it can see everything acknowledged before now. A read as of a timestamp also
+   * waits until an entry with a later timestamp is applied; if there is none in the log, the leader
+   * creates one.
    */
   public void read(PendingRead read) {
     if (isWithinClockBound(read)) {

@@ -29,6 +29,8 @@ final class EffectText {
       case Message.Heartbeat(_, var commitIndex, var round) ->
           "Heartbeat round=" + round + " commit=" + commitIndex;
       case Message.HeartbeatReply(_, var round) -> "HeartbeatReply round=" + round;
+      case Message.ReadIndexRequest _ -> "ReadIndexRequest";
+      case Message.ReadIndexReply(_, _, var readIndex) -> "ReadIndexReply index=" + readIndex;
       case Message.TimeoutNow _ -> "TimeoutNow";
       case Message.InstallSnapshot(_, var snapshot) -> "InstallSnapshot " + of(snapshot);
       case Message.Removed(_, var configuration) -> "Removed configuration=" + configuration;

@@ -139,6 +139,10 @@ class HostileMessagesTest {
         new Message.InstallSnapshot(x, new Snapshot(fine, MEMBERSHIP, "x")),
         new Message.InstallSnapshot(1, new Snapshot(term, MEMBERSHIP, "x")),
         new Message.Lost(x, fine),
+        new Message.ReadIndexRequest(x, 1, 0),
+        new Message.ReadIndexRequest(1, x, 0),
+        new Message.ReadIndexReply(x, 1, 1),
+        new Message.ReadIndexReply(1, 1, x),
         new Message.Removed(x, fine),
         new Message.Removed(1, index),
         new Message.TimeoutNow(x));

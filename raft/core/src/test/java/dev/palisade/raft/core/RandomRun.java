@@ -1,5 +1,6 @@
 package dev.palisade.raft.core;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -49,7 +50,8 @@ final class RandomRun {
     setup = new RandomSetup(random);
     boolean beginsDivided = random.nextInt(6) == 0;
     Membership membership =
-        beginsDivided ? Membership.ofVoters(RandomSetup.nodes(1, 5)) : setup.membership();
+        (beginsDivided ? Membership.ofVoters(RandomSetup.nodes(1, 5)) : setup.membership())
+            .atFeatureLevel(FeatureLevel.ANY_NODE);
     int spare = random.nextInt(3);
     changesMembership = random.nextInt(3) > 0;
     deliverWeight = 20 + random.nextInt(60);
@@ -253,7 +255,11 @@ final class RandomRun {
     long readId = nextReadId++;
     if (replica.isUp()) {
       checker.readAsked(readId);
-      step(replica, new Event.ReadRequested(readId));
+      step(
+          replica,
+          readId % 2 == 0
+              ? new Event.ReadRequested(readId)
+              : new Event.FollowerReadRequested(readId, 0));
     }
     return readId;
   }

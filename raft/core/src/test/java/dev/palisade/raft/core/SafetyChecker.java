@@ -183,6 +183,8 @@ final class SafetyChecker {
           Message.InstallSnapshot _,
           Message.Removed _,
           Message.Lost _,
+          Message.ReadIndexRequest _,
+          Message.ReadIndexReply _,
           Message.TimeoutNow _ -> {}
     }
   }

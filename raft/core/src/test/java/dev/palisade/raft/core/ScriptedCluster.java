@@ -63,6 +63,8 @@ final class ScriptedCluster implements ScriptedWorld {
       case "heal" -> network.heal();
       case "propose" -> propose(command);
       case "read" -> step(node(command), new Event.ReadRequested(command.intOption("id", 1)));
+      case "follower-read" ->
+          step(node(command), new Event.FollowerReadRequested(command.intOption("id", 1), 0));
       case "sync" -> {
         TestReplica replica = node(command);
         sync(replica, command.intOption("count", replica.unsyncedCount()));
@@ -106,7 +108,8 @@ final class ScriptedCluster implements ScriptedWorld {
     int count = command.intOption("nodes", 3);
     int learners = command.intOption("learners", 0);
     Membership membership =
-        new Membership(nodes(1, count - learners), List.of(), nodes(count - learners + 1, count));
+        new Membership(nodes(1, count - learners), List.of(), nodes(count - learners + 1, count))
+            .atFeatureLevel(command.intOption("level", 1));
     int spare = command.intOption("spare", 0);
     CoreConfig.Limits defaults = CoreConfig.Limits.DEFAULT;
     CoreConfig.Limits limits =

@@ -295,7 +295,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       peer.silentSince().lazySet(System.nanoTime());
     }
     boolean isHeartbeat =
-        message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply;
+        message instanceof Message.Heartbeat
+            || message instanceof Message.HeartbeatReply
+            || message instanceof Message.ReadIndexRequest
+            || message instanceof Message.ReadIndexReply;
     (isHeartbeat ? peer.heartbeat() : peer.replicate()).send(message);
   }
 

@@ -6,6 +6,8 @@ import dev.palisade.proto.raft.Append;
 import dev.palisade.proto.raft.HeartbeatRequest;
 import dev.palisade.proto.raft.InstallSnapshot;
 import dev.palisade.proto.raft.PeerFrame;
+import dev.palisade.proto.raft.ReadIndexReply;
+import dev.palisade.proto.raft.ReadIndexRequest;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
@@ -66,6 +68,10 @@ final class MessageCodec {
                   .setRound(round));
       case Message.HeartbeatReply(var term, var round) ->
           frame.getHeartbeatReplyBuilder().setTerm(term).setRound(round);
+      case Message.ReadIndexRequest(var term, var id, var asOfHlc) ->
+          frame.getReadIndexRequestBuilder().setTerm(term).setId(id).setAsOfHlc(asOfHlc);
+      case Message.ReadIndexReply(var term, var id, var readIndex) ->
+          frame.getReadIndexReplyBuilder().setTerm(term).setId(id).setReadIndex(readIndex);
       case Message.TimeoutNow(var term) -> frame.getTimeoutNowBuilder().setTerm(term);
       case Message.InstallSnapshot(var term, var snapshot) ->
           frame
@@ -129,6 +135,8 @@ final class MessageCodec {
           plain(
               new Message.HeartbeatReply(
                   frame.getHeartbeatReply().getTerm(), frame.getHeartbeatReply().getRound()));
+      case READ_INDEX_REQUEST -> plain(decode(frame.getReadIndexRequest()));
+      case READ_INDEX_REPLY -> plain(decode(frame.getReadIndexReply()));
       case INSTALL_SNAPSHOT -> plain(decode(frame.getInstallSnapshot()));
       case REMOVED ->
           plain(
@@ -169,6 +177,14 @@ final class MessageCodec {
 
   private static Inbound plain(Message message) {
     return new Inbound(message, NO_ENTRIES);
+  }
+
+  private static Message decode(ReadIndexRequest request) {
+    return new Message.ReadIndexRequest(request.getTerm(), request.getId(), request.getAsOfHlc());
+  }
+
+  private static Message decode(ReadIndexReply reply) {
+    return new Message.ReadIndexReply(reply.getTerm(), reply.getId(), reply.getReadIndex());
   }
 
   private static Message decode(InstallSnapshot offer) {

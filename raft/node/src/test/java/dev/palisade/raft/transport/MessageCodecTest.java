@@ -41,6 +41,8 @@ class MessageCodecTest {
         new Message.InstallSnapshot(4, new Snapshot(ENTRY, JOINT, "n1-7")),
         new Message.Removed(4, ENTRY),
         new Message.Lost(4, ENTRY),
+        new Message.ReadIndexRequest(4, 7, 12),
+        new Message.ReadIndexReply(4, 7, 12),
         new Message.TimeoutNow(4));
   }
 

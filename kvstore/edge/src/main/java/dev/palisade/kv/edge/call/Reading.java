@@ -7,6 +7,7 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.PendingRead;
 import java.util.List;
@@ -68,7 +69,7 @@ public abstract class Reading extends InFlight implements PendingRead {
   }
 
   @Override
-  public void confirmed(long term) {
+  public void confirmed(NodeId leader, long term) {
     ledIn(term);
     counts().confirmed(ageNanos());
     times().confirmed(nowNanos());
