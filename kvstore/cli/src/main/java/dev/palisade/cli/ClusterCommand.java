@@ -118,7 +118,8 @@ final class ClusterCommand implements Runnable {
                   .put("nodes", size)
                   .put("started", started)
                   .put("leader", leader)
-                  .put("endpoints", cluster.file().clientEndpoints()),
+                  .put("endpoints", cluster.file().clientEndpoints())
+                  .put("etcd_endpoints", cluster.file().etcdEndpoints()),
           () ->
               "cluster of "
                   + size
@@ -129,9 +130,16 @@ final class ClusterCommand implements Runnable {
                   + " leads\n"
                   + "endpoints "
                   + String.join(",", cluster.file().clientEndpoints())
-                  + "\n");
+                  + "\n"
+                  + etcdLine(cluster.file()));
       return ExitCode.OK;
     }
+  }
+
+  /** Nodes that an earlier release has started get their port when they restart. */
+  private static String etcdLine(ClusterFile cluster) {
+    List<String> endpoints = cluster.etcdEndpoints();
+    return endpoints.isEmpty() ? "" : "etcd API " + String.join(",", endpoints) + "\n";
   }
 
   private static void resumePaused(LocalCluster cluster) throws IOException, InterruptedException {
@@ -204,7 +212,7 @@ final class ClusterCommand implements Runnable {
         Connection.builder(endpoints, Duration.ofSeconds(1), cluster.tls()).build()) {
       views = NodeView.ask(client, endpoints);
     }
-    Table table = new Table("NODE", "PROCESS", "PID", "ROLE", "TERM", "CLIENTS", "PEERS");
+    Table table = new Table("NODE", "PROCESS", "PID", "ROLE", "TERM", "CLIENTS", "PEERS", "ETCD");
     List<Json> json = new ArrayList<>();
     List<ClusterFile.Node> there = cluster.file().there();
     for (int i = 0; i < there.size(); i++) {
@@ -216,7 +224,14 @@ final class ClusterCommand implements Runnable {
       String role = answer.map(NodeStatus::role).orElse("-");
       String term = answer.map(status -> Long.toString(status.term())).orElse("-");
       table.row(
-          node.number(), process, pid, role, term, node.clientEndpoint(), node.peerEndpoint());
+          node.number(),
+          process,
+          pid,
+          role,
+          term,
+          node.clientEndpoint(),
+          node.peerEndpoint(),
+          node.etcdEndpoint().orElse("-"));
       json.add(
           Json.object()
               .put("node", node.number())
@@ -226,6 +241,7 @@ final class ClusterCommand implements Runnable {
               .put("term", answer.map(NodeStatus::term).orElse(null))
               .put("client_endpoint", node.clientEndpoint())
               .put("peer_endpoint", node.peerEndpoint())
+              .put("etcd_endpoint", node.etcdEndpoint().orElse(null))
               .put("log", cluster.logFile(node.number()).toString()));
     }
     Optional<String> problem = NodeView.problem(views);
@@ -322,7 +338,8 @@ final class ClusterCommand implements Runnable {
                     .put("node", number)
                     .put("voter", !learner)
                     .put("client_endpoint", node.clientEndpoint())
-                    .put("peer_endpoint", node.peerEndpoint()),
+                    .put("peer_endpoint", node.peerEndpoint())
+                    .put("etcd_endpoint", node.etcdEndpoint().orElse(null)),
             () -> "node " + number + " added as a " + (learner ? "learner\n" : "voter\n"));
       }
       return ExitCode.OK;

@@ -41,6 +41,7 @@ class ArchitectureTest {
   private static final String ROCKS = "dev.palisade.kv.rocks";
   static final String EDGE = "dev.palisade.kv.edge..";
   private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
+  private static final String ETCD = "dev.palisade.kv.etcd..";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
@@ -57,6 +58,7 @@ class ArchitectureTest {
   private static final String CLI = "dev.palisade.cli..";
   private static final String PROTO_RAFT = "dev.palisade.proto.raft";
   private static final String PROTO_KV = "dev.palisade.proto.kv";
+  private static final String PROTO_ETCD = "dev.palisade.proto.etcd..";
 
   /** The packages of jepsen-tests/commands. */
   private static final String[] TESTING_COMMANDS = {
@@ -179,14 +181,51 @@ class ArchitectureTest {
           "wire");
 
   @ArchTest
+  static final ArchRule etcdsApiImportsTheEdgeAndBothContracts =
+      room(ETCD, RAFT, ACCESS, STATE, EDGE, PROTO_KV, PROTO_ETCD);
+
+  @ArchTest
+  static final ArchRule theRoomsOfEtcdsApiAreLayers =
+      layers(
+          "dev.palisade.kv.etcd",
+          "gateway",
+          "cluster",
+          "auth",
+          "lock",
+          "watch",
+          "lease",
+          "kv",
+          "call");
+
+  @ArchTest
   static final ArchRule recoveryImportsTheStoreAndTheLog =
       room(RECOVERY, ROCKS, STATE, RAFT, LOG, RUNTIME);
 
   @ArchTest
   static final ArchRule serverImportsTheEdgeTheNodeAndTheStore =
       room(
-          SERVER, RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, TRANSPORT, RUNTIME, ACCESS, STATE, EDGE,
-          ROCKS, TLS, PROTO_KV, ADMIN, AUDIT, CONSOLE, FLIGHT, TRACE);
+          SERVER,
+          RAFT,
+          CORE,
+          LOG,
+          CLOCK,
+          DETECT,
+          REPLICA,
+          TRANSPORT,
+          RUNTIME,
+          ACCESS,
+          STATE,
+          EDGE,
+          ROCKS,
+          TLS,
+          PROTO_KV,
+          ADMIN,
+          AUDIT,
+          CONSOLE,
+          FLIGHT,
+          TRACE,
+          ETCD,
+          PROTO_ETCD);
 
   @ArchTest
   static final ArchRule theAdminPortImportsFigures =
@@ -246,7 +285,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theHarnessImportsCheckerClientProcessesAndProto =
-      room(HARNESS, CHECKER, "dev.palisade.client", PROCESSES, PROTO_KV, PROTO_RAFT);
+      room(HARNESS, CHECKER, "dev.palisade.client", PROCESSES, PROTO_KV, PROTO_RAFT, PROTO_ETCD);
 
   @ArchTest
   static final ArchRule nothingImportsTheCommand =

@@ -33,7 +33,9 @@ class ClusterLifecycleIT {
   void aClusterIsStartedHurtMendedAndRemoved() throws Exception {
     Run up = palisade("cluster", "up", "--nodes", "3");
     assertThat(up.exitCode()).as(up.err()).isEqualTo(ExitCode.OK);
-    assertThat(up.out()).startsWith("cluster of 3 is up, node ").contains("endpoints 127.0.0.1:");
+    assertThat(up.out())
+        .startsWith("cluster of 3 is up, node ")
+        .contains("endpoints 127.0.0.1:", "\netcd API 127.0.0.1:");
 
     assertThat(palisade("put", "a", "1").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(palisade("status").exitCode()).isEqualTo(ExitCode.OK);

@@ -84,6 +84,7 @@ final class DemoScenario implements AutoCloseable {
     output.tell("processes", pids.toString().replaceAll("[\\[\\]]", ""));
     int leader = LocalClusterStart.awaitLeader(cluster, START);
     output.tell("leader", "node " + leader);
+    output.tell("etcd API", String.join(",", cluster.file().etcdEndpoints()));
     audience.open(cluster);
     return "a majority agreed on node " + leader;
   }

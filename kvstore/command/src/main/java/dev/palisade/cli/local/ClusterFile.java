@@ -22,6 +22,7 @@ import java.util.Optional;
  * nodes=4
  * node.1.client-port=24001
  * node.1.peer-port=24002
+ * node.1.etcd-port=24007
  * node.1.pid=4711
  * node.1.birth=0c7b…:184467
  * node.1.log=true
@@ -44,6 +45,7 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
    * @param number from 1
    * @param clientPort port for clients on the loopback address
    * @param peerPort port for the other nodes
+   * @param etcdPort port for etcd's API; 0 if an earlier release last started the node
    * @param standing whether it is an initial member, and still a member
    * @param hasLog whether it was seen to have a log: without one it must not restart
    * @param process the last process started for it, if any
@@ -52,6 +54,7 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
       int number,
       int clientPort,
       int peerPort,
+      int etcdPort,
       Standing standing,
       boolean hasLog,
       Optional<ProcessIdentity> process) {
@@ -69,18 +72,22 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
 
     /** The same node with another process. */
     public Node with(Optional<ProcessIdentity> other) {
-      return new Node(number, clientPort, peerPort, standing, hasLog, other);
+      return new Node(number, clientPort, peerPort, etcdPort, standing, hasLog, other);
     }
 
     /** The same node, which has a log. */
     Node withLog() {
-      return new Node(number, clientPort, peerPort, standing, true, process);
+      return new Node(number, clientPort, peerPort, etcdPort, standing, true, process);
+    }
+
+    Node withEtcdPort(int port) {
+      return new Node(number, clientPort, peerPort, port, standing, hasLog, process);
     }
 
     /** The same node, removed. */
     public Node removed() {
       Standing gone = isFounder() ? Standing.REMOVED_FOUNDER : Standing.REMOVED;
-      return new Node(number, clientPort, peerPort, gone, hasLog, process);
+      return new Node(number, clientPort, peerPort, etcdPort, gone, hasLog, process);
     }
 
     /** Whether it is or was an initial member. */
@@ -101,6 +108,11 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
     /** host:port for peers. */
     public String peerEndpoint() {
       return "127.0.0.1:" + peerPort;
+    }
+
+    /** host:port for etcd's clients; empty if it has no such port yet. */
+    public Optional<String> etcdEndpoint() {
+      return etcdPort == 0 ? Optional.empty() : Optional.of("127.0.0.1:" + etcdPort);
     }
   }
 
@@ -149,6 +161,11 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
     return there().stream().map(Node::clientEndpoint).toList();
   }
 
+  /** The endpoints for etcd's clients of the nodes that were not removed. */
+  public List<String> etcdEndpoints() {
+    return there().stream().flatMap(node -> node.etcdEndpoint().stream()).toList();
+  }
+
   /**
    * Reads the file of a folder; empty if there is none.
    *
@@ -195,6 +212,7 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
         n,
         (int) number(values, prefix + "client-port"),
         (int) number(values, prefix + "peer-port"),
+        Integer.parseInt(values.getOrDefault(prefix + "etcd-port", "0")),
         standing(values.containsKey(prefix + "joins"), values.containsKey(prefix + "removed")),
         values.containsKey(prefix + "log"),
         process);
@@ -228,6 +246,9 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
       String prefix = "node." + node.number() + ".";
       text.append(prefix).append("client-port=").append(node.clientPort()).append('\n');
       text.append(prefix).append("peer-port=").append(node.peerPort()).append('\n');
+      if (node.etcdPort() != 0) {
+        text.append(prefix).append("etcd-port=").append(node.etcdPort()).append('\n');
+      }
       if (!node.isFounder()) {
         text.append(prefix).append("joins=true\n");
       }

@@ -51,7 +51,7 @@ public final class LocalCluster {
     }
     Files.createDirectories(folder);
     ThreadLocalRandom random = ThreadLocalRandom.current();
-    List<Integer> ports = FreePorts.choose(2 * nodes, random);
+    List<Integer> ports = FreePorts.choose(3 * nodes, random);
     List<ClusterFile.Node> members = new ArrayList<>();
     for (int n = 1; n <= nodes; n++) {
       members.add(
@@ -59,6 +59,7 @@ public final class LocalCluster {
               n,
               ports.get(2 * n - 2),
               ports.get(2 * n - 1),
+              ports.get(2 * nodes + n - 1),
               ClusterFile.Node.Standing.FOUNDER,
               false,
               Optional.empty()));
@@ -77,14 +78,7 @@ public final class LocalCluster {
    * @return its number
    */
   public synchronized int add(Set<Integer> used) throws IOException {
-    // The ports of a node that is down or has just started look free.
-    List<Integer> ports =
-        FreePorts.choose(2 + 2 * file.nodes().size(), ThreadLocalRandom.current()).stream()
-            .filter(
-                port ->
-                    file.nodes().stream()
-                        .noneMatch(node -> node.clientPort() == port || node.peerPort() == port))
-            .toList();
+    List<Integer> ports = unusedPorts(3);
     int number = file.nodes().getLast().number() + 1;
     while (used.contains(number)) {
       number++;
@@ -95,11 +89,23 @@ public final class LocalCluster {
                 number,
                 ports.get(0),
                 ports.get(1),
+                ports.get(2),
                 ClusterFile.Node.Standing.ADDED,
                 false,
                 Optional.empty()));
     file.write(folder);
     return number;
+  }
+
+  /** At least this many. The ports of a node that is down or has just started look free. */
+  private List<Integer> unusedPorts(int count) throws IOException {
+    List<Integer> taken =
+        file.nodes().stream()
+            .flatMap(node -> Stream.of(node.clientPort(), node.peerPort(), node.etcdPort()))
+            .toList();
+    return FreePorts.choose(count + taken.size(), ThreadLocalRandom.current()).stream()
+        .filter(port -> !taken.contains(port))
+        .toList();
   }
 
   /** Records that a node was removed, so that it does not start again. */
@@ -197,6 +203,9 @@ public final class LocalCluster {
     }
     noteLog(node);
     ClusterFile.Node member = file.node(node);
+    if (member.etcdPort() == 0) {
+      member = member.withEtcdPort(unusedPorts(1).getFirst());
+    }
     logStarts.put(node, logFile(node).toFile().length());
     Process process = launch.start(file, member);
     children.put(node, process);
