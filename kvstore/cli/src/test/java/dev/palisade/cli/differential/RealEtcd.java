@@ -1,0 +1,59 @@
+package dev.palisade.cli.differential;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.palisade.cli.local.FreePorts;
+import dev.palisade.harness.net.Programs;
+import dev.palisade.proto.etcd.RangeRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+
+/** A single node of the installed etcd. Several nodes of version 3.4 may disagree. */
+final class RealEtcd implements AutoCloseable {
+  private final Process process;
+  private final String address;
+
+  /** Starts it, or skips the test if etcd is not installed. */
+  RealEtcd(Path parent) throws IOException {
+    assumeTrue(Programs.find("etcd").isPresent(), "etcd is not installed");
+    Path folder = Files.createTempDirectory(parent, "etcd");
+    List<Integer> ports = FreePorts.choose(2, new Random());
+    address = "127.0.0.1:" + ports.getFirst();
+    String peers = "http://127.0.0.1:" + ports.getLast();
+    ProcessBuilder etcd =
+        new ProcessBuilder(
+            "etcd",
+            "--data-dir=" + folder.resolve("data"),
+            "--unsafe-no-fsync",
+            "--listen-client-urls=http://" + address,
+            "--advertise-client-urls=http://" + address,
+            "--listen-peer-urls=" + peers,
+            "--initial-advertise-peer-urls=" + peers,
+            "--initial-cluster=default=" + peers);
+    etcd.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
+    process = etcd.redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
+    RangeRequest read = RangeRequest.newBuilder().setKey(Requests.ZERO).build();
+    try (Endpoint endpoint = new JsonEndpoint(address)) {
+      await()
+          .atMost(Duration.ofSeconds(90))
+          .until(() -> endpoint.call(read), Answer.Response.class::isInstance);
+    } catch (RuntimeException notReady) {
+      close();
+      throw notReady;
+    }
+  }
+
+  String address() {
+    return address;
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
