@@ -2,7 +2,7 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.server.port.AccessGuard;
-import dev.palisade.kv.server.port.CertificateOnly;
+import dev.palisade.kv.server.port.EtcdAccess;
 import dev.palisade.kv.server.port.EtcdPort;
 import dev.palisade.kv.server.port.Passwords;
 import io.grpc.BindableService;
@@ -12,8 +12,9 @@ import java.util.List;
 /** The services of etcd's API, and the guard that identifies their callers. */
 record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
   EtcdPort.Served served() {
+    EtcdAccess callers = new EtcdAccess(access, node, passwords);
     List<BindableService> services = new ArrayList<>();
 
-    return new EtcdPort.Served(services, new CertificateOnly());
+    return new EtcdPort.Served(services, callers);
   }
 }

@@ -27,31 +27,33 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out for each call who makes it, and refuses methods that the caller may not call. When
- * roles change, it ends running streams whose callers lost their right. Thread-safe.
+ * roles change, it ends running streams whose callers lost their right. {@link EtcdAccess} brings
+ * it the callers of the etcd port. Thread-safe.
  */
 public final class AccessGuard implements ServerInterceptor {
   /** What the caller of the current call has shown. */
   static final Context.Key<Proof> PROOF = Context.key("proof");
 
-  private static final Metadata.Key<String> AUTHORIZATION =
+  static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   /** In the trailers of a refusal: this node's roles may be out of date, so ask again. */
   private static final Metadata.Key<String> PROVISIONAL =
       Metadata.Key.of("palisade-provisional", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final String BEARER = "Bearer ";
-  private static final String BASIC = "Basic ";
-  private static final String NEEDS_LOGIN =
+  static final String BEARER = "Bearer ";
+  static final String BASIC = "Basic ";
+  static final String LOST_ITS_RIGHT = "its caller lost the right to it";
+  static final String NEEDS_LOGIN =
       "a client without a certificate needs the token or the password of a principal, and the"
           + " cluster must enforce roles";
 
-  private record Running(
-      ClientConnection connection, Proof proof, MethodRule rule, boolean isAnonymous) {}
+  private record Running(Runnable end, Proof proof, MethodRule rule, boolean isAnonymous) {}
 
   private final Supplier<Policy> policy;
   private final BooleanSupplier isCurrent;
@@ -94,11 +96,7 @@ public final class AccessGuard implements ServerInterceptor {
     }
     String header = headers.get(AUTHORIZATION);
     if (header == null) {
-      Proof certificate =
-          ClientConnection.current()
-              .certificate(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-      return begin(
-          new Beginning<>(call, headers, next, rule), spellings.respell(certificate, policy.get()));
+      return begin(new Beginning<>(call, headers, next, rule), certificateOf(call));
     }
     if (header.startsWith(BEARER)) {
       Proof token = new Proof.Token(digest(header.substring(BEARER.length()).strip()));
@@ -107,9 +105,31 @@ public final class AccessGuard implements ServerInterceptor {
     return checkPassword(new Beginning<>(call, headers, next, rule), header);
   }
 
+  /** What the certificate of the current call's connection proves. */
+  Proof certificateOf(ServerCall<?, ?> call) {
+    return spellings.respell(ClientConnection.current().certificate(sessionOf(call)), policy.get());
+  }
+
+  private static @Nullable SSLSession sessionOf(ServerCall<?, ?> call) {
+    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+  }
+
   /** A call whose handling has not begun. */
-  private record Beginning<Q, R>(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, MethodRule rule) {}
+  record Beginning<Q, R>(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, MethodRule rule) {
+    /** Whether it uses TLS without a certificate. Only in the context of the call. */
+    boolean isAnonymous() {
+      return ClientConnection.current().isAnonymous(sessionOf(call));
+    }
+
+    Beginning<Q, R> through(ServerCall<Q, R> wrapped) {
+      return new Beginning<>(wrapped, headers, next, rule);
+    }
+  }
+
+  ClientLoop clients() {
+    return clients;
+  }
 
   private <Q, R> ServerCall.Listener<Q> checkPassword(Beginning<Q, R> of, String header) {
     String[] login = loginOf(header);
@@ -144,7 +164,8 @@ public final class AccessGuard implements ServerInterceptor {
         : begin(of, proof);
   }
 
-  private static String[] loginOf(String header) {
+  /** The name and the password in a header; fewer than two texts if it has none. */
+  static String[] loginOf(String header) {
     if (!header.startsWith(BASIC)) {
       return new String[0];
     }
@@ -159,28 +180,41 @@ public final class AccessGuard implements ServerInterceptor {
   private <Q, R> ServerCall.Listener<Q> begin(Beginning<Q, R> of, Proof proof) {
     Policy now = policy.get();
     ClientConnection connection = ClientConnection.current();
-    boolean isAnonymous =
-        connection.isAnonymous(of.call().getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-    if (isAnonymous) {
+    if (of.isAnonymous()) {
       if (!isLogin(now, proof)) {
         return refuse(of.call(), Status.UNAUTHENTICATED, NEEDS_LOGIN);
       }
       connection.loggedIn();
     }
     String refusal = refusalOf(now, proof, of.rule());
-    ServerCall<Q, R> call = of.rule().isAdministration() ? audited(of.call(), proof) : of.call();
     if (refusal != null) {
       boolean isKnown = now.isKnown(now.callerOf(proof));
+      ServerCall<Q, R> call = of.rule().isAdministration() ? audited(of.call(), proof) : of.call();
       return refuse(call, isKnown ? Status.PERMISSION_DENIED : Status.UNAUTHENTICATED, refusal);
     }
+    return admit(of, proof, now, () -> connection.close(LOST_ITS_RIGHT));
+  }
+
+  /** Whether these roles let the call begin. */
+  static boolean allows(Beginning<?, ?> of, Proof proof, Policy policy) {
+    return (!of.isAnonymous() || isLogin(policy, proof))
+        && refusalOf(policy, proof, of.rule()) == null;
+  }
+
+  /**
+   * Begins a call that these roles allow.
+   *
+   * @param end ends it, from any thread, if it is a stream and its caller loses the right to it
+   */
+  <Q, R> ServerCall.Listener<Q> admit(Beginning<Q, R> of, Proof proof, Policy now, Runnable end) {
+    ServerCall<Q, R> call = of.rule().isAdministration() ? audited(of.call(), proof) : of.call();
     ServerCall.Listener<Q> handling =
         Contexts.interceptCall(
             Context.current().withValue(PROOF, proof), call, of.headers(), of.next());
     if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
       return handling;
     }
-    Stream<Q> stream =
-        new Stream<>(handling, new Running(connection, proof, of.rule(), isAnonymous));
+    Stream<Q> stream = new Stream<>(handling, new Running(end, proof, of.rule(), of.isAnonymous()));
     if (policy.get() != now) {
       judged = Policy.OPEN; // Roles changed meanwhile, and the check may have missed this stream.
     }
@@ -188,7 +222,7 @@ public final class AccessGuard implements ServerInterceptor {
   }
 
   /** Without roles, everybody who is let in may do everything, so a login is not enough then. */
-  private static boolean isLogin(Policy policy, Proof proof) {
+  static boolean isLogin(Policy policy, Proof proof) {
     return policy.isEnforced() && policy.isKnown(policy.callerOf(proof));
   }
 
@@ -232,13 +266,13 @@ public final class AccessGuard implements ServerInterceptor {
           each.rule() == MethodRule.BY_OPERATION && !now.isKnown(now.callerOf(each.proof()));
       boolean isRefused = isStranger || refusalOf(now, each.proof(), each.rule()) != null;
       if ((now.isEnforced() && isRefused) || (each.isAnonymous() && !isLogin(now, each.proof()))) {
-        each.connection().close("its caller lost the right to it");
+        each.end().run();
       }
     }
   }
 
-  /** Records how an act of an administrator ended. */
-  private <Q, R> ServerCall<Q, R> audited(ServerCall<Q, R> call, Proof proof) {
+  /** Records how an act of an administrator, or a call that is refused, ended. */
+  <Q, R> ServerCall<Q, R> audited(ServerCall<Q, R> call, Proof proof) {
     ClientConnection connection = ClientConnection.current();
     return new SimpleForwardingServerCall<>(call) {
       @Override
@@ -264,7 +298,7 @@ public final class AccessGuard implements ServerInterceptor {
     };
   }
 
-  private static String digest(String token) {
+  static String digest(String token) {
     try {
       return HexFormat.of()
           .formatHex(

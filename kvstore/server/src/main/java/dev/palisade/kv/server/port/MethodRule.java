@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 public enum MethodRule {
   /** Everybody who can connect: health checks. */
   EVERYBODY(null),
+  /** Everybody who can connect, also without a certificate, because the request has a password. */
+  LOGIN(null),
   /** Everybody, because the edge judges each operation and each watch. */
   BY_OPERATION(null),
   /** Every principal. */
@@ -36,6 +38,21 @@ public enum MethodRule {
     RULES.put("palisade.kv.v1.Diagnostics", ADMIN); // They show keys of other callers.
     RULES.put("palisade.kv.v1.Snapshots/Take", SNAPSHOT);
     RULES.put("palisade.kv.v1.Snapshots/Save", SNAPSHOT);
+
+    // The services of etcd. Their port refuses strangers before the edge sees an operation.
+    put("etcdserverpb.", BY_OPERATION, "KV", "Watch", "Lease");
+    RULES.put("v3lockpb.Lock", BY_OPERATION);
+    RULES.put("v3electionpb.Election", BY_OPERATION);
+    RULES.put("etcdserverpb.Auth", PRINCIPAL); // The edge judges what these calls read and change.
+    RULES.put("etcdserverpb.Auth/Authenticate", LOGIN);
+    String cluster = "etcdserverpb.Cluster/";
+    put(cluster, PRINCIPAL, "MemberList");
+    put(cluster, MEMBER, "MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote");
+    String maintenance = "etcdserverpb.Maintenance/";
+    put(maintenance, PRINCIPAL, "Status", "Alarm");
+    put(maintenance, MEMBER, "MoveLeader");
+    put(maintenance, SNAPSHOT, "Snapshot");
+    put(maintenance, ADMIN, "Defragment", "Hash", "HashKV", "Downgrade");
   }
 
   private static final int MOST_BYTES_OF_A_NAME = 1 << 10;
@@ -45,6 +62,12 @@ public enum MethodRule {
 
   MethodRule(@Nullable Verb verb) {
     this.verb = verb;
+  }
+
+  private static void put(String prefix, MethodRule rule, String... names) {
+    for (String name : names) {
+      RULES.put(prefix + name, rule);
+    }
   }
 
   /** The rule of a method, or that of its whole service. */
@@ -70,7 +93,7 @@ public enum MethodRule {
   /** Whether operators use this method to inspect or repair a node, rather than to reach data. */
   static boolean isForOperators(String fullMethodName) {
     return !fullMethodName.startsWith("grpc.")
-        && of(fullMethodName).filter(rule -> rule != BY_OPERATION).isPresent();
+        && of(fullMethodName).filter(rule -> rule != BY_OPERATION && rule != LOGIN).isPresent();
   }
 
   /** What a principal needs; null for nothing more. */

@@ -30,8 +30,18 @@ final class PasswordQueue {
    *
    * @param network where it comes from; see {@link ClientConnection#network}
    * @param then gets what it proves, or null if it was not checked because too many others wait
+   * @param instead other work for its turn, such as hashing a new password; null for the check
    */
-  record Check(String network, String name, String password, Consumer<@Nullable Proof> then) {
+  record Check(
+      String network,
+      String name,
+      String password,
+      Consumer<@Nullable Proof> then,
+      @Nullable Runnable instead) {
+    Check(String network, String name, String password, Consumer<@Nullable Proof> then) {
+      this(network, name, password, then, null);
+    }
+
     /** With the beginning of the name only: strangers decide how long it is. */
     private String nameInNetwork() {
       return network + " " + name.substring(0, Math.min(name.length(), MOST_NAME_CHARACTERS));

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
@@ -102,6 +103,18 @@ public final class Passwords implements AutoCloseable {
     }
   }
 
+  /** Makes the credential for a new password on the same thread; null if too many others wait. */
+  void hashNew(String network, String password, Consumer<Credential.@Nullable Password> then) {
+    Runnable hashing =
+        () -> {
+          byte[] salt = new byte[NOBODY.salt().length];
+          new SecureRandom().nextBytes(salt);
+          var like = new Credential.Password(0, NOBODY.iterations(), salt, NOBODY.hash());
+          then.accept(new Credential.Password(0, like.iterations(), salt, hash(password, like)));
+        };
+    check(new PasswordQueue.Check(network, "", password, _ -> then.accept(null), hashing));
+  }
+
   /** The checks that wait. */
   public QueueUse queue() {
     return waiting.use();
@@ -109,7 +122,9 @@ public final class Passwords implements AutoCloseable {
 
   private void checkNext() {
     PasswordQueue.Check next = waiting.next(System.nanoTime());
-    if (next != null) {
+    if (next != null && next.instead() != null) {
+      next.instead().run();
+    } else if (next != null) {
       Proof proof = check(next.name(), next.password());
       if (proof.equals(Proof.NOTHING)) {
         waiting.failed(next, System.nanoTime());
@@ -180,8 +195,8 @@ public final class Passwords implements AutoCloseable {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(key);
-      return HexFormat.of()
-          .formatHex(mac.doFinal((name + ":" + password).getBytes(StandardCharsets.UTF_8)));
+      String login = name.length() + ":" + name + password; // A name may contain any separator.
+      return HexFormat.of().formatHex(mac.doFinal(login.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no HMAC-SHA256", e);
     }

@@ -1,0 +1,77 @@
+package dev.palisade.kv.server.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.etcd.auth.LoginTokens;
+import dev.palisade.kv.etcd.auth.LoginTokens.Login;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class EtcdLoginsTest {
+  private static final Proof ANN = new Proof.Password("ann", 1);
+
+  private volatile Policy policy = Policy.OPEN;
+  private volatile Instant now = Instant.ofEpochSecond(1_800_000_000);
+  private final ClientConnection connection = new ClientConnection(null, 0);
+  private final Passwords passwords = new Passwords(() -> policy);
+  private final EtcdLogins logins =
+      new EtcdLogins(
+          () -> policy,
+          passwords,
+          new ClientLoop(ImmediateEventExecutor.INSTANCE, _ -> {}),
+          () -> now);
+
+  @AfterEach
+  void stop() {
+    passwords.close();
+  }
+
+  private void giveAnn(String password) throws Exception {
+    CompletableFuture<Credential.Password> hashed = new CompletableFuture<>();
+    logins.hash(connection, password, hashed::complete);
+    TreeMap<String, Principal> principals = new TreeMap<>();
+    principals.put(
+        "ann", new Principal("ann", List.of(), List.of(hashed.get(5, TimeUnit.MINUTES).withId(1))));
+    policy = new Policy(true, new TreeMap<>(), principals);
+  }
+
+  private String tokenWith(String password) {
+    return Objects.requireNonNull(LoginTokens.seal(new Login("ann", password), policy, now));
+  }
+
+  private Proof identify(String header) throws Exception {
+    CompletableFuture<Proof> proof = new CompletableFuture<>();
+    logins.identify(connection, header, proof::complete);
+    return proof.get(5, TimeUnit.MINUTES);
+  }
+
+  @Test
+  void aTokenLivesWhileItIsUsedAndTheStoredHashAloneMakesNone() throws Exception {
+    giveAnn("secret");
+    String used = tokenWith("secret");
+    String unused = tokenWith("secret");
+
+    assertThat(identify(tokenWith("a guess"))).isEqualTo(Proof.NOTHING);
+    for (int i = 0; i < 3; i++) {
+      now = now.plus(Duration.ofMinutes(4));
+      assertThat(identify(i == 1 ? "Bearer " + used : used)).isEqualTo(ANN);
+    }
+    assertThat(identify(unused)).isEqualTo(Proof.NOTHING);
+    now = now.plus(LoginTokens.LIFE);
+    assertThat(identify(used)).isEqualTo(Proof.NOTHING);
+  }
+}
