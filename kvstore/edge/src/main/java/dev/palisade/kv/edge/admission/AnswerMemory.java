@@ -34,7 +34,7 @@ public final class AnswerMemory {
   }
 
   /** How much one connection may hold before it has to wait. */
-  long shareBytes() {
+  public long shareBytes() {
     return mostBytes / SHARES;
   }
 

@@ -1,10 +1,13 @@
 package dev.palisade.kv.etcd.call;
 
-import dev.palisade.kv.edge.ClientCall;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.FeatureLevel;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -14,17 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a client. It runs operations one after the other, with the caller's rights and
- * deadline. Only for the thread that serves clients.
+ * deadline. An operation that finds no room or no leader waits for them. Only for the thread that
+ * serves clients.
  *
  * @param <R> its answer
  */
 public final class EtcdCall<R> {
   private final EtcdNode node;
-  private final EtcdCaller caller = EtcdCaller.current();
   private final @Nullable Deadline deadline = Context.current().getDeadline();
   private final ServerCallStreamObserver<R> client;
-  private @Nullable ClientCall running;
+  private EtcdCaller caller = EtcdCaller.current();
+  private WaitingRoom.@Nullable Ticket running;
   private Runnable whenOver = () -> {};
+  private boolean isRepeatable;
+  private boolean hasEnded;
   private boolean isOver;
 
   /** Create it before the method of the service returns. */
@@ -45,33 +51,69 @@ public final class EtcdCall<R> {
         operation,
         result -> {
           if (result.hasError()) {
-            fail(EtcdErrors.of(result.getError()));
+            fail(result.getError());
           } else {
             then.accept(result);
           }
         });
   }
 
-  /** Runs an operation; {@code then} gets its result or its error, unless the call is over. */
+  /**
+   * Runs an operation; {@code then} gets its result or its error, unless the call is over. If the
+   * caller needs a leader and there is none, the call ends at once.
+   */
   public void attempt(Operation.Builder operation, Consumer<Result> then) {
-    if (isOver) {
-      return;
+    if (caller.needsLeader() && !node.leadership().isKnown()) {
+      fail(EtcdErrors.noLeader());
+    } else {
+      send(operation.build(), then);
     }
-    release();
-    ClientCall call = node.edge().call(caller.connection(), caller.proof(), then);
-    running = call;
-    call.run(operation.setTimeoutMillis(remainingMillis()).build());
+  }
+
+  /** From now on its operations wait for an election, even if the caller needs a leader. */
+  public void outlastElections() {
+    caller = new EtcdCaller(caller.connection(), caller.proof(), false, caller.fences());
   }
 
   /** Ends the call with this answer. */
   public void answer(R answer) {
-    client.onNext(answer);
-    client.onCompleted();
+    if (end()) {
+      client.onNext(answer);
+      client.onCompleted();
+    }
+  }
+
+  /** Ends a stream after its last answer. */
+  public void complete() {
+    if (end()) {
+      client.onCompleted();
+    }
   }
 
   /** Ends the call with this error. */
   public void fail(StatusRuntimeException error) {
-    client.onError(error);
+    if (end()) {
+      client.onError(error);
+    }
+  }
+
+  /** Ends the call with the error of its last operation. */
+  public void fail(Error error) {
+    int level = node.state().get().featureLevel();
+    boolean isTooEarly =
+        level < FeatureLevel.ANY_NODE
+            && node.leadership().isKnown()
+            && error.getOutcome() == Error.Outcome.REFUSED
+            && (error.getCode() == ErrorCode.NOT_LEADER || error.getCode() == ErrorCode.OVERLOADED);
+    if (isTooEarly) {
+      fail(
+          EtcdErrors.own(
+              Status.UNAVAILABLE,
+              "etcd's API needs feature level %d, and the cluster runs at %d; upgrade all members"
+                  .formatted(FeatureLevel.ANY_NODE, level)));
+    } else {
+      fail(isRepeatable ? EtcdErrors.ofRead(error) : EtcdErrors.of(error));
+    }
   }
 
   /** Runs this once the call has ended, or its client has gone. It replaces the one before. */
@@ -79,25 +121,74 @@ public final class EtcdCall<R> {
     whenOver = action;
   }
 
+  /**
+   * Frees the last result. Otherwise it counts as an unread answer until the next operation, or
+   * until the call is over.
+   */
+  public void release() {
+    WaitingRoom.Ticket ticket = running;
+    running = null;
+    if (ticket != null) {
+      ticket.giveBack();
+    }
+  }
+
+  private void send(Operation operation, Consumer<Result> then) {
+    if (hasEnded) {
+      return;
+    }
+    release();
+    isRepeatable = ReadKinds.isRepeatable(operation);
+    WaitingRoom.Ticket ticket = node.room().ticket(caller, operation, remainingNanos());
+    running = ticket;
+    ticket.run(
+        result -> {
+          if (isDenial(result) && ReadKinds.isStale(operation)) {
+            // This node may not have applied the caller's rights yet.
+            send(ReadKinds.linearizable(operation), then);
+          } else {
+            deliver(result, then);
+          }
+        });
+  }
+
+  private static boolean isDenial(Result result) {
+    ErrorCode code = result.getError().getCode();
+    return code == ErrorCode.NOT_ALLOWED || code == ErrorCode.UNKNOWN_CALLER;
+  }
+
+  /** Whoever catches a failure logs it, but would leave the client waiting. */
+  private void deliver(Result result, Consumer<Result> then) {
+    boolean isDelivered = false;
+    try {
+      then.accept(result);
+      isDelivered = true;
+    } finally {
+      if (!isDelivered) {
+        fail(EtcdErrors.own(Status.INTERNAL, "the call failed on this node; its log says why"));
+      }
+    }
+  }
+
+  /** Returns whether the call was still open. */
+  private boolean end() {
+    boolean wasOpen = !hasEnded;
+    hasEnded = true;
+    return wasOpen;
+  }
+
   private void over() {
     if (!isOver) {
       isOver = true;
+      hasEnded = true;
       release();
       whenOver.run();
     }
   }
 
-  private void release() {
-    if (running != null) {
-      running.over();
-      running = null;
-    }
-  }
-
-  /** The caller's deadline; 0 if it gave none, which means the default. */
-  private int remainingMillis() {
+  private long remainingNanos() {
     return deadline == null
-        ? 0
-        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 1, Integer.MAX_VALUE);
+        ? WaitingRoom.DEFAULT_TIMEOUT_NANOS
+        : deadline.timeRemaining(TimeUnit.NANOSECONDS);
   }
 }

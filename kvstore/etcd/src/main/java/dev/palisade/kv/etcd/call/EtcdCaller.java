@@ -3,14 +3,22 @@ package dev.palisade.kv.etcd.call;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import io.grpc.Context;
+import java.util.List;
 
 /**
  * Who makes a call. The port puts it into the context of each call.
  *
  * @param needsLeader the client wants an error, and no wait, while the node knows no leader
+ * @param fences the values of the header {@value FenceKeys#HEADER}, as they arrived
  */
-public record EtcdCaller(Connection connection, Proof proof, boolean needsLeader) {
+public record EtcdCaller(
+    Connection connection, Proof proof, boolean needsLeader, List<String> fences) {
   public static final Context.Key<EtcdCaller> KEY = Context.key("etcd-caller");
+
+  /** A caller that carries no token in a header. */
+  public EtcdCaller(Connection connection, Proof proof, boolean needsLeader) {
+    this(connection, proof, needsLeader, List.of());
+  }
 
   /** The caller of the current call. */
   public static EtcdCaller current() {
