@@ -1,6 +1,8 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.kv.EtcdKv;
+import dev.palisade.kv.etcd.lease.EtcdLeases;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.EtcdAccess;
 import dev.palisade.kv.server.port.EtcdPort;
@@ -14,6 +16,8 @@ record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
   EtcdPort.Served served() {
     EtcdAccess callers = new EtcdAccess(access, node, passwords);
     List<BindableService> services = new ArrayList<>();
+    services.add(new EtcdKv(node));
+    services.add(new EtcdLeases(node));
 
     return new EtcdPort.Served(services, callers);
   }

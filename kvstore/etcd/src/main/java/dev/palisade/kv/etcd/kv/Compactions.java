@@ -1,0 +1,70 @@
+package dev.palisade.kv.etcd.kv;
+
+import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.state.store.Lineage;
+import dev.palisade.proto.etcd.CompactionResponse;
+import dev.palisade.proto.kv.CompactRequest;
+import dev.palisade.proto.kv.Consistency;
+import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.TxnRequest;
+import java.util.OptionalLong;
+
+/**
+ * Compacts as etcd does. Its clients may watch from the compacted revision, so the store compacts
+ * at the one before, and reads refuse that one too.
+ */
+record Compactions(EtcdNode node) {
+  /** The store accepts a repeated compaction, so a read first brings this node up to date. */
+  void run(EtcdCall<CompactionResponse> call, long revision) {
+    TxnRequest.Builder nothing =
+        TxnRequest.newBuilder().setWhole(true).setRead(Consistency.LINEARIZABLE);
+    call.run(
+        Operation.newBuilder().setTxn(nothing),
+        now -> {
+          long compacted = node.compactedRevision();
+          if (revision < 0 || (compacted > 0 && revision <= compacted)) {
+            call.fail(EtcdErrors.compacted());
+          } else if (revision > now.getTxn().getRevision()) {
+            call.fail(EtcdErrors.futureRevision());
+          } else if (revision <= 1) {
+            answer(call); // Nothing precedes the empty store.
+          } else {
+            compactBefore(call, revision);
+          }
+        });
+  }
+
+  private void compactBefore(EtcdCall<CompactionResponse> call, long revision) {
+    call.attempt(
+        at(revision - 1),
+        result -> {
+          OptionalLong backup = lastOfBackupBefore(revision);
+          if (!result.hasError()) {
+            answer(call);
+          } else if (result.getError().getCode() == ErrorCode.INVALID && backup.isPresent()) {
+            // A restore has skipped the revision before.
+            call.run(at(backup.getAsLong()), _ -> answer(call));
+          } else {
+            call.fail(result.getError());
+          }
+        });
+  }
+
+  private OptionalLong lastOfBackupBefore(long revision) {
+    return node.state().get().lineage().ancestors().stream()
+        .mapToLong(Lineage.Ancestor::lastRevision)
+        .filter(last -> last < revision)
+        .max();
+  }
+
+  private static Operation.Builder at(long revision) {
+    return Operation.newBuilder().setCompact(CompactRequest.newBuilder().setRevision(revision));
+  }
+
+  private void answer(EtcdCall<CompactionResponse> call) {
+    call.answer(CompactionResponse.newBuilder().setHeader(node.header()).build());
+  }
+}

@@ -1,0 +1,188 @@
+package dev.palisade.kv.etcd.kv;
+
+import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdCaller;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.FenceKeys;
+import dev.palisade.proto.etcd.DeleteRangeRequest;
+import dev.palisade.proto.etcd.DeleteRangeResponse;
+import dev.palisade.proto.etcd.PutRequest;
+import dev.palisade.proto.etcd.PutResponse;
+import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.RangeResponse;
+import dev.palisade.proto.etcd.TxnRequest;
+import dev.palisade.proto.etcd.TxnResponse;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.InvalidReason;
+import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.Result;
+import io.grpc.StatusRuntimeException;
+import java.util.function.Consumer;
+
+/**
+ * Runs etcd's requests about keys as steps of a call. An error ends the call; an answer goes to
+ * {@code then}. Only for the thread that serves clients.
+ */
+public final class KvRequests {
+  private final EtcdNode node;
+  private final FenceRequests fences;
+
+  public KvRequests(EtcdNode node) {
+    this.node = node;
+    fences = new FenceRequests(node, this::storedTxn);
+  }
+
+  /** Reads a range whose answer fits into one native result. */
+  public void range(EtcdCall<?> call, RangeRequest request, Consumer<RangeResponse> then) {
+    range(call, request, then, call::fail);
+  }
+
+  /** The same, but {@code tooLong} gets the refusal of a longer answer. */
+  void range(
+      EtcdCall<?> call,
+      RangeRequest request,
+      Consumer<RangeResponse> then,
+      Consumer<Error> tooLong) {
+    refusing(
+        call,
+        () -> {
+          RequestChecks.check(request);
+          if (FenceKeys.isFence(request.getKey())) {
+            fences.range(call, request, then);
+            return;
+          }
+          call.attempt(
+              operations(call.caller()).range(request),
+              result -> {
+                if (!result.hasError()) {
+                  then.accept(answerOf(request, result));
+                } else if (result.getError().getReason() == InvalidReason.ANSWER_TOO_LONG) {
+                  tooLong.accept(result.getError());
+                } else {
+                  call.fail(result.getError());
+                }
+              });
+        });
+  }
+
+  public void put(EtcdCall<?> call, PutRequest request, Consumer<PutResponse> then) {
+    refusing(
+        call,
+        () -> {
+          RequestChecks.check(request);
+          if (FenceKeys.isFence(request.getKey())) {
+            fences.put(call, request, then);
+            return;
+          }
+          call.attempt(
+              operations(call.caller()).put(request),
+              result -> {
+                if (result.hasError()) {
+                  refusePut(call, request, result.getError());
+                  return;
+                }
+                var put =
+                    result.hasPut() ? result.getPut() : result.getTxn().getResults(0).getPut();
+                then.accept(KvAnswers.put(put).setHeader(node.header(put.getRevision())).build());
+              });
+        });
+  }
+
+  public void deleteRange(
+      EtcdCall<?> call, DeleteRangeRequest request, Consumer<DeleteRangeResponse> then) {
+    refusing(
+        call,
+        () -> {
+          RequestChecks.check(request);
+          if (FenceKeys.isFence(request.getKey())) {
+            throw FenceRequests.deletionWithoutToken(request);
+          }
+          call.run(
+              operations(call.caller()).deleteRange(request),
+              result ->
+                  then.accept(
+                      KvAnswers.deleteRange(result.getDelete())
+                          .setHeader(node.header(result.getDelete().getRevision()))
+                          .build()));
+        });
+  }
+
+  public void txn(EtcdCall<?> call, TxnRequest request, Consumer<TxnResponse> then) {
+    refusing(
+        call,
+        () -> {
+          RequestChecks.check(request);
+          if (FenceRequests.operatesOnFence(request)) {
+            fences.txn(call, request, then);
+          } else {
+            storedTxn(call, request, then);
+          }
+        });
+  }
+
+  /**
+   * The operation for a transaction on stored keys, for those who run it themselves.
+   *
+   * @throws StatusRuntimeException if the request is invalid
+   */
+  public Operation.Builder operationOf(EtcdCaller caller, TxnRequest request) {
+    RequestChecks.check(request);
+    return operations(caller).txn(request);
+  }
+
+  /** The answer to a transaction whose operation had this result, which is no error. */
+  public TxnResponse answerOf(TxnRequest request, Result result) {
+    return KvAnswers.txn(request, result.getTxn())
+        .setHeader(node.header(result.getTxn().getRevision()))
+        .build();
+  }
+
+  /** Runs a first step; the refusal that it throws ends the call. */
+  static void refusing(EtcdCall<?> call, Runnable step) {
+    try {
+      step.run();
+    } catch (StatusRuntimeException refusal) {
+      call.fail(refusal);
+    }
+  }
+
+  KvOperations operations(EtcdCaller caller) {
+    return new KvOperations(FenceKeys.guardsOf(caller.fences()), node.compactedRevision());
+  }
+
+  private void storedTxn(EtcdCall<?> call, TxnRequest request, Consumer<TxnResponse> then) {
+    call.run(
+        operations(call.caller()).txn(request), result -> then.accept(answerOf(request, result)));
+  }
+
+  private RangeResponse answerOf(RangeRequest request, Result result) {
+    RangeShape shape = new RangeShape(request);
+    return result.hasGet()
+        ? shape
+            .answer(result.getGet())
+            .setHeader(node.header(result.getGet().getNewestRevision()))
+            .build()
+        : shape
+            .answer(result.getRange())
+            .setHeader(node.header(result.getRange().getNewestRevision()))
+            .build();
+  }
+
+  /** Outside a transaction, etcd reports a missing lease before a missing key. */
+  private static void refusePut(EtcdCall<?> call, PutRequest put, Error error) {
+    if (error.getReason() != InvalidReason.NO_SUCH_KEY || put.getLease() == 0) {
+      call.fail(error);
+      return;
+    }
+    call.attempt(
+        Operation.newBuilder()
+            .setLeaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setLease(put.getLease())),
+        lease ->
+            call.fail(
+                lease.hasError() || lease.getLeaseTimeToLive().hasState()
+                    ? EtcdErrors.keyNotFound()
+                    : EtcdErrors.leaseNotFound()));
+  }
+}

@@ -1,0 +1,125 @@
+package dev.palisade.kv.etcd.lease;
+
+import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.proto.etcd.LeaseKeepAliveRequest;
+import dev.palisade.proto.etcd.LeaseKeepAliveResponse;
+import dev.palisade.proto.etcd.ResponseHeader;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.RenewLeasesRequest;
+import dev.palisade.proto.kv.Result;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One stream of renewals. Those that arrive while an operation runs share the next one, and all are
+ * answered in their order. A client that does not read its answers is not read either. Only for the
+ * thread that serves clients.
+ *
+ * <p>A time to live of 0 makes a client give up its locks. So only the leader's word that a lease
+ * has ended is answered that way; any failure ends the stream, and the client opens another.
+ */
+final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
+  /** How often a renewal is sent whose outcome a change of leader has left unknown. */
+  private static final int MOST_ATTEMPTS = 3;
+
+  private final EtcdNode node;
+  private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
+  private final EtcdCall<LeaseKeepAliveResponse> call;
+  private final List<Long> waiting = new ArrayList<>();
+  private boolean isRenewing;
+  private boolean hasLastRequest;
+
+  private KeepAliveStream(EtcdNode node, StreamObserver<LeaseKeepAliveResponse> observer) {
+    this.node = node;
+    client = (ServerCallStreamObserver<LeaseKeepAliveResponse>) observer;
+    call = new EtcdCall<>(node, observer);
+  }
+
+  static KeepAliveStream open(EtcdNode node, StreamObserver<LeaseKeepAliveResponse> observer) {
+    KeepAliveStream stream = new KeepAliveStream(node, observer);
+    stream.begin();
+    return stream;
+  }
+
+  private void begin() {
+    client.disableAutoRequest();
+    if (call.caller().needsLeader() && !node.leadership().isKnown()) {
+      call.fail(EtcdErrors.noLeader());
+      return;
+    }
+    call.outlastElections();
+    client.setOnReadyHandler(this::advance);
+    client.request(Limits.LEASES_AT_ONCE);
+  }
+
+  @Override
+  public void onNext(LeaseKeepAliveRequest request) {
+    waiting.add(request.getID());
+    advance();
+  }
+
+  @Override
+  public void onCompleted() {
+    hasLastRequest = true;
+    advance();
+  }
+
+  /** The call frees what it holds by itself. */
+  @Override
+  public void onError(Throwable cancelled) {}
+
+  private void advance() {
+    if (isRenewing) {
+      return;
+    }
+    if (waiting.isEmpty() && hasLastRequest) {
+      call.complete();
+    } else if (client.isReady()) {
+      call.release(); // The client has taken the answers, so an idle stream holds nothing.
+      if (!waiting.isEmpty()) {
+        List<Long> leases = List.copyOf(waiting);
+        waiting.clear();
+        isRenewing = true;
+        renew(leases, 1);
+      }
+    }
+  }
+
+  private void renew(List<Long> leases, int attempt) {
+    RenewLeasesRequest.Builder renewal =
+        RenewLeasesRequest.newBuilder().addAllLeases(leases).setWithTtl(true);
+    call.attempt(
+        Operation.newBuilder().setRenewLeases(renewal),
+        result -> {
+          if (!result.hasError()) {
+            answer(leases, result);
+          } else if (result.getError().getOutcome() == Error.Outcome.UNKNOWN
+              && attempt < MOST_ATTEMPTS) {
+            renew(leases, attempt + 1);
+          } else {
+            call.fail(result.getError());
+          }
+        });
+  }
+
+  private void answer(List<Long> leases, Result result) {
+    ResponseHeader header = node.header();
+    for (int i = 0; i < leases.size(); i++) {
+      client.onNext(
+          LeaseKeepAliveResponse.newBuilder()
+              .setHeader(header)
+              .setID(leases.get(i))
+              .setTTL(EtcdLeases.secondsOf(result.getRenewLeases().getTtlMillis(i)))
+              .build());
+    }
+    client.request(leases.size());
+    isRenewing = false;
+    advance();
+  }
+}
