@@ -1,5 +1,6 @@
 package dev.palisade.raft.transport;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -24,6 +25,9 @@ public final class FieldLimit {
 
   /** The fields of a shorter message take less. */
   private static final int LEAST_CHECKED_BYTES = 64 << 10;
+
+  /** Protobuf parses no deeper, and counting must not overflow the stack. */
+  private static final int MOST_DEPTH = 100;
 
   private FieldLimit() {}
 
@@ -54,11 +58,29 @@ public final class FieldLimit {
       }
       byte[] bytes = stream.readAllBytes();
       if (bytes.length >= LEAST_CHECKED_BYTES) {
-        count(CodedInputStream.newInstance(bytes), schema.getMethodDescriptor().getInputType(), 0);
+        Descriptor type = schema.getMethodDescriptor().getInputType();
+        if (count(CodedInputStream.newInstance(bytes), type, MOST_FIELDS, MOST_DEPTH) < 0) {
+          throw Status.RESOURCE_EXHAUSTED
+              .withDescription("more than %,d fields in one message".formatted(MOST_FIELDS))
+              .asRuntimeException();
+        }
       }
       return (Q) new Whole(bytes);
     } catch (IOException e) {
       throw Status.INTERNAL.withCause(e).withDescription("unreadable").asRuntimeException();
+    }
+  }
+
+  /**
+   * Whether these bytes are a message of this type that can be read and has few enough fields:
+   * twice as many as a call may have, because it wraps calls.
+   */
+  public static boolean allows(ByteString bytes, Descriptor type) {
+    try {
+      return bytes.size() < LEAST_CHECKED_BYTES
+          || count(bytes.newCodedInput(), type, 2 * MOST_FIELDS, MOST_DEPTH + 3) >= 0;
+    } catch (IOException unreadable) {
+      return false;
     }
   }
 
@@ -71,33 +93,32 @@ public final class FieldLimit {
     }
   }
 
-  /** Adds the fields of a message to those before it. */
-  private static int count(CodedInputStream in, Descriptor type, int before) throws IOException {
-    int fields = before;
-    while (!in.isAtEnd()) {
+  /** Subtracts the fields of a message from those allowed, and stops once too few are left. */
+  private static int count(CodedInputStream in, Descriptor type, int allowed, int levels)
+      throws IOException {
+    if (levels < 0) {
+      throw new IOException("messages are nested too deeply");
+    }
+    int left = allowed;
+    while (left >= 0 && !in.isAtEnd()) {
       int tag = in.readTag();
-      fields++;
+      left--;
       if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
         int length = in.readRawVarint32();
         if (field != null && field.getJavaType() == JavaType.MESSAGE) {
           int outer = in.pushLimit(length);
-          fields = count(in, field.getMessageType(), fields);
+          left = count(in, field.getMessageType(), left, levels - 1);
           in.popLimit(outer);
         } else {
           // Packed numbers of one byte take eight.
-          fields += field != null && field.isPackable() ? length / Long.BYTES : 0;
+          left -= field != null && field.isPackable() ? length / Long.BYTES : 0;
           in.skipRawBytes(length);
         }
       } else {
         in.skipField(tag);
       }
-      if (fields > MOST_FIELDS) {
-        throw Status.RESOURCE_EXHAUSTED
-            .withDescription("more than %,d fields in one message".formatted(MOST_FIELDS))
-            .asRuntimeException();
-      }
     }
-    return fields;
+    return left;
   }
 }
