@@ -182,7 +182,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule etcdsApiImportsTheEdgeAndBothContracts =
-      room(ETCD, RAFT, ACCESS, STATE, EDGE, PROTO_KV, PROTO_ETCD);
+      room(ETCD, RAFT, CORE, REPLICA, ACCESS, STATE, EDGE, PROTO_KV, PROTO_ETCD);
 
   @ArchTest
   static final ArchRule theRoomsOfEtcdsApiAreLayers =

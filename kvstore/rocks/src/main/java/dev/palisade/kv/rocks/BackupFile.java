@@ -76,10 +76,14 @@ public final class BackupFile implements AutoCloseable {
   }
 
   private @Nullable String defectOfEnd(long at) throws IOException {
-    if (input.size() != at + Long.BYTES) {
+    boolean isPadded = input.size() == PaddedBackup.bytes(at);
+    if (!isPadded && input.size() != at + Long.BYTES) {
       return "the backup has " + input.size() + " bytes instead of " + (at + Long.BYTES);
     }
     try {
+      if (isPadded && !PaddedBackup.matchesItsDigest(input)) {
+        return "the backup is damaged: the SHA-256 at its end does not match";
+      }
       return input.read(at, Long.BYTES).getLong(0) == BackupHeader.END
           ? null
           : "the end mark at byte " + at + " is damaged";

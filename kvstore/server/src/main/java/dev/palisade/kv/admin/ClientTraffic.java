@@ -7,4 +7,17 @@ import dev.palisade.kv.edge.observe.EdgeFigures;
  *
  * @param connections open now, and the limit
  */
-public record ClientTraffic(EdgeFigures.Share connections, long receivedBytes, long sentBytes) {}
+public record ClientTraffic(EdgeFigures.Share connections, long receivedBytes, long sentBytes) {
+  /** That of two ports. The limit is reached as soon as one of them is full. */
+  public ClientTraffic plus(ClientTraffic other) {
+    long open = connections.used() + other.connections.used();
+    return new ClientTraffic(
+        new EdgeFigures.Share(open, open + Math.min(free(), other.free())),
+        receivedBytes + other.receivedBytes,
+        sentBytes + other.sentBytes);
+  }
+
+  private long free() {
+    return connections.limit() - connections.used();
+  }
+}

@@ -13,12 +13,12 @@ import java.util.List;
 
 /** The services of etcd's API, and the guard that identifies their callers. */
 record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
-  EtcdPort.Served served() {
+  EtcdPort.Served served(EtcdOperations operations) {
     EtcdAccess callers = new EtcdAccess(access, node, passwords);
-    List<BindableService> services = new ArrayList<>();
+    List<BindableService> services = new ArrayList<>(operations.services(node));
     services.add(new EtcdKv(node));
     services.add(new EtcdLeases(node));
 
-    return new EtcdPort.Served(services, callers);
+    return new EtcdPort.Served(services, callers, operations.probes(node));
   }
 }

@@ -1,6 +1,7 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.Edge;
@@ -176,7 +177,7 @@ public final class PalisadeServer implements AutoCloseable {
             List.of(
                 new LoopProbe("clients", eventLoops.next()),
                 new LoopProbe("clients-timer", timer.thread())),
-            accepted::traffic);
+            () -> withEtcd(accepted.traffic()));
     anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
     snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
     AccessGuard access = new AccessGuard(this::policy, this::isCurrent, passwords, clients, audit);
@@ -206,10 +207,15 @@ public final class PalisadeServer implements AutoCloseable {
             eventLoops.next());
     return new EtcdPort(
         address.listen(),
-        eventLoops,
+        port,
         new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config)),
-        new EtcdServices(served, access, passwords).served(),
+        new EtcdServices(served, access, passwords)
+            .served(new EtcdOperations(config, node, storage, snapshots, figures)),
         e -> halted("clients", e));
+  }
+
+  private ClientTraffic withEtcd(ClientTraffic traffic) {
+    return etcd == null ? traffic : traffic.plus(etcd.traffic());
   }
 
   /** The roles as of the last applied entry. */
@@ -339,6 +345,9 @@ public final class PalisadeServer implements AutoCloseable {
     List<QueueUse> all = new ArrayList<>(node.queues());
     all.addAll(snapshots.queues());
     all.addAll(List.of(port.queue(), longReads.queue(), passwords.queue()));
+    if (etcd != null) {
+      all.addAll(etcd.queues());
+    }
     all.addAll(List.of(audit.queue(), tracing.queue()));
     return all;
   }
@@ -438,6 +447,8 @@ public final class PalisadeServer implements AutoCloseable {
     port.start();
     if (etcd != null) {
       etcd.start();
+      node.announcements().announce(EtcdOperations.urlOf(config));
+      LOG.info("serves etcd's API at {}", EtcdOperations.urlOf(config));
     }
     timer.start(edge, connections, leadership, port);
     evictions.start();

@@ -2,6 +2,7 @@ package dev.palisade.kv.server.port;
 
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.Shares;
 import dev.palisade.raft.transport.FieldLimit;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -34,11 +35,20 @@ public final class CallGuard implements ServerInterceptor {
   /** Any caller of the methods for operators may exceed the limit by this many calls. */
   public static final int RESERVE = 64;
 
+  /** gRPC keeps the only request of a call until the call ends; shorter ones do not count. */
+  private static final int LEAST_COUNTED_BYTES = 1 << 10;
+
+  private static final long MOST_REQUEST_BYTES = 32L << 20;
+
   private final ClientConnections connections;
   private final int mostOpen;
   private final Api api;
   private final Consumer<Invariant.Violation> broken;
   private final AtomicLong open = new AtomicLong();
+
+  /** By connection. Only for etcd's API, whose calls may wait outside the budgets of the edge. */
+  private final Shares<Integer> requestBytes = new Shares<>(MOST_REQUEST_BYTES);
+
   private final AtomicLong unreadable = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
 
@@ -100,6 +110,10 @@ public final class CallGuard implements ServerInterceptor {
   /** The open calls; those of operators may exceed the limit. */
   QueueUse queue() {
     return new QueueUse("open_calls", open.get(), mostOpen);
+  }
+
+  QueueUse requests() {
+    return new QueueUse("etcd_requests", requestBytes.taken(), MOST_REQUEST_BYTES);
   }
 
   private void refuse(ServerCall<?, ?> call, ClientConnection connection) {
@@ -185,6 +199,7 @@ public final class CallGuard implements ServerInterceptor {
     private final Runnable arrived = PartialMessages.ARRIVED.get();
     private final AtomicBoolean isOver = new AtomicBoolean();
     private boolean hasFailed;
+    private long heldBytes;
 
     Guarded(ServerCall<Q, ?> call, ServerCall.Listener<Q> handling, ClientConnection connection) {
       super(handling);
@@ -195,7 +210,27 @@ public final class CallGuard implements ServerInterceptor {
     @Override
     public void onMessage(Q message) {
       arrived.run();
-      guarded(() -> super.onMessage(checked(message)));
+      guarded(() -> pass(checked(message)));
+    }
+
+    private void pass(Q message) {
+      if (api == Api.NATIVE || hold(FieldLimit.length(message))) {
+        super.onMessage(message);
+      } else {
+        hasFailed = true;
+        refuse(call, connection);
+        giveUp();
+      }
+    }
+
+    private boolean hold(int bytes) {
+      if (bytes < LEAST_COUNTED_BYTES
+          || !call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        return true;
+      }
+      boolean hasRoom = requestBytes.take(connection.hashCode(), bytes);
+      heldBytes += hasRoom ? bytes : 0;
+      return hasRoom;
     }
 
     private Q checked(Q message) {
@@ -247,6 +282,9 @@ public final class CallGuard implements ServerInterceptor {
     private void over() {
       if (isOver.compareAndSet(false, true)) {
         closed(connection);
+        if (heldBytes > 0) {
+          requestBytes.giveBack(connection.hashCode(), heldBytes);
+        }
       }
     }
 

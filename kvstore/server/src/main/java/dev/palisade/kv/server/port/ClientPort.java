@@ -40,6 +40,8 @@ public final class ClientPort {
   private final List<BindableService> services;
   private final AccessGuard access;
   private final HealthStatusManager health = new HealthStatusManager();
+  private final EventLoopGroup eventLoops;
+  private final PartialMessages partial;
   private final CallGuard guard;
   private final Server server;
   private ServingStatus lastServing = ServingStatus.NOT_SERVING;
@@ -62,8 +64,10 @@ public final class ClientPort {
       Consumer<Invariant.Violation> broken) {
     services = served.services();
     access = served.access();
+    this.eventLoops = eventLoops;
+    partial = new PartialMessages(connections, MAX_PARTIAL_BYTES);
     NettyServerBuilder builder =
-        builder(listen, eventLoops, connections)
+        builder(listen, connections, partial)
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     connections.security().listening(builder);
     guard = new CallGuard(connections, MAX_CALLS, broken);
@@ -74,8 +78,8 @@ public final class ClientPort {
   }
 
   /** The thread and the limits that every port for clients has. */
-  static NettyServerBuilder builder(
-      InetSocketAddress listen, EventLoopGroup eventLoops, ClientConnections connections) {
+  NettyServerBuilder builder(
+      InetSocketAddress listen, ClientConnections connections, PartialMessages partial) {
     return NettyServerBuilder.forAddress(
             new InetSocketAddress(listen.getHostString(), listen.getPort()))
         .bossEventLoopGroup(eventLoops)
@@ -86,7 +90,15 @@ public final class ClientPort {
         .permitKeepAliveWithoutCalls(true)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .maxInboundMetadataSize(MAX_HEADER_BYTES)
-        .addStreamTracerFactory(new PartialMessages(connections, MAX_PARTIAL_BYTES));
+        .addStreamTracerFactory(partial);
+  }
+
+  PartialMessages partialMessages() {
+    return partial;
+  }
+
+  BindableService health() {
+    return health.getHealthService();
   }
 
   public void start() throws IOException {

@@ -4,8 +4,14 @@ import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
+import io.grpc.Attributes;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,18 +23,20 @@ public final class ClientSecurity {
   public static final ClientSecurity NONE =
       new ClientSecurity(null, 0, SecurityConfig.Clients.CERTIFICATE);
 
-  private final @Nullable Tls tls;
-  private final long clusterId;
-  private final SecurityConfig.Clients clients;
+  private final @Nullable SslContext context;
   private final @Nullable Handshakes handshakes;
 
   /**
    * @param tls the identity of this node; null for none
    */
   private ClientSecurity(@Nullable Tls tls, long clusterId, SecurityConfig.Clients clients) {
-    this.tls = tls;
-    this.clusterId = clusterId;
-    this.clients = clients;
+    context =
+        tls == null
+            ? null
+            : switch (clients) {
+              case CERTIFICATE -> tls.acceptingClients(clusterId);
+              case CERTIFICATE_OR_LOGIN -> tls.acceptingAnonymousClients(clusterId);
+            };
     handshakes = tls == null ? null : new Handshakes(tls);
   }
 
@@ -38,13 +46,26 @@ public final class ClientSecurity {
 
   /** For the port for clients. */
   void listening(NettyServerBuilder builder) {
-    if (tls != null && handshakes != null) {
+    if (context != null && handshakes != null) {
       handshakes.limit(builder);
-      builder.sslContext(
-          switch (clients) {
-            case CERTIFICATE -> tls.acceptingClients(clusterId);
-            case CERTIFICATE_OR_LOGIN -> tls.acceptingAnonymousClients(clusterId);
-          });
+      builder.sslContext(context);
+    }
+  }
+
+  /** For a connection whose TLS is not left to gRPC; empty without TLS. */
+  Optional<SslHandler> handshake(ByteBufAllocator memory) {
+    if (context == null) {
+      return Optional.empty();
+    }
+    SslHandler handler = context.newHandler(memory);
+    handler.setHandshakeTimeout(Handshakes.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return Optional.of(handler);
+  }
+
+  /** That handshake has succeeded. From now on, a revocation ends its connection. */
+  void shookHands(Attributes connection) {
+    if (handshakes != null) {
+      var unused = handshakes.transportReady(connection);
     }
   }
 

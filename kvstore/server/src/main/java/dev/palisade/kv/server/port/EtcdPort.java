@@ -1,25 +1,31 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.kv.admin.ClientTraffic;
+import dev.palisade.kv.etcd.gateway.Gateway;
+import dev.palisade.kv.etcd.gateway.Probes;
+import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.QueueUse;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The port that serves etcd's API, on the thread of the native port and within its limits. */
+/** The port that serves etcd's API, as gRPC and as JSON, with the guards of the native port. */
 public final class EtcdPort {
   /** Go's client has one connection to a node for all calls, and waits beyond this many. */
   private static final int MAX_CALLS_OF_CONNECTION = 4_000;
 
   private static final int MAX_CALLS = 8_192;
 
+  private final ClientConnections connections;
   private final ServerInterceptor access;
   private final CallGuard guard;
   private final Server server;
@@ -29,24 +35,36 @@ public final class EtcdPort {
    *
    * @param access refuses a call, or passes it on with {@link AccessGuard#shown} in its context
    */
-  public record Served(List<BindableService> services, ServerInterceptor access) {}
+  public record Served(List<BindableService> services, ServerInterceptor access, Probes probes) {}
 
   /**
+   * @param beside shares its thread, its health checks and its budget for partial messages
    * @param broken gets a broken invariant, after which this node must stop
    */
   public EtcdPort(
       InetSocketAddress listen,
-      EventLoopGroup eventLoops,
+      ClientPort beside,
       ClientConnections connections,
       Served served,
       Consumer<Invariant.Violation> broken) {
+    this.connections = connections;
     access = served.access();
     guard = new CallGuard(connections, MAX_CALLS, Api.ETCD, broken);
+    PartialMessages partial = beside.partialMessages().alsoOf(connections);
+    Gateway gateway =
+        new Gateway(
+            served.services().stream().map(EtcdPort::withMessagesOnHeap).toList(),
+            this::guarded,
+            served.probes());
     NettyServerBuilder builder =
-        ClientPort.builder(listen, eventLoops, connections)
-            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
-    connections.security().listening(builder);
-    served.services().forEach(service -> builder.addService(guarded(service)));
+        beside
+            .builder(listen, connections, partial)
+            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION)
+            .protocolNegotiator(new ProtocolChoice(connections, partial, gateway))
+            // gRPC would wait in vain for a connection of HTTP/1. TLS has a timeout of its own.
+            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+    served.services().forEach(service -> builder.addService(guarded(service.bindService())));
+    builder.addService(guarded(beside.health().bindService()));
     server = builder.build();
   }
 
@@ -54,15 +72,35 @@ public final class EtcdPort {
     server.start();
   }
 
-  /** Ends all calls. */
+  /** The open calls, and the bytes of their requests. */
+  public List<QueueUse> queues() {
+    QueueUse calls = guard.queue();
+    return List.of(
+        new QueueUse("etcd_open_calls", calls.length(), calls.limit()), guard.requests());
+  }
+
+  public ClientTraffic traffic() {
+    return connections.traffic();
+  }
+
+  /**
+   * Accepts no more calls. The open ones end with their connections, when the thread ends. Clients
+   * then try another node, which they would not do for a call that was cancelled.
+   */
   public void close() {
-    server.shutdownNow();
+    server.shutdown();
+  }
+
+  /** Over gRPC, the answer to a range is written from direct memory, and is never a message. */
+  private static ServerServiceDefinition withMessagesOnHeap(BindableService service) {
+    return service instanceof KVGrpc.AsyncService kv
+        ? KVGrpc.bindService(kv)
+        : service.bindService();
   }
 
   /** The last interceptor is the first that gets a call. */
-  private ServerServiceDefinition guarded(BindableService service) {
-    ServerServiceDefinition bytes =
-        ServerInterceptors.useInputStreamMessages(service.bindService());
-    return ServerInterceptors.intercept(bytes, new EtcdCallers(), access, guard);
+  private ServerServiceDefinition guarded(ServerServiceDefinition service) {
+    return ServerInterceptors.intercept(
+        ServerInterceptors.useInputStreamMessages(service), new EtcdCallers(), access, guard);
   }
 }

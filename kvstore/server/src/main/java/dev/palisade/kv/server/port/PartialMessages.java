@@ -20,11 +20,29 @@ final class PartialMessages extends ServerStreamTracer.Factory {
 
   private final ClientConnections connections;
   private final long mostBytes;
-  private final AtomicLong heldBytes = new AtomicLong();
+  private final AtomicLong heldBytes;
 
   PartialMessages(ClientConnections connections, long mostBytes) {
+    this(connections, mostBytes, new AtomicLong());
+  }
+
+  private PartialMessages(ClientConnections connections, long mostBytes, AtomicLong heldBytes) {
     this.connections = connections;
     this.mostBytes = mostBytes;
+    this.heldBytes = heldBytes;
+  }
+
+  /** Counts the messages of another port against the same limit. */
+  PartialMessages alsoOf(ClientConnections others) {
+    return new PartialMessages(others, mostBytes, heldBytes);
+  }
+
+  /** Adds or subtracts bytes that this node holds for a connection. */
+  void hold(ClientConnection of, long bytes) {
+    of.holdPartial(bytes);
+    if (heldBytes.addAndGet(bytes) > mostBytes) {
+      connections.open().closeGreediest(mostBytes);
+    }
   }
 
   long heldBytes() {
@@ -83,10 +101,7 @@ final class PartialMessages extends ServerStreamTracer.Factory {
         return;
       }
       held += bytes;
-      of.holdPartial(bytes);
-      if (heldBytes.addAndGet(bytes) > mostBytes) {
-        connections.open().closeGreediest(mostBytes);
-      }
+      hold(of, bytes);
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.store.StateStorage;
+import dev.palisade.proto.etcd.SnapshotResponse;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.SaveSnapshotRequest;
 import dev.palisade.proto.kv.SaveSnapshotResponse;
@@ -113,6 +114,11 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
     }
   }
 
+  /** The same for a client of etcd, which gets the bytes of a backup. */
+  public void saveForEtcd(StreamObserver<SnapshotResponse> observer) {
+    save(SaveSnapshotRequest.getDefaultInstance(), new EtcdBackup(observer, clients));
+  }
+
   /** The calls that wait for a snapshot, and those that save one. */
   public List<QueueUse> queues() {
     synchronized (saving) {
@@ -160,6 +166,11 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
     @Override
     public long deadlineNanos() {
       return deadlineNanos;
+    }
+
+    @Override
+    public boolean acceptsFollower() {
+      return true;
     }
 
     @Override

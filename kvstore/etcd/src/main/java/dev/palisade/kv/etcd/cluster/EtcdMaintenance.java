@@ -1,0 +1,160 @@
+package dev.palisade.kv.etcd.cluster;
+
+import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.proto.etcd.AlarmAction;
+import dev.palisade.proto.etcd.AlarmMember;
+import dev.palisade.proto.etcd.AlarmRequest;
+import dev.palisade.proto.etcd.AlarmResponse;
+import dev.palisade.proto.etcd.AlarmType;
+import dev.palisade.proto.etcd.DefragmentRequest;
+import dev.palisade.proto.etcd.DefragmentResponse;
+import dev.palisade.proto.etcd.DowngradeRequest;
+import dev.palisade.proto.etcd.DowngradeResponse;
+import dev.palisade.proto.etcd.HashKVRequest;
+import dev.palisade.proto.etcd.HashKVResponse;
+import dev.palisade.proto.etcd.HashRequest;
+import dev.palisade.proto.etcd.HashResponse;
+import dev.palisade.proto.etcd.MaintenanceGrpc;
+import dev.palisade.proto.etcd.SnapshotRequest;
+import dev.palisade.proto.etcd.SnapshotResponse;
+import dev.palisade.proto.etcd.StatusRequest;
+import dev.palisade.proto.etcd.StatusResponse;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.Replica;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** etcd's service Maintenance. Each call is about the node that gets it. */
+public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
+  private final EtcdNode node;
+  private final Replica<?> replica;
+  private final Storage storage;
+
+  /**
+   * The state on the disk.
+   *
+   * @param bytes its size; must not block
+   * @param mostBytes 0 for no limit but the disk
+   * @param backup sends a backup to a caller
+   */
+  public record Storage(
+      LongSupplier bytes, long mostBytes, Consumer<StreamObserver<SnapshotResponse>> backup) {}
+
+  public EtcdMaintenance(EtcdNode node, Replica<?> replica, Storage storage) {
+    this.node = node;
+    this.replica = replica;
+    this.storage = storage;
+  }
+
+  /** Whether this node, as a leader, refuses new data. That is etcd's alarm NOSPACE. */
+  public static boolean isFull(EtcdNode node) {
+    return node.edge().space().level() != Space.Level.ENOUGH;
+  }
+
+  @Override
+  public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+    long applied = replica.applier().appliedIndex();
+    var raft = replica.status();
+    NodeId leader = raft.leader();
+    long bytes = storage.bytes().getAsLong();
+    StatusResponse.Builder status =
+        StatusResponse.newBuilder()
+            .setHeader(node.header())
+            .setVersion(EtcdVersion.OF_NODE)
+            .setStorageVersion(EtcdVersion.OF_CLUSTER)
+            .setDbSize(bytes)
+            .setDbSizeInUse(bytes)
+            .setDbSizeQuota(storage.mostBytes())
+            .setLeader(leader == null ? 0 : leader.value())
+            .setRaftIndex(Math.max(raft.commitIndex(), applied))
+            .setRaftTerm(raft.term())
+            .setRaftAppliedIndex(applied)
+            .setIsLearner(!replica.membership().isVoter(new NodeId(node.self())));
+    if (leader == null) {
+      status.addErrors("etcdserver: no leader");
+    }
+    if (isFull(node)) {
+      status.addErrors("memberID:%d alarm:NOSPACE ".formatted(node.self()));
+    }
+    new EtcdCall<>(node, observer).answer(status.build());
+  }
+
+  /** An alarm is a measurement here, so no call changes it. */
+  @Override
+  public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
+    EtcdCall<AlarmResponse> call = new EtcdCall<>(node, observer);
+    AlarmResponse.Builder alarms = AlarmResponse.newBuilder().setHeader(node.header());
+    boolean isRaised = isFull(node) && request.getAlarm() != AlarmType.CORRUPT;
+    if (request.getAction() == AlarmAction.GET && isRaised) {
+      alarms.addAlarms(
+          AlarmMember.newBuilder().setMemberID(node.self()).setAlarm(AlarmType.NOSPACE));
+    }
+    if (request.getAction() == AlarmAction.GET
+        || (request.getAction() == AlarmAction.DEACTIVATE && !isRaised)) {
+      call.answer(alarms.build());
+    } else {
+      call.fail(
+          EtcdErrors.own(
+              Status.FAILED_PRECONDITION,
+              "an alarm begins and ends by itself; 'palisade health' shows its cause, and"
+                  + " 'palisade compact' frees space"));
+    }
+  }
+
+  /** The store merges its files by itself. */
+  @Override
+  public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
+    new EtcdCall<>(node, observer)
+        .answer(DefragmentResponse.newBuilder().setHeader(node.header()).build());
+  }
+
+  @Override
+  public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
+    EtcdCall<HashResponse> call = new EtcdCall<>(node, observer);
+    long revision = node.header().getRevision();
+    KeysHash.compute(
+        call,
+        revision,
+        hash ->
+            call.answer(
+                HashResponse.newBuilder().setHeader(node.header(revision)).setHash(hash).build()));
+  }
+
+  @Override
+  public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
+    EtcdCall<HashKVResponse> call = new EtcdCall<>(node, observer);
+    long newest = node.header().getRevision();
+    if (request.getRevision() > newest) {
+      call.fail(
+          EtcdErrors.known(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision"));
+      return;
+    }
+    long revision = request.getRevision() > 0 ? request.getRevision() : newest;
+    long compacted = node.compactedRevision();
+    HashKVResponse.Builder answer =
+        HashKVResponse.newBuilder()
+            .setHeader(node.header(newest))
+            .setHashRevision(revision)
+            .setCompactRevision(compacted == 0 ? -1 : compacted);
+    KeysHash.compute(call, revision, hash -> call.answer(answer.setHash(hash).build()));
+  }
+
+  @Override
+  public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
+    storage.backup().accept(observer);
+  }
+
+  @Override
+  public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> observer) {
+    observer.onError(
+        EtcdErrors.own(
+            Status.UNIMPLEMENTED,
+            "a cluster does not lower its feature level; to return to an earlier release, restore"
+                + " one of its backups with 'palisade snapshot restore'"));
+  }
+}

@@ -1,0 +1,17 @@
+package dev.palisade.kv.etcd.gateway;
+
+import io.netty.buffer.ByteBuf;
+
+/** Takes what follows the head of a request. By default it drops it. */
+interface Exchange {
+  /** For a request that its head alone has decided. */
+  Exchange ANSWERED = new Exchange() {};
+
+  /** The caller keeps the buffer. */
+  default void received(ByteBuf part) {}
+
+  default void requestEnded() {}
+
+  /** Nothing more can be sent to the client. */
+  default void clientLeft() {}
+}

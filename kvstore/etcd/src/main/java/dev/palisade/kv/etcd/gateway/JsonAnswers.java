@@ -1,0 +1,74 @@
+package dev.palisade.kv.etcd.gateway;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Objects;
+
+/** Answers and errors as etcd's gateway writes them. Stateless. */
+final class JsonAnswers {
+  static final String TYPE = "application/json";
+
+  private static final JsonFormat.Printer PRINTER =
+      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+  private JsonAnswers() {}
+
+  static String of(Message answer) {
+    try {
+      return PRINTER.print(answer);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("only a field of the type Any can fail", e);
+    }
+  }
+
+  /** One line of a stream. */
+  static String result(Message answer) {
+    return "{\"result\":" + of(answer) + "}\n";
+  }
+
+  /** Older clients read the text from {@code error}, and newer ones from {@code message}. */
+  static String error(Status status) {
+    JsonObject error = new JsonObject();
+    error.addProperty("error", textOf(status));
+    error.addProperty("message", textOf(status));
+    error.addProperty("code", status.getCode().value());
+    return error.toString();
+  }
+
+  /** The last line of a stream that has failed. */
+  static String errorOfStream(Status status) {
+    JsonObject error = new JsonObject();
+    error.addProperty("grpc_code", status.getCode().value());
+    error.addProperty("http_code", statusOf(status).code());
+    error.addProperty("message", textOf(status));
+    error.addProperty("http_status", statusOf(status).reasonPhrase());
+    error.addProperty("code", status.getCode().value());
+    return "{\"error\":" + error + "}\n";
+  }
+
+  static HttpResponseStatus statusOf(Status status) {
+    return switch (status.getCode()) {
+      case OK -> HttpResponseStatus.OK;
+      case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+      case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+      case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+      case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+      case CANCELLED -> HttpResponseStatus.REQUEST_TIMEOUT;
+      case ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
+      case FAILED_PRECONDITION -> HttpResponseStatus.PRECONDITION_FAILED;
+      case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+      case UNKNOWN, INTERNAL, DATA_LOSS -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+      case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+      case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+      case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
+    };
+  }
+
+  private static String textOf(Status status) {
+    return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+  }
+}

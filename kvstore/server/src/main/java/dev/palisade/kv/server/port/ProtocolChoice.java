@@ -1,0 +1,119 @@
+package dev.palisade.kv.server.port;
+
+import dev.palisade.kv.etcd.gateway.Gateway;
+import dev.palisade.kv.etcd.gateway.Visitor;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.AsciiString;
+import java.util.List;
+
+/**
+ * Lets one port speak HTTP/1 and HTTP/2, with or without TLS. The first bytes of a connection
+ * decide: a client of HTTP/2 begins with a fixed preface.
+ *
+ * <p>gRPC accepts every connection and keeps those of HTTP/2. It marks this way to step in as
+ * internal, so {@code EtcdPortTest} must pass with each new version of it.
+ */
+final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotiator {
+  private final ClientConnections connections;
+  private final PartialMessages partial;
+  private final Gateway gateway;
+
+  ProtocolChoice(ClientConnections connections, PartialMessages partial, Gateway gateway) {
+    this.connections = connections;
+    this.partial = partial;
+    this.gateway = gateway;
+  }
+
+  @Override
+  public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+    return new FirstBytes(grpc);
+  }
+
+  @Override
+  public AsciiString scheme() {
+    return AsciiString.of("http"); // Only a client uses it.
+  }
+
+  @Override
+  public void close() {
+    // It holds nothing.
+  }
+
+  private final class FirstBytes extends ByteToMessageDecoder {
+    private final GrpcHttp2ConnectionHandler grpc;
+    private Attributes attributes = Attributes.EMPTY;
+
+    FirstBytes(GrpcHttp2ConnectionHandler grpc) {
+      this.grpc = grpc;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext channel) {
+      attributes =
+          Attributes.newBuilder()
+              .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.channel().localAddress())
+              .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.channel().remoteAddress())
+              .build();
+      connections
+          .security()
+          .handshake(channel.alloc())
+          .ifPresent(tls -> channel.pipeline().addFirst(tls));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext channel, Object event) throws Exception {
+      if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        attributes =
+            attributes.toBuilder()
+                .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
+                .build();
+        connections.security().shookHands(attributes);
+      }
+      super.userEventTriggered(channel, event);
+    }
+
+    /** A failed handshake, or a reset. Bytes that follow it must not be served. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+      channel.channel().unsafe().close(channel.voidPromise());
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext channel, ByteBuf first, List<Object> none) {
+      ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+      int known = Math.min(first.readableBytes(), preface.readableBytes());
+      if (!channel.channel().isActive()) {
+        first.skipBytes(first.readableBytes());
+      } else if (!ByteBufUtil.equals(first, first.readerIndex(), preface, 0, known)) {
+        grpc.notifyUnused();
+        channel.pipeline().addLast(gateway.http1(visitor()));
+        InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(channel.channel());
+        channel.pipeline().remove(this);
+      } else if (known == preface.readableBytes()) {
+        gateway.joinHttp2(grpc, visitor());
+        channel.pipeline().addAfter(channel.name(), null, grpc);
+        grpc.handleProtocolNegotiationCompleted(attributes, null);
+        channel.pipeline().remove(this);
+      }
+    }
+
+    private Visitor visitor() {
+      ClientConnection connection = connections.of(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+      return new Visitor(
+          attributes, bytes -> partial.hold(connection, bytes), connection::holdPartial);
+    }
+  }
+}
