@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One stream of watches between a client and a node, with both of its ends. Like a {@link
  * SimStream}, it keeps the order in each direction, may stall, and loses the messages in transit
- * when it breaks. Not thread-safe.
+ * when it breaks. The Java client never asks for progress, so the node's end does with each start:
+ * the new watch then lacks the most. Not thread-safe.
  */
 final class SimChangeStream implements ChangeStream, WatchSink, ProcessEdge.Client {
   private final World world;
@@ -119,7 +120,8 @@ final class SimChangeStream implements ChangeStream, WatchSink, ProcessEdge.Clie
     WatchStream stream = server;
     while (stream != null && !over && requested > 0 && !inbox.isEmpty()) {
       requested--;
-      stream.take(inbox.removeFirst());
+      WatchRequest request = inbox.removeFirst();
+      stream.take(request.toBuilder().setProgress(request.getStartCount() > 0).build());
     }
   }
 

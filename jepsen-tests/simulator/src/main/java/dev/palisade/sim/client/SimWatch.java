@@ -200,8 +200,7 @@ final class SimWatch extends WatchCall {
     String expected = start.getPrevious() ? change.previous() : null;
     return text(event.getKv().getKey()).equals(change.key())
         && Objects.equals(value, change.value())
-        && (Objects.equals(previous, expected)
-            || (event.getPreviousLeftOut() && expected != null && previous == null));
+        && Objects.equals(previous, expected); // No revision has so many that any is left out.
   }
 
   private static String text(ByteString bytes) {

@@ -33,8 +33,8 @@ public final class ChangeReader {
   private static final int MOST_CHANGES = 20_000;
   private static final long MOST_BYTES = 1 << 20;
 
-  /** The size of all previous versions in one revision. */
-  private static final long MOST_PREVIOUS_BYTES = 1 << 20;
+  /** The size of all previous versions in one revision, unless more are wanted. */
+  public static final long MOST_PREVIOUS_BYTES = 1 << 20;
 
   private static final int CHECKED_EVERY = 1_024;
 
@@ -60,6 +60,11 @@ public final class ChangeReader {
   public interface Wanted {
     /** What is wanted of the changes of a key. */
     Wish of(byte[] key);
+
+    /** Once the previous versions of a revision have this size, further ones are left out. */
+    default long mostPreviousBytes() {
+      return MOST_PREVIOUS_BYTES;
+    }
   }
 
   /** What is read of a change. */
@@ -189,7 +194,7 @@ public final class ChangeReader {
       KeyValue previous = null;
       if (superseded != null
           && wish == Wish.CHANGE_AND_PREVIOUS
-          && previousBytes < MOST_PREVIOUS_BYTES) {
+          && previousBytes < wanted.mostPreviousBytes()) {
         previous = versionOf(change.key(), superseded.revision(), superseded.sub());
         previousBytes += previous.key().length + previous.value().length;
       }

@@ -16,6 +16,7 @@ record Interest(KeyRange range, int shape) implements Comparable<Interest> {
   private static final int WITHOUT_PUTS = 1;
   private static final int WITHOUT_DELETES = 2;
   private static final int PREVIOUS = 4;
+  private static final int EVERY_PREVIOUS = 8;
 
   static Interest of(
       KeyRange range, boolean withoutPuts, boolean withoutDeletes, boolean previous) {
@@ -25,12 +26,21 @@ record Interest(KeyRange range, int shape) implements Comparable<Interest> {
     return new Interest(range, shape);
   }
 
+  /** The same, but no previous version that it asks for may be left out. */
+  Interest withEveryPrevious() {
+    return wantsPrevious() ? new Interest(range, shape | EVERY_PREVIOUS) : this;
+  }
+
   boolean includes(Revision.Change change) {
     return (shape & (change.isDeletion() ? WITHOUT_DELETES : WITHOUT_PUTS)) == 0;
   }
 
   boolean wantsPrevious() {
     return (shape & PREVIOUS) != 0;
+  }
+
+  boolean wantsEveryPrevious() {
+    return (shape & EVERY_PREVIOUS) != 0;
   }
 
   Wish wish() {

@@ -56,6 +56,9 @@ final class Watch {
   /** The client knows that it has everything up to this revision. */
   private long told;
 
+  /** Others that were read with it may have used up the room for its previous versions. */
+  private boolean readsAlone;
+
   Watch(WatchStart start, Interest interest, List<Guard> untilFenced, WatchStream stream) {
     this.id = start.getWatch();
     this.start = IdentityCheck.carriedBy(start);
@@ -166,6 +169,15 @@ final class Watch {
     next = Math.max(next, revision);
   }
 
+  boolean readsAlone() {
+    return readsAlone;
+  }
+
+  /** Its next revision is read from the store for it alone. */
+  void readAlone() {
+    readsAlone = true;
+  }
+
   /** Whether its client takes changes now. */
   boolean canTake() {
     return hasWindow() && stream.canTake();
@@ -197,6 +209,7 @@ final class Watch {
         next);
     next = revision.getRevision() + 1;
     told = revision.getRevision();
+    readsAlone = false;
     windowBytes -= revision.getSerializedSize();
     stream.add(item().setRevision(revision).build());
   }

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * same one on. The applying thread begins it, the thread for long reads runs it, and a turn that
  * serves clients gets the result.
  */
-final class WatchReading implements RangeReader.LongRead {
+final class WatchReading implements RangeReader.LongRead, ChangeReader.Wanted {
   private final AnswerDelivery answering;
   private final Connection connection;
   private final List<Watch> watches;
   private final WatchIndex index;
   private final long fromRevision;
+  private final long mostPreviousBytes;
   private final Consumer<WatchReading> done;
   private final LinkedHashMap<Watch, Error> refusals = new LinkedHashMap<>();
   private ChangeReader.@Nullable Part part;
@@ -49,6 +50,9 @@ final class WatchReading implements RangeReader.LongRead {
     this.index = index;
     watches.forEach(index::add);
     fromRevision = watches.stream().mapToLong(Watch::next).min().orElseThrow();
+    boolean wantsAll = watches.stream().anyMatch(each -> each.interest().wantsEveryPrevious());
+    mostPreviousBytes =
+        Math.max(ChangeReader.MOST_PREVIOUS_BYTES, wantsAll ? answering.memory().shareBytes() : 0);
   }
 
   /** Called by the applying thread, between batches. */
@@ -69,10 +73,20 @@ final class WatchReading implements RangeReader.LongRead {
     ChangeReader changes = view.changes();
     compactedRevision = changes.compactedRevision();
     long from = Math.max(fromRevision, compactedRevision + 1);
-    ChangeReader.Part found = changes.read(from, index::wishFor, pause::run);
+    ChangeReader.Part found = changes.read(from, this, pause::run);
     answering.memory().hold(connection, found.bytes());
     part = found;
     end();
+  }
+
+  @Override
+  public ChangeReader.Wish of(byte[] key) {
+    return index.wishFor(key);
+  }
+
+  @Override
+  public long mostPreviousBytes() {
+    return mostPreviousBytes;
   }
 
   @Override

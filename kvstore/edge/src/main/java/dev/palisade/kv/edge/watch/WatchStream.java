@@ -91,6 +91,9 @@ public final class WatchStream {
         watches.remove(watch);
       }
     }
+    if (request.getProgress()) {
+      watches.asksForProgress(this);
+    }
     watches.turn();
     completeIfDone();
     askForMore();
@@ -200,6 +203,26 @@ public final class WatchStream {
     if (progress.getWatchesCount() > 0) {
       add(WatchItem.newBuilder().setProgress(progress).build());
     }
+  }
+
+  /**
+   * Answers a request for progress, and returns true, if no watch lacks anything up to this
+   * revision.
+   */
+  boolean answerProgress(long revision) {
+    if (open.values().stream().anyMatch(watch -> watch.place() != Watch.Place.CURRENT)) {
+      return false;
+    }
+    WatchProgress.Builder progress =
+        WatchProgress.newBuilder().setRevision(revision).setRequested(true);
+    for (Watch watch : open.values()) {
+      if (watch.next() <= revision + 1) {
+        watch.told(revision);
+        progress.addWatches(watch.id());
+      }
+    }
+    add(WatchItem.newBuilder().setProgress(progress).build());
+    return true;
   }
 
   /** Sends what was added in this turn. */

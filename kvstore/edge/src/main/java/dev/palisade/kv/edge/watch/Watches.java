@@ -17,6 +17,7 @@ import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.OpenWatch;
+import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.replica.Replica;
@@ -69,6 +70,8 @@ public final class Watches {
   private final WatchLimits limits = new WatchLimits();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
   private final Set<WatchStream> withNews = new LinkedHashSet<>();
+  private final Set<WatchStream> awaitingProgress = new LinkedHashSet<>();
+  private final PreviousKeys previousKeys = new PreviousKeys();
   private final WatchIndex current;
 
   /** Those that are behind and can accept more revisions. */
@@ -140,6 +143,12 @@ public final class Watches {
   void ended(WatchStream stream) {
     streams.remove(stream);
     withNews.remove(stream);
+    awaitingProgress.remove(stream);
+  }
+
+  /** This stream gets a mark at the end of the first turn in which all its watches keep up. */
+  void asksForProgress(WatchStream stream) {
+    awaitingProgress.add(stream);
   }
 
   /** The client of a watch that is behind accepts revisions again. */
@@ -159,6 +168,7 @@ public final class Watches {
     if (refusal == null) {
       watch.stream().open().put(watch.id(), watch);
       starting.add(watch);
+      previousKeys.add(watch.interest());
     }
     return refusal;
   }
@@ -176,6 +186,7 @@ public final class Watches {
     watch.moveTo(Watch.Place.ENDED);
     watch.stream().forget(watch);
     limits.remove(watch);
+    previousKeys.remove(watch.interest());
   }
 
   private void end(Watch watch, Error why) {
@@ -222,6 +233,7 @@ public final class Watches {
     }
     long now = time.monotonicNanos();
     judge();
+    previousKeys.tell(recent);
     boolean isReplaced = followed != null && followed != state.get();
     boolean checksTokens =
         !guarded.isEmpty() && position > tokensCheckedAt && now - nextTokensNanos >= 0;
@@ -274,6 +286,7 @@ public final class Watches {
         recent.close();
         recent = null;
         followed = null;
+        previousKeys.tell(null);
       }
       inUse = false;
     }
@@ -315,6 +328,7 @@ public final class Watches {
     tokensCheckedAt = look.checksTokens() ? look.newest() : tokensCheckedAt;
     follow(look);
     look.refusals().forEach(this::end);
+    previousKeys.tell(recent);
     for (Watch watch : look.starting()) {
       if (!watch.hasEnded()) {
         watch.started(watch.next() == 0 ? look.newest() + 1 : watch.next());
@@ -390,7 +404,7 @@ public final class Watches {
 
   /** Where revisions come from. */
   private enum Source {
-    /** Without previous versions, and tokens were not checked since. */
+    /** Previous versions may be missing, and tokens were not checked since. */
     MEMORY,
     STORE
   }
@@ -398,6 +412,9 @@ public final class Watches {
   /** Sends revisions to the watches that they concern. Keeps W2. */
   private void send(List<Revision> revisions, WatchIndex index, Source source) {
     for (Revision revision : revisions) {
+      if (index.isEmpty()) {
+        return;
+      }
       for (var concerned : index.concernedBy(revision).entrySet()) {
         Interest interest = concerned.getKey().interest;
         List<Revision.Change> changes = concerned.getValue();
@@ -408,11 +425,14 @@ public final class Watches {
           }
           if (source == Source.MEMORY && mustRead(watch, changes)) {
             index.remove(watch);
-            watch.advanceTo(revision.number());
-            watch.moveTo(Watch.Place.READY);
-            toRead.add(watch);
+            readFromStore(watch, revision.number());
           } else if (watch.canTake()) {
             message = message == null ? WireWatches.revision(revision, changes, interest) : message;
+            if (interest.wantsEveryPrevious() && !isWhole(message)) {
+              index.remove(watch);
+              readAloneOrEnd(watch, revision.number());
+              continue;
+            }
             watch.send(watch.visiblePartOf(message, state.get().policy()));
           } else {
             index.remove(watch);
@@ -427,7 +447,29 @@ public final class Watches {
   private static boolean mustRead(Watch watch, List<Revision.Change> changes) {
     return !watch.untilFenced().isEmpty()
         || (watch.interest().wantsPrevious()
-            && changes.stream().anyMatch(Revision.Change::replaces));
+            && changes.stream().anyMatch(Revision.Change::lacksPrevious));
+  }
+
+  private void readFromStore(Watch watch, long revision) {
+    watch.advanceTo(revision);
+    watch.moveTo(Watch.Place.READY);
+    toRead.add(watch);
+  }
+
+  /** Whether it has every previous version, and a connection may hold it. */
+  private boolean isWhole(WatchRevision message) {
+    return message.getSerializedSize() <= answering.memory().shareBytes()
+        && message.getEventsList().stream().noneMatch(WatchEvent::getPreviousLeftOut);
+  }
+
+  /** A watch never ends because of the keys of another. */
+  private void readAloneOrEnd(Watch watch, long revision) {
+    if (watch.readsAlone()) {
+      end(watch, WireWatches.tooLong(revision, answering.memory().shareBytes()));
+    } else {
+      watch.readAlone();
+      readFromStore(watch, revision);
+    }
   }
 
   /** Puts a watch that can accept more where it belongs. */
@@ -487,9 +529,11 @@ public final class Watches {
   }
 
   private void read() {
-    long from = toRead.getFirst().next();
+    Watch first = toRead.getFirst();
+    long from = first.next();
     List<Watch> group =
         toRead.stream()
+            .filter(each -> each == first || !(first.readsAlone() || each.readsAlone()))
             .filter(each -> each.next() >= from && each.next() - from < SPAN_REVISIONS)
             .toList();
     toRead.removeAll(group);
@@ -526,6 +570,7 @@ public final class Watches {
   }
 
   private void flush() {
+    awaitingProgress.removeIf(stream -> stream.answerProgress(position));
     while (!withNews.isEmpty()) {
       List<WatchStream> all = List.copyOf(withNews);
       withNews.clear();

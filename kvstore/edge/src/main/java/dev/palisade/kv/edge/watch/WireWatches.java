@@ -2,9 +2,11 @@ package dev.palisade.kv.edge.watch;
 
 import dev.palisade.kv.edge.wire.WireCommands;
 import dev.palisade.kv.edge.wire.WireValues;
+import dev.palisade.kv.state.ChangeReader;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Limits.Breach;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.kv.state.store.Store;
@@ -12,6 +14,7 @@ import dev.palisade.proto.kv.CarriedToken;
 import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.InvalidReason;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.proto.kv.WatchStart;
@@ -36,6 +39,7 @@ final class WireWatches {
     KeyRange range = WireCommands.range(start.getKey(), start.getRangeEnd());
     Interest interest =
         Interest.of(range, start.getWithoutPuts(), start.getWithoutDeletes(), start.getPrevious());
+    interest = start.getEveryPrevious() ? interest.withEveryPrevious() : interest;
     return new Watch(start, interest, WireCommands.guards(start.getUntilFencedList()), stream);
   }
 
@@ -65,19 +69,33 @@ final class WireWatches {
               .setToken(carried.token().token())
               .setHolder(carried.holder()));
     }
+    long roomBytes = by.wantsEveryPrevious() ? Long.MAX_VALUE : ChangeReader.MOST_PREVIOUS_BYTES;
     for (Revision.Change change : changes) {
       WatchEvent.Builder event =
           WatchEvent.newBuilder()
               .setKv(WireValues.pair(change.now()))
               .setDeleted(change.isDeletion());
-      if (by.wantsPrevious() && change.previous() != null) {
-        event.setPrevious(WireValues.pair(change.previous()));
+      KeyValue previous = change.previous();
+      if (by.wantsPrevious() && previous != null && roomBytes > 0) {
+        event.setPrevious(WireValues.pair(previous));
+        roomBytes -= previous.key().length + previous.value().length;
       } else if (by.wantsPrevious() && change.replaces()) {
         event.setPreviousLeftOut(true);
       }
       message.addEvents(event);
     }
     return message.build();
+  }
+
+  /** A revision cannot be sent whole. The client must do the same as after a compaction. */
+  static Error tooLong(long revision, long mostBytes) {
+    return compacted(revision, revision).toBuilder()
+        .setMessage(
+            "the changes of revision %d and their previous values exceed %,d bytes;"
+                    .formatted(revision, mostBytes)
+                + " read the keys again, and change fewer at once or raise max-answer-bytes")
+        .setReason(InvalidReason.ANSWER_TOO_LONG)
+        .build();
   }
 
   /** Changes from a revision on are gone: the client must read the keys again. */

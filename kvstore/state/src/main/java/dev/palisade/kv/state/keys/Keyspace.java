@@ -203,7 +203,9 @@ public final class Keyspace {
         before = written[before.sub()]; // Its digest is known now.
       }
       written[i] = write(batch, changes.get(i), before == null ? 0 : before.version());
-      log.change(written[i], valueOf(changes.get(i)), before);
+      Version was = superseded.get(i); // Unlike a written one, it has a value of this batch.
+      KeyValue forWatches = was != null && log.recent().wantsPrevious(was) ? pairOf(was) : null;
+      log.change(written[i], valueOf(changes.get(i)), before, forWatches);
       long leaseBefore = before == null ? 0 : before.lease();
       if (leaseBefore != written[i].lease()) {
         leased.moved(batch, written[i].key(), leaseBefore, written[i].lease());

@@ -1,10 +1,12 @@
 package dev.palisade.kv.state.keys;
 
+import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.keys.Revision.CarriedToken;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +17,18 @@ import org.jspecify.annotations.Nullable;
 public final class RecentRevisions {
   private static final long MOST_BYTES = 1 << 20;
 
+  /** While previous versions are kept: the largest value and the one that it replaces fit. */
+  private static final long MOST_BYTES_WITH_PREVIOUS = 4 << 20;
+
   // Of the applying thread: the revisions of the current batch, unless they are too many.
   private List<Revision> gathered = new ArrayList<>();
   private List<Revision.Change> changes = new ArrayList<>();
   private long gatheredBytes;
   private long lastGathered;
+  private long mostBytes = MOST_BYTES;
 
   private volatile @Nullable Runnable news;
+  private volatile @Nullable Predicate<byte[]> withPrevious;
 
   // Guarded by this.
   private final ArrayDeque<Revision> kept = new ArrayDeque<>();
@@ -51,9 +58,20 @@ public final class RecentRevisions {
     news = listener;
   }
 
+  /**
+   * Later changes of these keys come with the versions that they replace, as far as those fit. Each
+   * costs the applying thread a read.
+   *
+   * @param keys is called by the applying thread; null for no key
+   */
+  public void keepPreviousOf(@Nullable Predicate<byte[]> keys) {
+    withPrevious = keys;
+  }
+
   /** Stops keeping revisions. */
   public synchronized void close() {
     news = null;
+    withPrevious = null;
     kept.clear();
     keptBytes = 0;
     completeAfter = Long.MAX_VALUE;
@@ -82,6 +100,9 @@ public final class RecentRevisions {
 
   void begin(long revision, long hlc, List<CarriedToken> tokens) {
     if (isOpen()) {
+      if (gatheredBytes == 0) {
+        mostBytes = withPrevious == null ? MOST_BYTES : MOST_BYTES_WITH_PREVIOUS;
+      }
       lastGathered = revision;
       changes = new ArrayList<>(1);
       gather(new Revision(revision, hlc, tokens, changes));
@@ -95,22 +116,31 @@ public final class RecentRevisions {
   public void jumpTo(long revision) {
     if (isOpen()) {
       lastGathered = revision;
-      gatheredBytes = MOST_BYTES + 1;
+      gatheredBytes = mostBytes + 1;
     }
   }
 
   private void gather(Revision revision) {
     gatheredBytes += Revision.OVERHEAD_BYTES;
-    if (gatheredBytes <= MOST_BYTES) {
+    if (gatheredBytes <= mostBytes) {
       gathered.add(revision);
     }
   }
 
-  void change(Version version, byte[] value, boolean replaces) {
+  /** Whether the change that replaces this version should come with it. */
+  boolean wantsPrevious(Version replaced) {
+    Predicate<byte[]> keys = withPrevious;
+    return keys != null
+        && gatheredBytes + replaced.valueBytes() <= mostBytes
+        && keys.test(replaced.key());
+  }
+
+  void change(Version version, byte[] value, boolean replaces, @Nullable KeyValue previous) {
     if (isOpen()) {
-      gatheredBytes += Revision.OVERHEAD_BYTES + version.key().length + value.length;
-      if (gatheredBytes <= MOST_BYTES) {
-        changes.add(new Revision.Change(version.pair(value), replaces, null));
+      Revision.Change change = new Revision.Change(version.pair(value), replaces, previous);
+      gatheredBytes += change.bytes();
+      if (gatheredBytes <= mostBytes) {
+        changes.add(change);
       } else {
         gathered.clear();
       }
@@ -132,7 +162,7 @@ public final class RecentRevisions {
   }
 
   private synchronized void keep() {
-    if (gatheredBytes > MOST_BYTES) {
+    if (gatheredBytes > mostBytes) {
       kept.clear();
       keptBytes = 0;
       newest = lastGathered;
@@ -143,7 +173,7 @@ public final class RecentRevisions {
       kept.addLast(revision);
       keptBytes += revision.bytes();
       newest = revision.number();
-      while (keptBytes > MOST_BYTES) {
+      while (keptBytes > mostBytes) {
         Revision oldest = kept.removeFirst();
         keptBytes -= oldest.bytes();
         completeAfter = oldest.number();

@@ -35,13 +35,27 @@ public record Revision(long number, long hlc, List<CarriedToken> tokens, List<Ch
     public boolean isDeletion() {
       return now.version() == 0;
     }
+
+    /** Whether there was a version before it, which was not read. */
+    public boolean lacksPrevious() {
+      return replaces && previous == null;
+    }
+
+    /** About how much heap it takes. */
+    long bytes() {
+      return bytesOf(now) + (previous == null ? 0 : bytesOf(previous));
+    }
+
+    private static long bytesOf(KeyValue pair) {
+      return OVERHEAD_BYTES + pair.key().length + pair.value().length;
+    }
   }
 
   /** About how much heap it takes. */
   long bytes() {
     long bytes = OVERHEAD_BYTES;
     for (Change change : changes) {
-      bytes += OVERHEAD_BYTES + change.now().key().length + change.now().value().length;
+      bytes += change.bytes();
     }
     return bytes;
   }

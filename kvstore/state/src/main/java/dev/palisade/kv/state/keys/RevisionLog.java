@@ -1,5 +1,6 @@
 package dev.palisade.kv.state.keys;
 
+import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.keys.Revision.CarriedToken;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
@@ -63,14 +64,16 @@ public final class RevisionLog {
    * Adds a version of the current revision, and the live one that it supersedes; both with digests.
    *
    * @param value the value, which {@code version} may not contain
+   * @param previous the superseded version with its value, if a watch wants it
    */
-  void change(Version version, byte[] value, @Nullable Version superseded) {
+  void change(
+      Version version, byte[] value, @Nullable Version superseded, @Nullable KeyValue previous) {
     ChangeRow.Writer gathering = row;
     if (gathering == null) {
       throw new IllegalStateException("a change before its revision has begun");
     }
     gathering.change(version, superseded);
-    recent.change(version, value, superseded != null);
+    recent.change(version, value, superseded != null, previous);
   }
 
   /** Adds a revision that changes no key. */
