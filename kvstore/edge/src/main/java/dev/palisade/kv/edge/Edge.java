@@ -101,7 +101,8 @@ public final class Edge {
     // What clients and the clock set off.
     Readings readings = new Readings(reads, lookups, sessions, leases, lockWaiters);
     operations = new Operations(calls, writes, lookups, reads, readings, state);
-    HistoryCompaction history = new HistoryCompaction(settings.keepRevisions());
+    HistoryCompaction history =
+        new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space);
     maintenance =
         new Maintenance(
             replica, state, leadership, sessions, refusedReads, history, time.monotonicNanos());

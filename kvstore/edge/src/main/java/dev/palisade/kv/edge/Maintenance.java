@@ -77,7 +77,7 @@ final class Maintenance {
       proposeWhatIsDue(nowNanos, () -> proposalOf(answers.takeAcknowledged(), nowNanos));
     }
     if (!history.isIdle()) {
-      proposeWhatIsDue(nowNanos, () -> compaction(nowNanos));
+      proposeWhatIsDue(nowNanos, () -> history.next(state.get(), nowNanos + DEADLINE_NANOS));
     }
   }
 
@@ -120,14 +120,5 @@ final class Maintenance {
   private PendingProposal<Outcome> refusals(long nowNanos) {
     Command note = new Command.NoteRefusals(refusedReads.take());
     return new InternalCommand(note, nowNanos + DEADLINE_NANOS, () -> {});
-  }
-
-  private @Nullable PendingProposal<Outcome> compaction(long nowNanos) {
-    KvStateMachine machine = state.get();
-    return history.next(
-        machine.ordinalOf(machine.revision()),
-        machine.ordinalOf(machine.compactedRevision()),
-        machine::revisionOf,
-        nowNanos + DEADLINE_NANOS);
   }
 }

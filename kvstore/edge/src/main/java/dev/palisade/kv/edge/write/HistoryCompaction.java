@@ -1,6 +1,8 @@
 package dev.palisade.kv.edge.write;
 
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.InternalCommand;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
@@ -21,6 +23,7 @@ public final class HistoryCompaction {
   private static final long WORTH_AN_ENTRY = 800;
 
   private final long keepRevisions;
+  private final LeastAge leastAge;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
   /**
@@ -29,12 +32,30 @@ public final class HistoryCompaction {
    * @param keepRevisions how many of the newest revisions stay readable; 0 for all
    */
   public HistoryCompaction(long keepRevisions) {
+    this(keepRevisions, 0, new Space());
+  }
+
+  /** The same, but it keeps younger revisions than this too, while there is room. */
+  public HistoryCompaction(long keepRevisions, long keepSeconds, Space space) {
     this.keepRevisions = keepRevisions;
+    leastAge = new LeastAge(keepSeconds, space);
   }
 
   /** Whether it ever has anything to do. */
   public boolean isIdle() {
     return keepRevisions == 0;
+  }
+
+  /** The next compaction of this state, or null. Called by the applying thread. */
+  public @Nullable PendingProposal<Outcome> next(KvStateMachine machine, long deadlineNanos) {
+    long newest = machine.ordinalOf(machine.revision());
+    long compacted = machine.ordinalOf(machine.compactedRevision());
+    if (newest - keepRevisions <= compacted) {
+      return null;
+    }
+    long mostToCompact = machine.ordinalOf(leastAge.mostToCompact(machine));
+    long counted = Math.min(newest, mostToCompact + keepRevisions);
+    return next(counted, compacted, machine::revisionOf, deadlineNanos);
   }
 
   /**

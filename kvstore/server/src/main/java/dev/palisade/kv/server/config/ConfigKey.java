@@ -132,6 +132,12 @@ public enum ConfigKey {
       "100000",
       "how many of the newest revisions clients can read; versions that only older revisions show"
           + " are dropped; 0 keeps all until an operator compacts them; at most 1000000000000"),
+  KEEP_SECONDS(
+      "keep-seconds",
+      "",
+      "younger revisions stay readable beyond keep-revisions, until 70 % of the disk or of"
+          + " max-state-bytes is used; empty means 600, or 0 if keep-revisions is set; at most"
+          + " 31536000"),
   MAX_STATE_BYTES(
       "max-state-bytes",
       "0",

@@ -68,7 +68,8 @@ record GivenSettings(Map<ConfigKey, Given> given) {
                 number(ConfigKey.MAX_WAITING_BYTES, 65_536, 4L << 30)),
             number(ConfigKey.MAX_ANSWER_BYTES, 1L << 20, 4L << 30),
             number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS, 1, 3_600_000),
-            number(ConfigKey.KEEP_REVISIONS, 0, 1_000_000_000_000L)),
+            number(ConfigKey.KEEP_REVISIONS, 0, 1_000_000_000_000L),
+            keepSeconds()),
         segmentBytes(),
         whenLogIsEmpty(),
         new SnapshotOptions(
@@ -80,6 +81,16 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         number(ConfigKey.MAX_STATE_BYTES, 0, 1L << 50),
         new Logs(format(), level()),
         ShownSettings.of(key -> get(key).value()));
+  }
+
+  /**
+   * Kubernetes needs ten minutes of history, but whoever sets keep-revisions relies on its bound.
+   */
+  private long keepSeconds() {
+    if (!get(ConfigKey.KEEP_SECONDS).value().isBlank()) {
+      return number(ConfigKey.KEEP_SECONDS, 0, 31_536_000);
+    }
+    return get(ConfigKey.KEEP_REVISIONS).source().equals("the default") ? 600 : 0;
   }
 
   private FailureSettings failures() {

@@ -1,0 +1,87 @@
+package dev.palisade.kv.edge.write;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.edge.OneNode;
+import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.Operation;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node that keeps 5 revisions, and those of the last 60 seconds. */
+class LeastAgeTest {
+  private final OneNode node =
+      OneNode.leading(
+          new EdgeSettings(
+              OneNode.SETTINGS.inFlight(), OneNode.SETTINGS.waiting(), 32 << 20, 500, 5, 60));
+  private final TestClient client = new TestClient(node);
+
+  LeastAgeTest() throws IOException {}
+
+  @Test
+  void aRevisionStaysUntilItIsBothOldAndNotAmongTheNewest() throws IOException {
+    write(20); // Up to revision 21.
+    node.sleep(59_000);
+    write(20);
+    assertThat(oldestReadable()).isEqualTo(1);
+
+    node.sleep(2_000);
+    write(1);
+    assertThat(oldestReadable()).as("21 was the newest a minute ago").isEqualTo(20);
+
+    node.sleep(61_000);
+    write(1);
+    assertThat(oldestReadable()).as("the newest is 43").isEqualTo(38);
+  }
+
+  @Test
+  void aNodeThatRunsShortOfRoomKeepsOnlyTheNewest() throws IOException {
+    node.edge.space().observe(List.of(new Space.Usage("state", 69_000_000, 100_000_000)));
+    write(20);
+    assertThat(oldestReadable()).isEqualTo(1);
+
+    node.edge.space().observe(List.of(new Space.Usage("state", 71_000_000, 100_000_000)));
+    node.pass(50);
+
+    assertThat(oldestReadable()).isEqualTo(16);
+  }
+
+  @Test
+  void revisionsThatARestoreSkippedDoNotCount() throws IOException {
+    write(20);
+    node.restore();
+    write(10);
+    node.sleep(61_000);
+    write(10);
+    long newest = client.results.getLast().getPut().getRevision();
+
+    assertThat(canRead(newest - 11)).isTrue();
+    assertThat(canRead(newest - 12)).isFalse();
+  }
+
+  private void write(int revisions) throws IOException {
+    client.sendPuts(1, revisions);
+    node.pass(50);
+  }
+
+  private long oldestReadable() throws IOException {
+    long revision = 1;
+    while (!canRead(revision)) {
+      assertThat(++revision).isLessThan(100);
+    }
+    return revision;
+  }
+
+  private boolean canRead(long revision) throws IOException {
+    GetRequest.Builder get =
+        GetRequest.newBuilder().setKey(copyFromUtf8("k1")).setAtRevision(revision);
+    client.send(Operation.newBuilder().setId(1).setGet(get));
+    node.settle();
+    return client.results.getLast().hasGet();
+  }
+}
