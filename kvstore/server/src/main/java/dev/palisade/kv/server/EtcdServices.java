@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.kv.EtcdKv;
 import dev.palisade.kv.etcd.lease.EtcdLeases;
+import dev.palisade.kv.etcd.watch.EtcdWatches;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.EtcdAccess;
 import dev.palisade.kv.server.port.EtcdPort;
@@ -18,6 +19,7 @@ record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
     List<BindableService> services = new ArrayList<>(operations.services(node));
     services.add(new EtcdKv(node));
     services.add(new EtcdLeases(node));
+    services.add(new EtcdWatches(node));
 
     return new EtcdPort.Served(services, callers, operations.probes(node));
   }

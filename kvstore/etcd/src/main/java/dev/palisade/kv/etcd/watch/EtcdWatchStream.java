@@ -1,0 +1,342 @@
+package dev.palisade.kv.etcd.watch;
+
+import dev.palisade.kv.edge.watch.WatchSink;
+import dev.palisade.kv.edge.watch.WatchStream;
+import dev.palisade.kv.etcd.call.EtcdCaller;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.proto.etcd.Event;
+import dev.palisade.proto.etcd.WatchCreateRequest;
+import dev.palisade.proto.etcd.WatchRequest;
+import dev.palisade.proto.etcd.WatchResponse;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.WatchItem;
+import dev.palisade.proto.kv.WatchProgress;
+import dev.palisade.proto.kv.WatchRevision;
+import dev.palisade.proto.kv.WhoRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's stream of watches. Clients match {@code created} answers to their requests by order,
+ * so it reads the next request only after it has answered a creation, and only while the client
+ * reads. It keeps no events beyond a turn. Only for the thread that serves clients.
+ */
+final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
+  /** In an answer: no watch was created, or the progress is that of all watches. */
+  private static final long NO_ID = -1;
+
+  private static final long PROGRESS_SECONDS = 5;
+
+  /** A request that the edge has not answered yet. */
+  private record Creation(WatchCreateRequest request, long idAtEdge, boolean hasCurrentRoles) {}
+
+  private final EtcdNode node;
+  private final EtcdCaller caller = EtcdCaller.current();
+  private final ServerCallStreamObserver<WatchResponse> client;
+  private final SharedEvents events;
+  private final WatchStream edge;
+  private final WatchIds ids = new WatchIds();
+  private final Set<EtcdWatch> withEvents = new LinkedHashSet<>();
+  private @Nullable Creation creation;
+  private @Nullable Future<?> periods;
+  private long lastIdAtEdge;
+  private boolean awaitsRequest;
+  private boolean awaitsProgress;
+  private boolean isClientDone;
+  private boolean isOver;
+
+  EtcdWatchStream(
+      EtcdNode node, ServerCallStreamObserver<WatchResponse> client, SharedEvents events) {
+    this.node = node;
+    this.client = client;
+    this.events = events;
+    edge = node.edge().watch(caller.connection(), caller.proof(), this);
+  }
+
+  /** Call it before the method of the service returns. */
+  void begin() {
+    client.disableAutoRequest();
+    client.setOnCancelHandler(this::end);
+    client.setOnCloseHandler(this::end);
+    client.setOnReadyHandler(
+        () -> {
+          edge.ready();
+          proceed();
+        });
+    if (caller.needsLeader() && !node.leadership().isKnown()) {
+      fail(EtcdErrors.noLeader());
+    }
+    proceed();
+  }
+
+  // From the client.
+
+  @Override
+  public void onNext(WatchRequest request) {
+    awaitsRequest = false;
+    if (isOver) {
+      return;
+    }
+    switch (request.getRequestUnionCase()) {
+      case CREATE_REQUEST -> create(request.getCreateRequest());
+      case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+      case PROGRESS_REQUEST -> {
+        awaitsProgress = true;
+        edge.take(toEdge().setProgress(true).build());
+      }
+      case REQUESTUNION_NOT_SET -> {} // etcd ignores it too.
+    }
+    proceed();
+  }
+
+  @Override
+  public void onError(Throwable error) {
+    end();
+  }
+
+  /** The client sends nothing more; its watches continue. */
+  @Override
+  public void onCompleted() {
+    isClientDone = true;
+    proceed();
+  }
+
+  private void create(WatchCreateRequest request) {
+    String refusal = WatchStarts.refusalOf(request, ids);
+    if (refusal == null) {
+      start(new Creation(request, ++lastIdAtEdge, false));
+    } else {
+      refuseCreation(refusal);
+    }
+  }
+
+  private void start(Creation next) {
+    creation = next;
+    edge.take(toEdge().addStart(WatchStarts.of(next.request(), next.idAtEdge())).build());
+  }
+
+  private void cancel(long id) {
+    if (ids.isInUse(id)) {
+      EtcdWatch watch = ids.free(id);
+      tell(answerNow().setWatchId(id).setCanceled(true).build());
+      if (watch != null) {
+        edge.take(toEdge().addStop(watch.idAtEdge()).build());
+      }
+    }
+  }
+
+  /** Asks for the next request, or ends a stream on which nothing can happen anymore. */
+  private void proceed() {
+    if (isOver || creation != null) {
+      return;
+    }
+    if (isClientDone && ids.running().isEmpty()) {
+      complete();
+    } else if (!awaitsRequest && client.isReady()) {
+      awaitsRequest = true;
+      client.request(1);
+    }
+  }
+
+  // From the edge.
+
+  @Override
+  public void send(dev.palisade.proto.kv.WatchResponse response) {
+    for (WatchItem item : response.getItemsList()) {
+      if (item.hasRevision()) {
+        gather(ids.atEdge(item.getWatch()), item.getRevision());
+        continue;
+      }
+      sendEvents();
+      Creation asked = creation;
+      if (item.getProgress().getRequested()) {
+        progressed(item.getProgress());
+      } else if (asked != null && asked.idAtEdge() == item.getWatch()) {
+        answerCreation(asked, item);
+      } else if (item.hasEnded()) {
+        ended(ids.atEdge(item.getWatch()), item.getEnded());
+      }
+    }
+    sendEvents();
+    proceed();
+  }
+
+  private void gather(@Nullable EtcdWatch watch, WatchRevision revision) {
+    if (watch != null) {
+      List<Event> all = events.of(revision);
+      while (!watch.gather(revision.getRevision(), all)) {
+        sendEvents(watch);
+      }
+      withEvents.add(watch);
+    }
+  }
+
+  private void sendEvents() {
+    withEvents.forEach(this::sendEvents);
+    withEvents.clear();
+  }
+
+  private void sendEvents(EtcdWatch watch) {
+    watch.takeAnswers(this::answerAt).forEach(this::tell);
+  }
+
+  private void answerCreation(Creation asked, WatchItem item) {
+    creation = null;
+    Error why = item.getEnded();
+    StatusRuntimeException ofStream = item.hasEnded() ? WatchEnds.ofStream(why, caller) : null;
+    if (item.hasStarted()) {
+      // A client continues a watch from now on at the revision of this header.
+      boolean isFromNow = asked.request().getStartRevision() == 0;
+      created(asked, isFromNow ? answerAt(item.getStarted().getFromRevision() - 1) : answerNow());
+    } else if (ofStream != null) {
+      fail(ofStream);
+    } else if (why.getCode() == ErrorCode.COMPACTED) {
+      ended(created(asked, answerNow()), why);
+    } else if (why.getCode() == ErrorCode.NOT_ALLOWED && !asked.hasCurrentRoles()) {
+      startWithCurrentRoles(asked.request());
+    } else {
+      refuseCreation(WatchEnds.reasonOf(why));
+    }
+  }
+
+  private EtcdWatch created(Creation asked, WatchResponse.Builder answer) {
+    WatchCreateRequest request = asked.request();
+    long id = ids.assign(request.getWatchId());
+    EtcdWatch watch = new EtcdWatch(id, asked.idAtEdge(), request, node.compactedRevision());
+    ids.add(watch);
+    if (watch.wantsProgress() && periods == null && !isOver) {
+      periods =
+          node.clients()
+              .scheduleWithFixedDelay(
+                  this::endPeriod, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+    }
+    tell(answer.setWatchId(id).setCreated(true).build());
+    return watch;
+  }
+
+  /** A follower may not have applied a right that was just granted; after a read it has. */
+  private void startWithCurrentRoles(WatchCreateRequest request) {
+    Creation again = new Creation(request, ++lastIdAtEdge, true);
+    creation = again;
+    Operation.Builder read = Operation.newBuilder().setWho(WhoRequest.getDefaultInstance());
+    // Later, because the edge is still sending.
+    node.clients().execute(() -> node.runDetached(caller, read, _ -> start(again)));
+  }
+
+  private void refuseCreation(String reason) {
+    tell(
+        answerNow()
+            .setWatchId(NO_ID)
+            .setCreated(true)
+            .setCanceled(true)
+            .setCancelReason(reason)
+            .build());
+  }
+
+  private void ended(@Nullable EtcdWatch watch, Error why) {
+    StatusRuntimeException ofStream = WatchEnds.ofStream(why, caller);
+    if (ofStream != null) {
+      fail(ofStream);
+    } else if (watch != null) {
+      ids.ended(watch);
+      tell(WatchEnds.canceled(answerNow().setWatchId(watch.id()), why).build());
+    }
+  }
+
+  private void endPeriod() {
+    boolean isDue = false;
+    for (EtcdWatch watch : ids.running()) {
+      isDue |= watch.endPeriod();
+    }
+    if (isDue && isReady()) {
+      edge.take(toEdge().setProgress(true).build());
+    }
+  }
+
+  /**
+   * A client continues its watches after the revision of a notification. So one for all watches is
+   * wrong if a watch starts later, and each of the others gets its own instead.
+   */
+  private void progressed(WatchProgress mark) {
+    boolean isForAll = awaitsProgress && mark.getWatchesCount() == ids.running().size();
+    for (long idAtEdge : mark.getWatchesList()) {
+      EtcdWatch watch = ids.atEdge(idAtEdge);
+      if (watch != null && (watch.takeDueProgress() || (awaitsProgress && !isForAll))) {
+        tell(answerAt(mark.getRevision()).setWatchId(watch.id()).build());
+      }
+    }
+    if (isForAll) {
+      // Without any watch, the edge does not follow the revisions.
+      WatchResponse.Builder answer =
+          ids.running().isEmpty() ? answerNow() : answerAt(mark.getRevision());
+      tell(answer.setWatchId(NO_ID).build());
+    }
+    awaitsProgress = false;
+  }
+
+  @Override
+  public boolean isReady() {
+    return !isOver && client.isReady();
+  }
+
+  /** Does nothing: some requests never reach the edge, so {@link #proceed} decides. */
+  @Override
+  public void request(int messages) {}
+
+  @Override
+  public void complete() {
+    if (!isOver) {
+      end();
+      client.onCompleted();
+    }
+  }
+
+  @Override
+  public void refuse(String why) {
+    fail(EtcdErrors.own(Status.INVALID_ARGUMENT, why));
+  }
+
+  private void fail(StatusRuntimeException error) {
+    if (!isOver) {
+      end();
+      client.onError(error);
+    }
+  }
+
+  private void end() {
+    isOver = true;
+    edge.end();
+    if (periods != null) {
+      periods.cancel(false);
+    }
+  }
+
+  private void tell(WatchResponse answer) {
+    if (!isOver) {
+      client.onNext(answer);
+    }
+  }
+
+  private WatchResponse.Builder answerAt(long revision) {
+    return WatchResponse.newBuilder().setHeader(node.header(revision));
+  }
+
+  private WatchResponse.Builder answerNow() {
+    return WatchResponse.newBuilder().setHeader(node.header());
+  }
+
+  private static dev.palisade.proto.kv.WatchRequest.Builder toEdge() {
+    return dev.palisade.proto.kv.WatchRequest.newBuilder();
+  }
+}
