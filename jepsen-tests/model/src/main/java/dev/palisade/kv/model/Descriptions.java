@@ -14,7 +14,8 @@ public final class Descriptions {
     return switch (outcome) {
       case Outcome.Invalid invalid -> "Invalid";
       case Outcome.NoRoom noRoom -> "NoRoom";
-      case Outcome.Unguarded unguarded -> "Unguarded";
+      case Outcome.Impossible impossible -> "Impossible " + impossible.reason();
+      case Outcome.Unguarded _, Outcome.NotHolder _ -> "Unguarded";
       default -> exactly(outcome);
     };
   }
@@ -39,6 +40,7 @@ public final class Descriptions {
               + result.more()
               + " "
               + exactly(new Outcome.DeleteDone(0, 0, 0, result.pairs()));
+      case Answer.Transacted(var root) -> exactly(new Outcome.WholeTxnDone(root, 0));
       case Answer.Refused refused -> "refused";
       default -> answer.toString();
     };

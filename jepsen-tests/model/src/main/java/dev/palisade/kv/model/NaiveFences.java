@@ -3,6 +3,7 @@ package dev.palisade.kv.model;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
@@ -12,9 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The fences and protections of {@link NaiveModel}: the rules of docs/fences.md, one by one. */
@@ -24,6 +25,9 @@ final class NaiveFences {
   final NaiveLocks locks = new NaiveLocks(this);
   final NaivePast past = new NaivePast();
   final TreeMap<byte[], String> protections = new TreeMap<>(Arrays::compareUnsigned);
+
+  /** The key of the lock that protects each prefix. */
+  final TreeMap<byte[], byte[]> lockedPrefixes = new TreeMap<>(Arrays::compareUnsigned);
 
   /** Whether the rules of the feature level that drains apply. */
   boolean drains;
@@ -192,30 +196,55 @@ final class NaiveFences {
   void checkProtections(List<TxnOp> ops, List<Guard> guards) {
     for (TxnOp op : ops) {
       switch (op) {
-        case TxnOp.Put put -> checkProtections(KeyRange.ofKey(put.key()), guards);
-        case TxnOp.Delete delete -> checkProtections(delete.range(), guards);
+        case TxnOp.Put put -> checkProtections(KeyRange.ofKey(put.key()), guards, _ -> false);
+        case TxnOp.Delete delete -> checkProtections(delete.range(), guards, _ -> false);
         case TxnOp.Get _, TxnOp.Range _ -> {}
       }
     }
   }
 
+  /** The same for one write, whose client has shown that it holds the locks with some keys. */
+  void checkProtections(KeyRange range, List<Guard> guards, Predicate<byte[]> holds) {
+    protections.forEach(
+        (prefix, fence) -> {
+          if (touches(range, prefix)
+              && guards.stream().noneMatch(guard -> guard.fence().equals(fence))) {
+            throw new RefusedException(new Outcome.Unguarded(prefix, prefix, fence));
+          }
+        });
+    lockedPrefixes.forEach(
+        (prefix, lock) -> {
+          if (touches(range, prefix) && !hasOnlyKeysOfLock(range, lock) && !holds.test(lock)) {
+            throw new RefusedException(new Outcome.NotHolder(prefix, prefix, new LockKeys(lock)));
+          }
+        });
+  }
+
   /** A range touches a prefix if a key could be in both. */
-  private void checkProtections(KeyRange range, List<Guard> guards) {
+  private static boolean touches(KeyRange range, byte[] prefix) {
     byte[] from = range.from();
     byte[] toExclusive = range.toExclusive();
     boolean isEmpty = toExclusive != null && Arrays.compareUnsigned(from, toExclusive) >= 0;
-    for (Map.Entry<byte[], String> entry : protections.entrySet()) {
-      byte[] prefix = entry.getKey();
-      boolean isBelow = from.length >= prefix.length && startsWith(from, prefix);
-      boolean isWithin =
-          Arrays.compareUnsigned(from, prefix) <= 0
-              && (toExclusive == null || Arrays.compareUnsigned(prefix, toExclusive) < 0);
-      boolean touches = !isEmpty && (isBelow || isWithin);
-      boolean named = guards.stream().anyMatch(guard -> guard.fence().equals(entry.getValue()));
-      if (touches && !named) {
-        throw new RefusedException(new Outcome.Unguarded(prefix, prefix, entry.getValue()));
-      }
-    }
+    boolean isBelow = from.length >= prefix.length && startsWith(from, prefix);
+    boolean isWithin =
+        Arrays.compareUnsigned(from, prefix) <= 0
+            && (toExclusive == null || Arrays.compareUnsigned(prefix, toExclusive) < 0);
+    return !isEmpty && (isBelow || isWithin);
+  }
+
+  static boolean isKeyOfLock(byte[] key, byte[] lock) {
+    return Arrays.equals(key, lock)
+        || (key.length > lock.length && startsWith(key, lock) && key[lock.length] == '/');
+  }
+
+  /** The first keys that are not the lock's follow its own key directly, and its queue. */
+  private static boolean hasOnlyKeysOfLock(KeyRange range, byte[] lock) {
+    byte[] next = Arrays.copyOf(lock, lock.length + 1);
+    next[lock.length] = (byte) (Arrays.equals(range.from(), lock) ? 0 : '0');
+    byte[] toExclusive = range.toExclusive();
+    return isKeyOfLock(range.from(), lock)
+        && toExclusive != null
+        && Arrays.compareUnsigned(toExclusive, next) <= 0;
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {

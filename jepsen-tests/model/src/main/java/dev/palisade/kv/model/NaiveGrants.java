@@ -11,6 +11,7 @@ import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import dev.palisade.kv.state.command.Outcome.Invalid;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** The commands of fences and protected prefixes of {@link NaiveModel}. */
@@ -101,24 +102,48 @@ final class NaiveGrants {
     if (before != null) {
       return new Outcome.Protected(revision);
     }
-    fences.noRoomIf(fences.protections.size() >= bounds.fences());
-    long bytes = bytesOf(prefix, fence);
+    refuseIf(fences.lockedPrefixes.containsKey(prefix));
+    requireRoom(bytesOf(prefix, fence));
+    fences.protections.put(prefix, fence);
+    return new Outcome.Protected(revisions.next());
+  }
+
+  Outcome protectByLock(byte[] prefix, byte[] lock, long revision) {
+    refuseIf(fences.protections.containsKey(prefix));
+    byte[] before = fences.lockedPrefixes.get(prefix);
+    if (before != null) {
+      refuseIf(!Arrays.equals(before, lock));
+      return new Outcome.Protected(revision);
+    }
+    requireRoom(bytesOf(prefix, lock));
+    fences.lockedPrefixes.put(prefix, lock);
+    return new Outcome.Protected(revisions.next());
+  }
+
+  private void requireRoom(long addedBytes) {
+    fences.noRoomIf(fences.protections.size() + fences.lockedPrefixes.size() >= bounds.fences());
+    long bytes = addedBytes;
     for (var protection : fences.protections.entrySet()) {
       bytes += bytesOf(protection.getKey(), protection.getValue());
     }
+    for (var protection : fences.lockedPrefixes.entrySet()) {
+      bytes += bytesOf(protection.getKey(), protection.getValue());
+    }
     fences.noRoomIf(bytes > bounds.protectionBytes());
-    fences.protections.put(prefix, fence);
-    return new Outcome.Protected(revisions.next());
   }
 
   private static long bytesOf(byte[] prefix, String fence) {
     return prefix.length + fence.getBytes(StandardCharsets.UTF_8).length + PROTECTION_BYTES;
   }
 
+  private static long bytesOf(byte[] prefix, byte[] lock) {
+    return prefix.length + 1L + lock.length + PROTECTION_BYTES;
+  }
+
   Outcome unprotect(byte[] prefix, List<Guard> guards) {
     fences.checkGuards(guards);
     String fence = fences.protections.get(prefix);
-    refuseIf(fence == null);
+    refuseIf(fence == null && fences.lockedPrefixes.remove(prefix) == null);
     FenceState state = fence == null ? null : fences.states.get(fence);
     boolean named = guards.stream().anyMatch(guard -> guard.fence().equals(fence));
     if (!named && state != null && fences.isLive(state.fence())) {

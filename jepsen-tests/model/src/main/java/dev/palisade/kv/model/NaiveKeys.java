@@ -8,9 +8,11 @@ import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.kv.state.store.Store;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,7 @@ final class NaiveKeys {
   }
 
   /** All pairs of the range at the revision, ascending. */
-  private List<KeyValue> select(KeyRange range, long revision) {
+  List<KeyValue> select(KeyRange range, long revision) {
     byte[] toExclusive = range.toExclusive();
     List<KeyValue> found = new ArrayList<>();
     for (byte[] key : keys.tailMap(range.from(), true).keySet()) {
@@ -77,6 +79,36 @@ final class NaiveKeys {
         query.shape() == Shape.KEYS ? found.stream().map(NaiveKeys::withoutValue).toList() : found,
         -1,
         more);
+  }
+
+  /** The result of reading a whole range at the revision. */
+  RangeResult range(WholeRange range, long revision) {
+    List<KeyValue> all = select(range.keys(), revision);
+    Comparator<KeyValue> order =
+        switch (range.sorting().order()) {
+          case KEY -> Comparator.comparing(KeyValue::key, Arrays::compareUnsigned);
+          case VERSION -> Comparator.comparingLong(KeyValue::version);
+          case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);
+          case MOD_REVISION -> Comparator.comparingLong(KeyValue::modRevision);
+          case VALUE -> Comparator.comparing(KeyValue::value, Arrays::compareUnsigned);
+        };
+    List<KeyValue> found =
+        all.stream()
+            .filter(pair -> range.shape() != Shape.COUNT)
+            .filter(pair -> isWithin(pair.modRevision(), range.modified()))
+            .filter(pair -> isWithin(pair.createRevision(), range.created()))
+            .sorted(
+                range.sorting().direction() == Store.Direction.ASCENDING ? order : order.reversed())
+            .map(pair -> range.shape() == Shape.KEYS ? withoutValue(pair) : pair)
+            .toList();
+    boolean more = range.limit() > 0 && found.size() > range.limit();
+    return new RangeResult(more ? found.subList(0, (int) range.limit()) : found, all.size(), more);
+  }
+
+  private static boolean isWithin(long revision, WholeRange.Window window) {
+    boolean isTooOld = window.least() != 0 && revision < window.least();
+    boolean isTooNew = window.most() != 0 && revision > window.most();
+    return !isTooOld && !isTooNew;
   }
 
   private static KeyValue withoutValue(KeyValue pair) {
@@ -158,7 +190,7 @@ final class NaiveKeys {
     };
   }
 
-  private static boolean holds(Compare.Operator operator, int order) {
+  static boolean holds(Compare.Operator operator, int order) {
     return switch (operator) {
       case EQUAL -> order == 0;
       case NOT_EQUAL -> order != 0;

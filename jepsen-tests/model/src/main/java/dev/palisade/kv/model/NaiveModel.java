@@ -15,6 +15,9 @@ import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.command.StepResult;
+import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
@@ -49,6 +52,7 @@ public final class NaiveModel {
   /** The timestamp of each revision; nothing happened at 0 and 1. */
   private final List<Long> hlcs = new ArrayList<>(List.of(0L, 0L));
 
+  private int featureLevel = FeatureLevel.OLDEST;
   private long compactedRevision;
   private long hlc;
 
@@ -143,6 +147,12 @@ public final class NaiveModel {
     return List.copyOf(ownership.leases.keySet());
   }
 
+  /** What an expiry of this lease must name; 0 if it does not exist. */
+  public long renewalsOf(long lease) {
+    LeaseView known = ownership.leases.get(lease);
+    return known == null ? 0 : known.renewals();
+  }
+
   public boolean hasLease(long lease) {
     return ownership.leases.containsKey(lease);
   }
@@ -170,15 +180,18 @@ public final class NaiveModel {
   }
 
   /** The rules of this feature level apply from the next entry on. */
-  public void continueAt(int featureLevel) {
-    fences.drains = featureLevel >= FeatureLevel.DRAINING;
+  public void continueAt(int level) {
+    featureLevel = level;
+    fences.drains = level >= FeatureLevel.DRAINING;
   }
 
   /** Applies the command of the entry at this index. */
   public Outcome apply(EntryId id, long entryHlc, Request request) {
     pass(entryHlc);
     Request.Once once = request.once();
-    if (Limits.check(request) != null) {
+    boolean isUnknown =
+        request.command().featureLevel() > Math.max(featureLevel, FeatureLevel.DRAINING);
+    if (Limits.check(request) != null || isUnknown) {
       return new Invalid("");
     }
     caller = request.caller().owner();
@@ -266,6 +279,7 @@ public final class NaiveModel {
           List<TxnResult> results = write(txn.guards(), succeeded ? txn.success() : txn.failure());
           yield new Outcome.TxnDone(succeeded, results, revision(), hlc);
         }
+        case Command.WholeTxn(var root, var guards) -> write(root, guards);
         case Command.Compact(var revision) -> {
           refuseIf(revision > revision());
           compactedRevision = Math.max(compactedRevision, revision);
@@ -273,19 +287,12 @@ public final class NaiveModel {
         }
         case Command.Grant grant -> grants.grant(grant);
         case Command.NoteRefusals(var tokens) -> grants.noteRefusals(tokens);
-        case Command.Release(var guard) -> {
-          FenceState state = fences.states.get(guard.fence());
-          refuseIf(state != null && state.kind() == FenceKind.EXTERNAL);
-          fences.checkGuards(List.of(guard));
-          fences.locks.removeHolder(guard);
-          fences.release(guard);
-          Outcome released = new Outcome.Released(nextRevision(), hlc);
-          fences.locks.passOn(guard.fence(), ownership.revisions());
-          yield released;
-        }
+        case Command.Release(var guard) -> release(guard);
         case Command.DeclareExternal(var fence, var mark) ->
             grants.declare(fence, mark, revision());
         case Command.Protect(var prefix, var fence) -> grants.protect(prefix, fence, revision());
+        case Command.ProtectByLock(var prefix, var lock) ->
+            grants.protectByLock(prefix, lock.key(), revision());
         case Command.Unprotect(var prefix, var guards) -> grants.unprotect(prefix, guards);
         case Command.OpenSession(var ttlMillis) -> open(id.index(), ttlMillis);
         case Command.CloseSession(var session) -> {
@@ -309,12 +316,34 @@ public final class NaiveModel {
           refuseIf(quotas.remove(prefix) == null);
           yield new Outcome.QuotaRemoved();
         }
-        case Command.AccessCommand _ ->
+        case Command.AccessCommand _, Command.ChangeAccessIf _ ->
             throw new IllegalArgumentException("the model does not support roles");
       };
     } catch (NaiveFences.RefusedException refused) {
       return refused.refusal();
     }
+  }
+
+  private Outcome release(Guard guard) {
+    FenceState state = fences.states.get(guard.fence());
+    refuseIf(state != null && state.kind() == FenceKind.EXTERNAL);
+    fences.checkGuards(List.of(guard));
+    fences.locks.removeHolder(guard);
+    fences.release(guard);
+    Outcome released = new Outcome.Released(nextRevision(), hlc);
+    fences.locks.passOn(guard.fence(), ownership.revisions());
+    return released;
+  }
+
+  private Outcome write(Step.Choice root, List<Guard> guards) {
+    fences.checkGuards(guards);
+    NaiveWholeTxn txn = new NaiveWholeTxn(root, guards, keys, fences, revision());
+    txn.checkWrites(ownership);
+    txn.checkRevisions(compactedRevision);
+    StepResult.Chosen result = txn.run(hlc);
+    commit(txn.carried);
+    var unused = grants.noteRefusals(txn.ended);
+    return new Outcome.WholeTxnDone(result, hlc);
   }
 
   /** Check everything before changing anything. */
@@ -331,12 +360,17 @@ public final class NaiveModel {
     for (TxnOp op : ops) {
       results.add(keys.run(op, next, hlc));
     }
+    commit(guards);
+    return results;
+  }
+
+  private void commit(List<Guard> guards) {
+    long next = revision() + 1;
     requireRoom(next);
     if (keys.hasChangedAt(next)) {
       nextRevision();
     }
     fences.raiseMarks(guards, hlc);
-    return results;
   }
 
   /** Undoes the changes of a revision if a quota has no room for them. */
@@ -423,10 +457,15 @@ public final class NaiveModel {
               .toList();
       return new Query.Answer.FenceRemembered(fence(fence), past, live, revision());
     }
+    if (query instanceof Query.Txn(var root)) {
+      return read(root);
+    }
     long revision =
         switch (query.at()) {
           case At.Newest() -> revision();
           case At.Revision(var number) -> number;
+          case At.Watchable(var number) ->
+              number == compactedRevision && number < revision() ? 0 : number;
           case At.Hlc(var limit) -> lastUpTo(limit);
           case At.Token(var token) -> fences.past.lastRevisionOf(token, revision());
         };
@@ -435,13 +474,28 @@ public final class NaiveModel {
         : stateOf(revision, query);
   }
 
+  private Query.Answer read(Step.Choice root) {
+    if (Limits.check(new Query.Txn(root)) != null) {
+      return new Query.Answer.Refused(new Invalid(""));
+    }
+    try {
+      NaiveWholeTxn txn = new NaiveWholeTxn(root, List.of(), keys, fences, revision());
+      txn.checkRevisions(compactedRevision);
+      return new Query.Answer.Transacted(txn.run(hlc));
+    } catch (NaiveFences.RefusedException refused) {
+      return new Query.Answer.Refused(refused.refusal());
+    }
+  }
+
   /** The result of a read at this revision, even if the revision was compacted since. */
   public Query.Answer stateOf(long revision, Query query) {
     return switch (query) {
       case Query.Get(var key, _) -> new Query.Answer.Got(keys.get(key, revision), revision);
       case Query.Range(var range, _) ->
           new Query.Answer.Ranged(keys.range(range, revision), revision);
-      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
+      case Query.Whole(var range, _) ->
+          new Query.Answer.Ranged(keys.range(range, revision), revision);
+      case Query.Txn _, Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalArgumentException("not a read of keys: " + query);
     };
   }

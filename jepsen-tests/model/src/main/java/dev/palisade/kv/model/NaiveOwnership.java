@@ -23,7 +23,7 @@ final class NaiveOwnership {
   private final NaiveLocks.Revisions revisions;
 
   /** Its counts of keys and places are always 0. */
-  final TreeMap<Long, LeaseView> leases = new TreeMap<>();
+  final TreeMap<Long, LeaseView> leases = new TreeMap<>(Long::compareUnsigned);
 
   /** Of every lease that was granted. */
   private final TreeMap<Long, String> owners = new TreeMap<>();
@@ -56,13 +56,8 @@ final class NaiveOwnership {
   Outcome run(
       Command.LeaseCommand command, long index, String owner, long entryTerm, long revision) {
     return switch (command) {
-      case Command.GrantLease(var ttl) -> {
-        int free = most - leases.size();
-        fences.noRoomIf(free <= 0 || fences.hasItsShare(owner, of(owner).size(), free));
-        owners.put(index, owner);
-        leases.put(index, new LeaseView(index, ttl, ttl, 0, entryTerm, 0, 0));
-        yield new Outcome.LeaseGranted(index, ttl);
-      }
+      case Command.GrantLease(var ttl) -> grant(0, ttl, index, owner, entryTerm);
+      case Command.GrantLeaseAs(var id, var ttl) -> grant(id, ttl, index, owner, entryTerm);
       case Command.RenewLeases(var ids) -> {
         List<Long> ended = new ArrayList<>();
         for (long id : ids) {
@@ -116,6 +111,21 @@ final class NaiveOwnership {
         yield new Outcome.LeaseRevoked(existed, done[0], done[1]);
       }
     };
+  }
+
+  private Outcome grant(long chosen, long ttl, long index, String owner, long term) {
+    if (leases.containsKey(chosen)) {
+      return new Outcome.Impossible(Outcome.Impossible.Reason.LEASE_EXISTS, "");
+    }
+    int free = most - leases.size();
+    fences.noRoomIf(free <= 0 || fences.hasItsShare(owner, of(owner).size(), free));
+    long id = chosen != 0 ? chosen : index;
+    while (leases.containsKey(id)) {
+      id += 1L << 53;
+    }
+    owners.put(id, owner);
+    leases.put(id, new LeaseView(id, ttl, ttl, chosen != 0 ? index : 0, term, 0, 0));
+    return new Outcome.LeaseGranted(id, ttl);
   }
 
   private List<Long> of(String owner) {

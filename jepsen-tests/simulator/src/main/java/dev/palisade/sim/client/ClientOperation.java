@@ -42,7 +42,8 @@ sealed interface ClientOperation {
       case StaleRead _ -> Kind.STALE_READ;
       case Read(Query.Get(_, Query.At.Newest _)) -> Kind.READ;
       case Read(Query.Range(_, Query.At.Newest _)) -> Kind.READ;
-      case Read(Query.Get _), Read(Query.Range _) -> Kind.READ_AS_OF;
+      case Read(Query.Whole(_, Query.At.Newest _)), Read(Query.Txn _) -> Kind.READ;
+      case Read(Query.Get _), Read(Query.Range _), Read(Query.Whole _) -> Kind.READ_AS_OF;
       case Read(Query.CheckFence _), Read(Query.ListFences _), Read(Query.PastOfFence _) ->
           Kind.READ;
       case Write(var command, _) ->
@@ -50,12 +51,12 @@ sealed interface ClientOperation {
             case Command.Put _ -> Kind.PUT;
             case Command.Delete delete ->
                 isOfOneKey(delete.range()) ? Kind.DELETE : Kind.DELETE_RANGE;
-            case Command.Txn _ -> Kind.TRANSACTION;
+            case Command.Txn _, Command.WholeTxn _ -> Kind.TRANSACTION;
             case Command.Compact _ -> Kind.COMPACT;
             case Command.Grant _ -> Kind.GRANT;
             case Command.Release _ -> Kind.RELEASE;
             case Command.DeclareExternal _ -> Kind.DECLARE_EXTERNAL;
-            case Command.Protect _ -> Kind.PROTECT;
+            case Command.Protect _, Command.ProtectByLock _ -> Kind.PROTECT;
             case Command.Unprotect _ -> Kind.UNPROTECT;
             case Command.OpenSession _ -> Kind.OPEN_SESSION;
             case Command.CloseSession _, Command.ExpireSessions _ -> Kind.CLOSE_SESSION;
@@ -64,6 +65,7 @@ sealed interface ClientOperation {
                 Command.LeaseCommand _,
                 Command.LockCommand _,
                 Command.AccessCommand _,
+                Command.ChangeAccessIf _,
                 Command.QuotaCommand _ ->
                 throw new IllegalStateException("SimClient never generates " + command);
           };

@@ -92,6 +92,7 @@ final class OracleReporter {
         yield result.pairs().size() + " pairs at revision " + revision;
       }
       case Query.Answer.Refused _,
+          Query.Answer.Transacted _,
           Query.Answer.FenceChecked _,
           Query.Answer.FencesListed _,
           Query.Answer.FenceRemembered _ ->
@@ -100,7 +101,7 @@ final class OracleReporter {
   }
 
   private void sawNewest(SimCall call, Query query, long revision) {
-    if (call.operation() instanceof ClientOperation.Read && at(query) instanceof Query.At.Newest) {
+    if (call.operation() instanceof ClientOperation.Read && query.at() instanceof Query.At.Newest) {
       history.read(call, call.begun(), revision);
     }
   }
@@ -118,7 +119,7 @@ final class OracleReporter {
         if (error != null
             && WireAnswers.refusal(error) instanceof Query.Answer.Refused(var reason)
             && reason instanceof Outcome.Invalid
-            && at(query) instanceof Query.At.Revision(var asked)) {
+            && query.at() instanceof Query.At.Revision(var asked)) {
           history.isToCome(call, call.begun(), asked);
         }
       }
@@ -140,14 +141,6 @@ final class OracleReporter {
       case ClientOperation.StaleRead(var query) -> query;
       case ClientOperation.Write _ ->
           throw new Violation(Oracle.STATE_MODEL, call + " was answered as a read");
-    };
-  }
-
-  private static Query.At at(Query query) {
-    return switch (query) {
-      case Query.Get get -> get.at();
-      case Query.Range range -> range.at();
-      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ -> new Query.At.Newest();
     };
   }
 }

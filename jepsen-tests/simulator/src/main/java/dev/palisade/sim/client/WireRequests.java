@@ -67,6 +67,11 @@ final class WireRequests {
                   .addAllSuccess(txn.success().stream().map(WireRequests::operation).toList())
                   .addAllFailure(txn.failure().stream().map(WireRequests::operation).toList())
                   .addAllGuards(guards(txn.guards())));
+      case Command.WholeTxn(var root, var guards) ->
+          operation.setTxn(WireWholeRequests.txn(root).setWhole(true).addAllGuards(guards(guards)));
+      case Command.ProtectByLock(var prefix, var lock) ->
+          operation.setProtect(
+              ProtectRequest.newBuilder().setPrefix(bytes(prefix)).setLockKey(bytes(lock.key())));
       case Command.Compact(var revision) ->
           operation.setCompact(CompactRequest.newBuilder().setRevision(revision));
       case Command.OpenSession _, Command.CloseSession _, Command.ExpireSessions _ ->
@@ -76,6 +81,7 @@ final class WireRequests {
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,
+          Command.ChangeAccessIf _,
           Command.QuotaCommand _ ->
           throw new IllegalStateException("SimClient never generates " + command);
       case Command.Grant _,
@@ -131,12 +137,18 @@ final class WireRequests {
                   .setConsistency(consistency)
                   .setAtRevision(revision(at))
                   .setAtHlc(query.asOfHlc()));
-      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
+      case Query.Whole(var range, var at) ->
+          operation.setRange(
+              WireWholeRequests.range(range)
+                  .setConsistency(consistency)
+                  .setAtRevision(revision(at))
+                  .setAtHlc(query.asOfHlc()));
+      case Query.Txn _, Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalStateException("simulated clients do not send this query: " + query);
     }
   }
 
-  private static long revision(Query.At at) {
+  static long revision(Query.At at) {
     return at instanceof Query.At.Revision(var revision) ? revision : 0;
   }
 
@@ -196,7 +208,7 @@ final class WireRequests {
   }
 
   /** Empty for a single key. */
-  private static ByteString end(KeyRange range) {
+  static ByteString end(KeyRange range) {
     byte[] to = range.toExclusive();
     if (to == null) {
       return END_OF_KEYS;
@@ -204,7 +216,7 @@ final class WireRequests {
     return ClientOperation.isOfOneKey(range) ? ByteString.EMPTY : bytes(to);
   }
 
-  private static ByteString bytes(byte[] bytes) {
+  static ByteString bytes(byte[] bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 }

@@ -351,6 +351,7 @@ public final class AppliedLog {
               query.at() instanceof Query.At.Revision ? null : "it was invalid";
           case Query.Answer.Refused(var reason) -> "it was refused: " + reason;
           case Query.Answer.FenceChecked _,
+              Query.Answer.Transacted _,
               Query.Answer.FencesListed _,
               Query.Answer.FenceRemembered _ ->
               null;

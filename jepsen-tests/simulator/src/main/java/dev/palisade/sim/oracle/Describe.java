@@ -5,6 +5,7 @@ import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +39,9 @@ public final class Describe {
               + " else "
               + ops(failure)
               + of(guards);
+      case Command.WholeTxn(var root, var guards) -> "whole " + of(root) + of(guards);
+      case Command.ProtectByLock(var prefix, var lock) ->
+          "protect " + text(prefix) + " by the keys of " + text(lock.key());
       case Command.Compact(var revision) -> "compact at " + revision;
       case Command.Grant(var fence, var holder, var onlyIfFree, _) ->
           "grant " + fence + " to " + holder + (onlyIfFree ? " if free" : "");
@@ -53,6 +57,7 @@ public final class Describe {
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,
+          Command.ChangeAccessIf _,
           Command.QuotaCommand _ ->
           command.toString();
     };
@@ -62,6 +67,8 @@ public final class Describe {
     return switch (query) {
       case Query.Get(var key, var at) -> "get " + text(key) + of(at);
       case Query.Range(var range, var at) -> "range " + text(range.range().from()) + of(at);
+      case Query.Whole(var range, var at) -> "whole range " + text(range.keys().from()) + of(at);
+      case Query.Txn(var root) -> "read " + of(root);
       case Query.CheckFence(var fence, var token) -> "check " + fence + "#" + token;
       case Query.ListFences list -> "list fences after '" + list.afterFence() + "'";
       case Query.PastOfFence(var fence) -> "past of " + fence;
@@ -72,6 +79,7 @@ public final class Describe {
     return switch (at) {
       case Query.At.Newest() -> "";
       case Query.At.Revision(var revision) -> " at revision " + revision;
+      case Query.At.Watchable(var revision) -> " at watchable revision " + revision;
       case Query.At.Hlc(var hlc) -> " at time " + hlc;
       case Query.At.Token(var token) -> " as of token " + token;
     };
@@ -84,6 +92,10 @@ public final class Describe {
           "revision " + revision + ", " + deleted + " deleted";
       case Outcome.TxnDone(var succeeded, _, var revision, _) ->
           "revision " + revision + (succeeded ? ", succeeded" : ", compare failed");
+      case Outcome.WholeTxnDone(var root, _) ->
+          "revision " + root.revision() + (root.succeeded() ? ", succeeded" : ", compare failed");
+      case Outcome.NotHolder(_, var prefix, var lock) ->
+          "unguarded: " + text(prefix) + " is protected by the keys of " + text(lock.key());
       case Outcome.Granted(var token, _, _) -> "token " + token;
       case Outcome.Released(var revision, _) -> "released at revision " + revision;
       case Outcome.Fenced(var reason, var token, var state) ->
@@ -100,6 +112,23 @@ public final class Describe {
       case Command.TxnOp.Delete(var range, _) -> "delete " + text(range.from());
       case Command.TxnOp.Get(var key) -> "get " + text(key);
       case Command.TxnOp.Range _ -> "range";
+    };
+  }
+
+  private static String of(Step step) {
+    return switch (step) {
+      case Step.Put(var key, var value, _, _) ->
+          "put " + text(key) + (value == null ? " as it is" : "=" + value(value));
+      case Step.Delete(var range, _) -> "delete " + text(range.from());
+      case Step.Get(var key) -> "get " + text(key);
+      case Step.Range(_, var at) -> "range" + of(at);
+      case Step.Choice(var conditions, var success, var failure) ->
+          "txn of "
+              + conditions.size()
+              + " compares, "
+              + success.stream().map(Describe::of).toList()
+              + " else "
+              + failure.stream().map(Describe::of).toList();
     };
   }
 

@@ -14,15 +14,20 @@ import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Refused;
 import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.QuotaCommands;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Revisions;
 import dev.palisade.kv.state.keys.Transaction;
+import dev.palisade.kv.state.keys.TxnPath;
+import dev.palisade.kv.state.keys.WholeTransaction;
+import dev.palisade.kv.state.keys.WholeWrites;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lock.FenceRoom;
 import dev.palisade.kv.state.lock.LockCommands;
@@ -35,6 +40,7 @@ import dev.palisade.raft.Invariant;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,6 +214,7 @@ final class CommandExecutor {
       case Command.Put put -> put(put);
       case Command.Delete delete -> delete(delete);
       case Command.Txn txn -> txn(txn);
+      case Command.WholeTxn txn -> wholeTxn(txn);
       case Command.Compact(var revision) -> compact(revision);
       case Command.Grant grant -> fenceCommands.grant(grant);
       case Command.Release(var guard) -> fenceCommands.release(guard);
@@ -215,6 +222,7 @@ final class CommandExecutor {
       case Command.DeclareExternal(var fence, var mark) ->
           fenceCommands.declareExternal(fence, mark);
       case Command.Protect(var prefix, var fence) -> fenceCommands.protect(prefix, fence);
+      case Command.ProtectByLock(var prefix, var lock) -> fenceCommands.protect(prefix, lock);
       case Command.Unprotect(var prefix, var guards) -> fenceCommands.unprotect(prefix, guards);
       case Command.OpenSession(var ttlMillis) -> openSession(ttlMillis);
       case Command.CloseSession(var session) -> {
@@ -226,7 +234,10 @@ final class CommandExecutor {
       case Command.LeaseCommand lease ->
           leaseCommands.run(lease, newId(), caller.owner(), entry.term(), batch);
       case Command.LockCommand lock -> lockCommands.run(lock, newId());
-      case Command.AccessCommand change -> change(change);
+      case Command.AccessCommand change ->
+          change(change, () -> access.run(change, caller, newId(), batch));
+      case Command.ChangeAccessIf change ->
+          change(change.change(), () -> access.run(change, caller, newId(), batch));
       case Command.QuotaCommand quota -> quotaCommands.run(quota);
     };
   }
@@ -295,14 +306,37 @@ final class CommandExecutor {
         : refusal;
   }
 
+  private Outcome wholeTxn(Command.WholeTxn txn) {
+    Refused refusal = fences.check(txn.guards());
+    if (refusal != null) {
+      return refusal;
+    }
+    KeyReader reader = new KeyReader(keyspace, past, budget, () -> {});
+    TxnPath path =
+        new TxnPath(txn.root(), txn.guards(), reader, token -> fences.check(token) == null);
+    WholeWrites writes = new WholeWrites(keyspace, protections, leased, reader);
+    WholeTransaction transaction = new WholeTransaction(path, reader, writes);
+    StepResult.Chosen result = transaction.run(txn.root());
+    refusal = end(transaction.refusal(), path.tokens());
+    if (refusal != null) {
+      return refusal;
+    }
+    var unused = fenceCommands.noteRefusals(path.endedTokens());
+    return new Outcome.WholeTxnDone(result, hlc);
+  }
+
   /** Runs the operations; returns why it cannot, or null on success. */
   private @Nullable Refused write(Transaction transaction, List<TxnOp> ops, List<Guard> guards) {
     Refused refusal = fences.check(guards);
     if (refusal != null) {
       return refusal;
     }
-    refusal = transaction.run(ops, guards);
-    refusal = refusal != null ? refusal : keyspace.overQuota();
+    return end(transaction.run(ops, guards), guards);
+  }
+
+  /** Commits the changes, or undoes them if a step or a quota refuses; returns that refusal. */
+  private @Nullable Refused end(@Nullable Refused ofSteps, List<Guard> guards) {
+    Refused refusal = ofSteps != null ? ofSteps : keyspace.overQuota();
     if (refusal != null) {
       keyspace.rollback();
       return refusal;
@@ -354,9 +388,9 @@ final class CommandExecutor {
    * Once callers need roles, nobody may use a session without an owner: it could have answers that
    * were meant for another client.
    */
-  private Outcome change(Command.AccessCommand command) {
+  private Outcome change(Command.AccessCommand command, Supplier<Outcome> run) {
     Policy before = access.policy();
-    Outcome outcome = access.run(command, caller, newId(), batch);
+    Outcome outcome = run.get();
     if (!before.isEnforced() && access.policy().isEnforced()) {
       sessions.closeAllOf("");
     }

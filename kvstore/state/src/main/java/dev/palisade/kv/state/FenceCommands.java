@@ -3,16 +3,19 @@ package dev.palisade.kv.state;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Refused;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.Revisions;
 import dev.palisade.kv.state.lock.FenceRoom;
 import dev.palisade.kv.state.lock.LockCommands;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -175,38 +178,47 @@ final class FenceCommands {
               + "'; grant or declare it before it protects "
               + Keys.show(prefix));
     }
-    String before = protections.fenceOf(prefix);
+    return protect(prefix, new Protector.Fence(fence));
+  }
+
+  Outcome protect(byte[] prefix, Protector by) {
+    Protector before = protections.protectorOf(prefix);
     if (before == null) {
-      String refusal = protections.refusalOf(prefix, fence);
+      String refusal = protections.refusalOf(prefix, by);
       if (refusal != null) {
         return new Outcome.NoRoom(refusal);
       }
-      protections.protect(prefix, fence);
+      protections.protect(prefix, by);
       return new Outcome.Protected(revisions.next());
     }
-    return before.equals(fence)
+    boolean isSame =
+        before instanceof LockKeys(var key) && by instanceof LockKeys(var other)
+            ? Arrays.equals(key, other)
+            : before.equals(by);
+    // The caller may not be allowed to see the key of a lock.
+    String what = before instanceof Protector.Fence(var fence) ? "fence '" + fence + "'" : "a lock";
+    return isSame
         ? new Outcome.Protected(revisions.newest())
         : new Outcome.Invalid(
-            "prefix "
-                + Keys.show(prefix)
-                + " is protected by fence '"
-                + before
-                + "'; unprotect it first");
+            "prefix " + Keys.show(prefix) + " is protected by " + what + "; unprotect it first");
   }
 
+  /** No guard shows the holder of a lock of keys, so its prefix is released without one. */
   Outcome unprotect(byte[] prefix, List<Guard> guards) {
     Outcome refusal = fences.check(guards);
     if (refusal != null) {
       return refusal;
     }
-    String fence = protections.fenceOf(prefix);
-    if (fence == null) {
+    Protector by = protections.protectorOf(prefix);
+    if (by == null) {
       return new Outcome.Invalid("prefix " + Keys.show(prefix) + " is not protected");
     }
-    fences.requireExists(fence, prefix);
-    boolean named = guards.stream().anyMatch(guard -> guard.fence().equals(fence));
-    if (!named && fences.hasLiveToken(fence)) {
-      return new Outcome.Unguarded(prefix, prefix, fence);
+    if (by instanceof Protector.Fence(var fence)) {
+      fences.requireExists(fence, prefix);
+      boolean named = guards.stream().anyMatch(guard -> guard.fence().equals(fence));
+      if (!named && fences.hasLiveToken(fence)) {
+        return new Outcome.Unguarded(prefix, prefix, fence);
+      }
     }
     protections.unprotect(prefix);
     fences.raiseMarks(guards, revisions.hlc());

@@ -274,6 +274,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return access.policy();
   }
 
+  /** A digest of the {@link #policy}, for {@link Command.ChangeAccessIf}. Any thread. */
+  public long accessVersion() {
+    return access.version();
+  }
+
   /**
    * The first revision at which a caller that may watch these keys may start: without the right to
    * read them, the one since which it has had the right to watch. Called by the applying thread.
@@ -299,7 +304,13 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The state after the last batch, for another thread. Called by the applying thread. */
   public StateView view() {
-    return StateView.of(store, log.recent());
+    return view(List.of());
+  }
+
+  /** The same for a transaction that compares these tokens; for the view, no other one is live. */
+  public StateView view(List<Command.Guard> tokens) {
+    return StateView.of(
+        store, log.recent(), tokens.stream().filter(token -> fences.check(token) == null).toList());
   }
 
   /** Reads the state after the last batch. Called by the applying thread, between batches. */
@@ -422,6 +433,12 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     Request request = decoded.request();
     if (request == null) {
       return decoded.unreadable() == null ? NO_COMMAND : decoded.unreadable();
+    }
+    // No leader writes this. The programs before that level cannot read it, and change nothing.
+    if (featureLevel() < FeatureLevel.ANY_NODE
+        && request.command().featureLevel() == FeatureLevel.ANY_NODE) {
+      return new Outcome.Invalid(
+          "this command needs feature level 4, and the cluster runs at " + featureLevel());
     }
     if (executor.readsRows(request.command())) {
       writeOut();

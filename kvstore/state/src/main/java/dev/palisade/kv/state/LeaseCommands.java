@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the commands of leases. Not thread-safe.
@@ -35,6 +36,9 @@ import java.util.function.BooleanSupplier;
 final class LeaseCommands {
   /** How many keys cost as much as a place: both limits are reached at the same time. */
   private static final long PLACE_COST = Limits.DELETED_KEYS / Limits.LEASE_PLACES;
+
+  /** No entry's id reaches this, not even after a restore. */
+  private static final long SPARE_ID_STEP = 1L << 53;
 
   private final Leases leases;
   private final LeasedKeys leased;
@@ -67,7 +71,8 @@ final class LeaseCommands {
    */
   Outcome run(Command.LeaseCommand command, long id, String owner, long entryTerm, Batch batch) {
     return switch (command) {
-      case Command.GrantLease(var ttlMillis) -> grant(id, owner, ttlMillis, entryTerm);
+      case Command.GrantLease(var ttlMillis) -> grant(freeId(id), owner, ttlMillis, entryTerm);
+      case Command.GrantLeaseAs grant -> grantAs(grant, id, owner, entryTerm);
       case Command.RenewLeases(var ids) -> renew(ids, entryTerm);
       case Command.CheckpointLeases(var term, var remaining) ->
           new Outcome.LeasesCheckpointed(
@@ -78,7 +83,49 @@ final class LeaseCommands {
     };
   }
 
+  /**
+   * The id of an entry, or a spare one if a client has chosen that. No other entry has the same
+   * spare ids, so the store never gives an id twice. Negative if clients have chosen them all.
+   */
+  private long freeId(long entryId) {
+    long id = entryId;
+    while (id > 0 && leases.find(id) != null) {
+      id += SPARE_ID_STEP;
+    }
+    return id;
+  }
+
+  private Outcome grantAs(Command.GrantLeaseAs grant, long entryId, String owner, long term) {
+    if (grant.lease() == 0) {
+      return grant(freeId(entryId), owner, grant.ttlMillis(), term);
+    }
+    if (leases.find(grant.lease()) != null) {
+      return new Outcome.Impossible(
+          Outcome.Impossible.Reason.LEASE_EXISTS,
+          "lease " + grant.lease() + " already exists; choose another id, or 0 for a new one");
+    }
+    Outcome noRoom = refusalOfGrant(owner);
+    if (noRoom != null) {
+      return noRoom;
+    }
+    // Above the count of every earlier lease with this id, whose expiry may still be in flight.
+    leases.grant(grant.lease(), grant.ttlMillis(), term, owner).renewals = entryId;
+    return new Outcome.LeaseGranted(grant.lease(), grant.ttlMillis());
+  }
+
   private Outcome grant(long id, String owner, long ttlMillis, long term) {
+    Outcome noRoom =
+        id < 0
+            ? new Outcome.NoRoom("clients have chosen every id that this lease could get")
+            : refusalOfGrant(owner);
+    if (noRoom != null) {
+      return noRoom;
+    }
+    leases.grant(id, ttlMillis, term, owner);
+    return new Outcome.LeaseGranted(id, ttlMillis);
+  }
+
+  private @Nullable Outcome refusalOfGrant(String owner) {
     Shares shares = leases.shares();
     if (shares.total() >= shares.limit()) {
       return new Outcome.NoRoom(
@@ -97,8 +144,7 @@ final class LeaseCommands {
               shares.of(owner),
               shares.limit()));
     }
-    leases.grant(id, ttlMillis, term, owner);
-    return new Outcome.LeaseGranted(id, ttlMillis);
+    return null;
   }
 
   private Outcome renew(List<Long> ids, long term) {

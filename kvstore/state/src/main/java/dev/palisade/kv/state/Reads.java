@@ -14,12 +14,14 @@ import dev.palisade.kv.state.command.Query.Answer;
 import dev.palisade.kv.state.fence.FenceHistoryRow;
 import dev.palisade.kv.state.fence.FenceList;
 import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.PastScan;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
 import dev.palisade.kv.state.keys.Version;
 import dev.palisade.kv.state.keys.VersionScan;
+import dev.palisade.kv.state.keys.WholeTransaction;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
@@ -62,6 +64,9 @@ final class Reads {
             case Resolved.At(var revision) -> new Answer.Ranged(range(range, revision), revision);
             case Resolved.Unreadable(var reason) -> new Answer.Refused(reason);
           };
+      case Query.Whole whole -> reader().answer(whole);
+      case Query.Txn txn ->
+          WholeTransaction.read(txn, reader(), token -> guarding.fences().check(token) == null);
       case Query.CheckFence(var fence, var token) -> {
         FenceState state = guarding.fences().find(fence);
         boolean live = token > 0 && guarding.fences().check(new Guard(fence, token)) == null;
@@ -79,6 +84,10 @@ final class Reads {
             guarding.fences().find(fence), history, live, position.revision);
       }
     };
+  }
+
+  private KeyReader reader() {
+    return new KeyReader(keyspace, past, AnswerBudget.ofRead(), () -> {});
   }
 
   private @Nullable KeyValue get(byte[] key, long atRevision) {

@@ -1,5 +1,6 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
@@ -8,6 +9,7 @@ import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.fence.FenceList;
 import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.PastScan;
 import dev.palisade.kv.state.keys.RecentRevisions;
@@ -15,12 +17,14 @@ import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Version;
 import dev.palisade.kv.state.keys.VersionScan;
+import dev.palisade.kv.state.keys.WholeTransaction;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +52,10 @@ public final class StateView implements AutoCloseable {
   private final Epochs epochs;
 
   private final RecentRevisions recent;
+  private final List<Guard> liveTokens;
 
-  private StateView(Store snapshot, RecentRevisions recent) {
+  private StateView(Store snapshot, RecentRevisions recent, List<Guard> liveTokens) {
+    this.liveTokens = liveTokens;
     this.snapshot = snapshot;
     this.recent = recent;
     byte[] row = snapshot.get(Layout.POSITION_KEY);
@@ -64,10 +70,10 @@ public final class StateView implements AutoCloseable {
   }
 
   /** Creates a view of a store with complete batches, as the state machine writes them. */
-  static StateView of(Store store, RecentRevisions recent) {
+  static StateView of(Store store, RecentRevisions recent, List<Guard> liveTokens) {
     Store snapshot = store.snapshot();
     try {
-      return new StateView(snapshot, recent);
+      return new StateView(snapshot, recent, liveTokens);
     } catch (RuntimeException e) {
       snapshot.close();
       throw e;
@@ -88,8 +94,14 @@ public final class StateView implements AutoCloseable {
             case RevisionHistory.Resolved.Unreadable(var reason) ->
                 new Query.Answer.Refused(reason);
           };
+      case Query.Whole whole -> reader(check).answer(whole);
+      case Query.Txn txn -> WholeTransaction.read(txn, reader(check), liveTokens::contains);
       case Query.ListFences list -> FenceList.page(snapshot, list, position.revision);
     };
+  }
+
+  private KeyReader reader(Check check) {
+    return new KeyReader(keyspace, past, AnswerBudget.ofRead(), check::throwIfStopped);
   }
 
   private RangeResult range(RangeQuery query, long atRevision, Check check) {

@@ -15,6 +15,7 @@ import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -132,10 +133,14 @@ class CodecsTest {
       Random random = new Random(seed);
       NaiveModel model = new NaiveModel(BOUNDS);
       RandomRequests requests = new RandomRequests(random, model);
+      RandomWholeRequests wholeRequests = new RandomWholeRequests(random, model);
       KvStateMachine machine = new KvStateMachine(new MemoryStore(), BOUNDS);
       try {
-        for (int index = 1; index <= 200; index++) {
-          Request request = requests.next();
+        machine.apply(List.of(TestMachine.membership(1, 1, FeatureLevel.ANY_NODE)));
+        model.continueAt(FeatureLevel.ANY_NODE);
+        for (int index = 2; index <= 200; index++) {
+          Request request =
+              index % 4 == 0 ? new Request(null, wholeRequests.command(index)) : requests.next();
           onRequest.check(request, random);
           EntryId id = new EntryId(index, 1);
           model.apply(id, index, request);

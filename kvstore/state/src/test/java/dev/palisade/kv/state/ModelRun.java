@@ -48,6 +48,7 @@ public final class ModelRun {
   private final CrashingStore crashing;
   private final NaiveModel model = new NaiveModel(BOUNDS);
   private final RandomRequests requests;
+  private final RandomWholeRequests wholeRequests;
   private final KvStateMachine twin = new KvStateMachine(new MemoryStore(), BOUNDS);
   private final List<Entry> log = new ArrayList<>();
   private final List<Request> sources = new ArrayList<>();
@@ -55,13 +56,14 @@ public final class ModelRun {
   private final List<byte[]> hashes = new ArrayList<>();
   private final TreeSet<String> outcomeKinds = new TreeSet<>();
   private KvStateMachine machine;
-  private boolean drains;
+  private int level = FeatureLevel.OLDEST;
   private long clock = 1_000;
 
   public ModelRun(long seed, CrashingStore crashing) {
     this.random = new Random(seed);
     this.crashing = crashing;
     this.requests = new RandomRequests(random, model);
+    this.wholeRequests = new RandomWholeRequests(random, model);
     this.machine = new KvStateMachine(crashing.store(), BOUNDS);
     hashes.add(twin.stateHash());
   }
@@ -74,7 +76,7 @@ public final class ModelRun {
       }
       applyRest();
       for (int i = 0; i < 4; i++) {
-        read(requests.query());
+        read(level == FeatureLevel.ANY_NODE && i > 0 ? wholeRequests.query() : requests.query());
       }
       if (random.nextInt(8) == 0) {
         crashing.store().flush();
@@ -106,15 +108,19 @@ public final class ModelRun {
       append(noOp, new Request(null, new Command.CloseSession(0)), "");
       return;
     }
-    if (!drains && random.nextInt(400) == 0) {
-      drains = true;
+    boolean drains = level >= FeatureLevel.DRAINING;
+    if (level < FeatureLevel.ANY_NODE && random.nextInt(drains ? 60 : 400) == 0) {
+      level = drains ? FeatureLevel.ANY_NODE : FeatureLevel.DRAINING;
       model.pass(clock);
-      model.continueAt(FeatureLevel.DRAINING);
-      Entry raise = TestMachine.membership(id.index(), clock, FeatureLevel.DRAINING);
+      model.continueAt(level);
+      Entry raise = TestMachine.membership(id.index(), clock, level);
       append(raise, new Request(null, new Command.CloseSession(0)), "");
       return;
     }
     Request request = drains ? requests.nextWhileDraining() : requests.next();
+    if (random.nextInt(level == FeatureLevel.ANY_NODE ? 2 : 100) == 0) {
+      request = new Request(request.once(), wholeRequests.command(id.index())).by(request.caller());
+    }
     Entry entry =
         new Entry(id, EntryKind.COMMAND, clock, RequestCodec.encode(request).asReadOnlyBuffer());
     append(entry, request, Descriptions.of(model.apply(id, clock, request)));
@@ -156,7 +162,11 @@ public final class ModelRun {
 
   private static String kind(Outcome outcome) {
     String name = outcome.getClass().getSimpleName();
-    return outcome instanceof Outcome.Fenced fenced ? name + " " + fenced.reason() : name;
+    return switch (outcome) {
+      case Outcome.Fenced fenced -> name + " " + fenced.reason();
+      case Outcome.Impossible impossible -> name + " " + impossible.reason();
+      default -> name;
+    };
   }
 
   private void crash() {
@@ -183,5 +193,13 @@ public final class ModelRun {
     assertThat(Descriptions.of(machine.read(query)))
         .as("answer to %s at revision %d", query, machine.revision())
         .isEqualTo(Descriptions.of(model.read(query)));
+    if (query instanceof Query.Scan scan) {
+      try (StateView view =
+          machine.view(scan instanceof Query.Txn(var root) ? root.allTokens() : List.of())) {
+        assertThat(Descriptions.of(view.read(scan, () -> {})))
+            .as("answer of a view to %s", query)
+            .isEqualTo(Descriptions.of(model.read(query)));
+      }
+    }
   }
 }

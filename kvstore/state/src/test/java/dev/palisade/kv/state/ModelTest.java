@@ -24,6 +24,12 @@ class ModelTest {
               "PutDone",
               "DeleteDone",
               "TxnDone",
+              "WholeTxnDone",
+              "Impossible FUTURE_REVISION",
+              "Impossible NO_SUCH_KEY",
+              "Impossible LEASE_EXISTS",
+              "RevisionCompacted",
+              "NotHolder",
               "Compacted",
               "Granted",
               "Released",
@@ -78,7 +84,7 @@ class ModelTest {
             failure);
       }
     }
-    // An outcome that never occurs was never compared; RevisionCompacted only answers reads.
+    // An outcome that never occurs was never compared.
     assertThat(runs < 100 ? ALL_KINDS : kinds).isEqualTo(ALL_KINDS);
   }
 

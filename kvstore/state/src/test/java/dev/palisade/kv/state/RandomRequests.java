@@ -163,7 +163,8 @@ public final class RandomRequests {
   private Command leaseCommand() {
     long term = 1 + random.nextInt(8) / 7;
     long renewals = random.nextInt(8) / 6;
-    TreeSet<Long> some = new TreeSet<>(list(3, this::lease));
+    TreeSet<Long> some = new TreeSet<>(Long::compareUnsigned);
+    some.addAll(list(3, this::lease));
     some.remove(0L);
     return switch (random.nextInt(8)) {
       case 0, 1, 2, 3 -> new Command.GrantLease(1 + random.nextInt(10));
@@ -182,7 +183,7 @@ public final class RandomRequests {
   }
 
   /** Mostly one that exists. */
-  private long lease() {
+  long lease() {
     List<Long> ids = model.leases();
     return ids.isEmpty() || random.nextInt(12) == 0 ? 1 : ids.get(random.nextInt(ids.size()));
   }
@@ -211,7 +212,7 @@ public final class RandomRequests {
   }
 
   /** Often the guards of all fences that protect a prefix. */
-  private List<Guard> guards() {
+  List<Guard> guards() {
     List<Guard> guards = new ArrayList<>();
     if (random.nextInt(3) == 0) {
       for (String fence : model.protectingFences()) {
@@ -227,7 +228,7 @@ public final class RandomRequests {
     return guards;
   }
 
-  private Guard guard() {
+  Guard guard() {
     return guard(random.nextInt(3) == 0 ? pick(LOCKS) : pick(FENCES));
   }
 
@@ -267,7 +268,7 @@ public final class RandomRequests {
         pick(RangeQuery.Shape.values()));
   }
 
-  private KeyRange range() {
+  KeyRange range() {
     byte[] from = random.nextInt(8) == 0 ? new byte[0] : key();
     if (random.nextInt(3) == 0) {
       return KeyRange.ofKey(key());
@@ -276,16 +277,16 @@ public final class RandomRequests {
     return new KeyRange(from, toExclusive);
   }
 
-  private byte[] key() {
+  byte[] key() {
     return bytes(pick(KEYS));
   }
 
   /** One byte for each character. */
-  private static byte[] bytes(String text) {
+  static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  private byte[] value() {
+  byte[] value() {
     byte[] value = new byte[random.nextInt(3)];
     for (int i = 0; i < value.length; i++) {
       value[i] = (byte) random.nextInt(3);
@@ -293,11 +294,11 @@ public final class RandomRequests {
     return value;
   }
 
-  private <T> T pick(T[] choices) {
+  <T> T pick(T[] choices) {
     return choices[random.nextInt(choices.length)];
   }
 
-  private <T> List<T> list(int most, Supplier<T> item) {
+  <T> List<T> list(int most, Supplier<T> item) {
     List<T> items = new ArrayList<>();
     int count = random.nextInt(most + 1);
     for (int i = 0; i < count; i++) {

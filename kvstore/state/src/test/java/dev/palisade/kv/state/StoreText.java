@@ -41,7 +41,10 @@ final class StoreText {
       case Outcome.SessionClosed _ -> "closed";
       case Outcome.SessionsExpired(var count) -> count + " expired";
       case Outcome.RefusalsNoted(var count) -> count + " noted";
-      case Outcome.FenceDeleted _, Outcome.AnswersDropped _, Outcome.HoldingsEnded _ ->
+      case Outcome.WholeTxnDone _,
+          Outcome.FenceDeleted _,
+          Outcome.AnswersDropped _,
+          Outcome.HoldingsEnded _ ->
           outcome.toString();
       case Outcome.OfLease lease -> OwnershipWords.of(lease);
       case Outcome.OfLock lock -> OwnershipWords.of(lock);
@@ -62,6 +65,9 @@ final class StoreText {
       case Outcome.OverQuota(var prefix, var used, var limit, var added) ->
           "refused: quota of '%s' exceeded: %d of %d bytes used, %d more needed"
               .formatted(text(prefix), used, limit, added);
+      case Outcome.Impossible(_, var message) -> "refused: " + message;
+      case Outcome.NotHolder notHolder ->
+          "refused: not the holder of lock " + text(notHolder.lock().key());
       case Outcome.Invalid(var message) -> "refused: " + message;
       case Outcome.RevisionCompacted(var compacted) ->
           "refused: compacted; the oldest revision to read is " + compacted;
@@ -139,7 +145,8 @@ final class StoreText {
               + (range.more() ? ", and more" : "");
       case Answer.FenceChecked(var live, var state, _) ->
           (live ? "live" : "dead") + (state == null ? "" : ": " + now(state));
-      case Answer.FencesListed _ -> throw new IllegalArgumentException("not asked: " + query);
+      case Answer.FencesListed _, Answer.Transacted _ ->
+          throw new IllegalArgumentException("not asked: " + query);
       case Answer.FenceRemembered(_, var history, var live, _) -> HistoryText.of(history, live);
       case Answer.Refused(var reason) -> of((Outcome) reason);
     };

@@ -76,8 +76,13 @@ public final class TestMachine {
 
   /** Raises the feature level to the one that drains. */
   public TestMachine draining() {
+    return atLevel(FeatureLevel.DRAINING);
+  }
+
+  /** Raises the feature level to this one. */
+  public TestMachine atLevel(int featureLevel) {
     long index = machine.appliedIndex() + 1;
-    machine.apply(List.of(membership(index, 1_000 * index, FeatureLevel.DRAINING)));
+    machine.apply(List.of(membership(index, 1_000 * index, featureLevel)));
     return this;
   }
 

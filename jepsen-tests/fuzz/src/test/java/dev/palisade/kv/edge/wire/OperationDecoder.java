@@ -93,7 +93,7 @@ public final class OperationDecoder implements Decoder {
       if (Limits.check(lookup.guards()) != null || Limits.check(lookup.query()) != null) {
         return false;
       }
-      WireOutcomes.write(machine.read(lookup.query()), lookup.stale(), result);
+      WireOutcomes.write(machine.read(lookup.query()), lookup.stale(), machine.revision(), result);
     } else {
       return false;
     }

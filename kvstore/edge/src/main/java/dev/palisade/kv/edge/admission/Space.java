@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingDouble;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.proto.kv.Error;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -203,6 +204,8 @@ public final class Space {
 
   private static boolean bringsData(Command command) {
     return command instanceof Command.Put
+        || (command instanceof Command.WholeTxn whole
+            && whole.root().allSteps().stream().anyMatch(Step.Put.class::isInstance))
         || (command instanceof Command.Txn txn
             && (bringsData(txn.success()) || bringsData(txn.failure())));
   }
@@ -229,6 +232,8 @@ public final class Space {
         || command instanceof Command.DropRole
         || command instanceof Command.DropPrincipal
         || command instanceof Command.DropCredential
+        || (command instanceof Command.ChangeAccessIf access && makesRoom(access.change()))
+        || (command instanceof Command.WholeTxn && !bringsData(command))
         || (command instanceof Command.Txn && !bringsData(command));
   }
 }

@@ -1,6 +1,8 @@
 package dev.palisade.kv.edge.admission;
 
+import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.RangeRequest;
 
 /**
  * Kinds of operations that do not keep each other waiting: each has a reserved share of the {@link
@@ -34,7 +36,6 @@ public enum WorkClass {
       case KEEP_ALIVE, RENEW_LEASES, RELEASE, CLOSE_SESSION, REVOKE_LEASE, LEAVE -> RENEW;
       case PUT,
           DELETE,
-          TXN,
           GRANT,
           DECLARE_EXTERNAL,
           PROTECT,
@@ -48,11 +49,15 @@ public enum WorkClass {
           REMOVE_QUOTA,
           REQUEST_NOT_SET ->
           WRITE;
+      case TXN ->
+          !operation.getTxn().hasRead()
+              ? WRITE
+              : WireTxns.readsRanges(operation.getTxn()) ? BULK : READ;
+      case RANGE -> isOfOneKey(operation.getRange()) ? READ : BULK;
       // A read as of a later time waits for that time.
       case GET -> operation.getGet().getAtHlc() == 0 ? READ : BULK;
       case CHECK, LEASE_TIME_TO_LIVE, AWAIT, OBSERVE, WHO -> READ;
-      case RANGE,
-          COMPACT,
+      case COMPACT,
           LIST_FENCES,
           LIST_LEASES,
           LIST_PLACES,
@@ -63,5 +68,9 @@ public enum WorkClass {
           LIST_QUOTAS ->
           BULK;
     };
+  }
+
+  private static boolean isOfOneKey(RangeRequest range) {
+    return range.hasWhole() && range.getRangeEnd().isEmpty() && range.getAtHlc() == 0;
   }
 }

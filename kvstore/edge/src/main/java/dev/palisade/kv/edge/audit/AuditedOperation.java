@@ -6,12 +6,12 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.audit.AuditedAction.Kind;
 import dev.palisade.kv.edge.wire.WireAccess;
+import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
-import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
 import java.util.Locale;
 
@@ -90,23 +90,15 @@ public record AuditedOperation(
   }
 
   private static AuditedOperation txn(TxnRequest txn) {
-    int count = txn.getComparesCount() + txn.getSuccessCount() + txn.getFailureCount();
-    ByteString first =
-        txn.getSuccessCount() > 0
-            ? keyOf(txn.getSuccess(0))
-            : txn.getComparesCount() > 0 ? txn.getCompares(0).getKey() : NOTHING;
+    int count = 0;
+    for (TxnRequest each : WireTxns.withNested(txn)) {
+      count += each.getComparesCount() + each.getSuccessCount() + each.getFailureCount();
+    }
     return new AuditedOperation(
-        Kind.WRITE, Operation.RequestCase.TXN, first, Math.max(0, count - 1));
-  }
-
-  private static ByteString keyOf(TxnOperation operation) {
-    return switch (operation.getOperationCase()) {
-      case PUT -> operation.getPut().getKey();
-      case DELETE -> operation.getDelete().getKey();
-      case GET -> operation.getGet().getKey();
-      case RANGE -> operation.getRange().getKey();
-      case TXN, OPERATION_NOT_SET -> NOTHING;
-    };
+        txn.hasRead() ? Kind.READ : Kind.WRITE,
+        Operation.RequestCase.TXN,
+        WireTxns.firstKey(txn),
+        Math.max(0, count - 1));
   }
 
   /** Records how it ended, if that is wanted. */

@@ -1,6 +1,7 @@
 package dev.palisade.kv.edge.call;
 
 import com.google.protobuf.UnknownFieldSet;
+import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Compare;
@@ -13,9 +14,12 @@ import dev.palisade.proto.kv.LeaseEndedDetail;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OtherClusterDetail;
 import dev.palisade.proto.kv.SessionExpiredDetail;
+import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.WatchStart;
+import dev.palisade.proto.kv.WholeRange;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +104,14 @@ public final class IdentityCheck {
 
   private @Nullable Error refusalOfRest(Operation operation) {
     long named = operation.getCluster();
+    Compare token =
+        comparesOf(operation.getTxn())
+            .filter(each -> each.getTarget() == Compare.Target.TOKEN)
+            .findFirst()
+            .orElse(null);
+    if (token != null) {
+      return token(token.getKey().toStringUtf8(), token.getNumber(), named);
+    }
     return switch (operation.getRequestCase()) {
       case KEEP_ALIVE -> session(operation.getKeepAlive().getSession(), named);
       case CLOSE_SESSION -> session(operation.getCloseSession().getSession(), named);
@@ -183,16 +195,28 @@ public final class IdentityCheck {
   private static long revisionOf(Operation operation) {
     return switch (operation.getRequestCase()) {
       case GET -> operation.getGet().getAtRevision();
-      case RANGE -> operation.getRange().getAtRevision();
+      case RANGE ->
+          revisionOf(operation.getRange().getAtRevision(), operation.getRange().getWhole());
       case COMPACT -> operation.getCompact().getRevision();
-      case TXN ->
-          operation.getTxn().getComparesList().stream()
-              .filter(IdentityCheck::isOfRevision)
-              .mapToLong(Compare::getNumber)
-              .max()
-              .orElse(0);
+      case TXN -> revisionOf(operation.getTxn());
       default -> 0;
     };
+  }
+
+  private static long revisionOf(TxnRequest txn) {
+    return LongStream.concat(
+            comparesOf(txn).filter(IdentityCheck::isOfRevision).mapToLong(Compare::getNumber),
+            operationsOf(txn)
+                .map(TxnOperation::getRange)
+                .mapToLong(range -> revisionOf(range.getAtRevision(), range.getWhole())))
+        .max()
+        .orElse(0);
+  }
+
+  private static long revisionOf(long atRevision, WholeRange whole) {
+    long least = Math.max(whole.getMinModRevision(), whole.getMinCreateRevision());
+    long most = Math.max(whole.getMaxModRevision(), whole.getMaxCreateRevision());
+    return Math.max(atRevision, Math.max(least, most));
   }
 
   private static boolean isOfRevision(Compare compare) {
@@ -215,11 +239,20 @@ public final class IdentityCheck {
   }
 
   private static long leaseOf(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .mapToLong(each -> each.getPut().getLease())
-        .filter(lease -> lease != 0)
-        .findFirst()
-        .orElse(0);
+    Stream<Long> attached = operationsOf(txn).map(each -> each.getPut().getLease());
+    Stream<Long> compared =
+        comparesOf(txn)
+            .filter(each -> each.getTarget() == Compare.Target.LEASE)
+            .map(Compare::getNumber);
+    return Stream.concat(attached, compared).filter(lease -> lease != 0).findFirst().orElse(0L);
+  }
+
+  private static Stream<Compare> comparesOf(TxnRequest txn) {
+    return WireTxns.withNested(txn).stream().flatMap(each -> each.getComparesList().stream());
+  }
+
+  private static Stream<TxnOperation> operationsOf(TxnRequest txn) {
+    return WireTxns.withNested(txn).stream().flatMap(each -> WireTxns.operationsOf(each).stream());
   }
 
   // The errors.

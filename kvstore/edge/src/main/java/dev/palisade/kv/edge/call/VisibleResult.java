@@ -5,6 +5,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.access.Rights;
 import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FenceState;
 import dev.palisade.proto.kv.FencedDetail;
@@ -86,7 +87,9 @@ public final class VisibleResult {
                 .formatted(error.getFenced().getPresentedToken(), state.getFence()));
       }
     }
-    if (error.hasUnguarded()
+    if (!error.getUnguarded().getLockKey().isEmpty()) {
+      restrictLockKey(error);
+    } else if (error.hasUnguarded()
         && !sees(error.getUnguarded().getFence())
         && !allows(Verb.PROTECT, error.getUnguarded().getPrefix().toByteArray())) {
       error.getUnguardedBuilder().clearFence();
@@ -102,6 +105,18 @@ public final class VisibleResult {
             "the write adds %,d bytes and exceeds a quota that you share with others; delete keys, or ask an administrator to raise it"
                 .formatted(error.getOverQuota().getAddedBytes()));
       }
+    }
+  }
+
+  private void restrictLockKey(Error.Builder error) {
+    byte[] key = error.getUnguarded().getLockKey().toByteArray();
+    boolean seesLock =
+        rights().allowsKeys(Verb.READ, Interval.of(key))
+            || allows(Verb.READ, new LockKeys(key).queue().from());
+    if (!seesLock && !allows(Verb.PROTECT, error.getUnguarded().getPrefix().toByteArray())) {
+      error.getUnguardedBuilder().clearLockKey();
+      error.setMessage(
+          "the key lies below a prefix that is protected by a lock whose keys your roles do not let you read; ask an administrator for that right");
     }
   }
 

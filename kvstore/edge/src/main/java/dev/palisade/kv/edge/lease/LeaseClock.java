@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.lease;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.lease.GrantOrder;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.lock.Ownership;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * On the leader, measures the time of all leases and decides which ones end. The decision is a log
@@ -80,7 +82,11 @@ final class LeaseClock {
   private final PriorityQueue<Timer> queue = new PriorityQueue<>(BY_TIME);
   private final List<Timer> decided = new ArrayList<>();
   private long decidedNanos;
-  private long newestLease;
+
+  /** The order of the state machine that it learns from; a snapshot replaces that. */
+  private @Nullable GrantOrder grants;
+
+  private long newestOrdinal;
   private boolean knowsAll = true;
 
   /** Entries in flight; the next ones wait for them, so that writes have room. */
@@ -178,8 +184,8 @@ final class LeaseClock {
       }
       queue.poll();
       LeaseView lease = state.lease(timer.lease);
-      if (lease == null) {
-        timers.remove(timer.lease);
+      if (lease == null || isReplaced(timer)) {
+        timers.remove(timer.lease, timer);
         continue;
       }
       follow(timer, lease, nowNanos);
@@ -204,11 +210,11 @@ final class LeaseClock {
       List<Command.Expiring> expiring, List<Command.Remaining> remaining, boolean passesOn) {
     List<Command> commands = new ArrayList<>(2);
     if (!expiring.isEmpty()) {
-      expiring.sort(Comparator.comparingLong(Command.Expiring::lease));
+      expiring.sort(Comparator.comparing(Command.Expiring::lease, Long::compareUnsigned));
       commands.add(new Command.ExpireLeases(term, expiring));
     }
     if (!remaining.isEmpty() || passesOn) {
-      remaining.sort(Comparator.comparingLong(Command.Remaining::lease));
+      remaining.sort(Comparator.comparing(Command.Remaining::lease, Long::compareUnsigned));
       commands.add(new Command.CheckpointLeases(term, remaining));
     }
     onTheirWay.addAndGet(commands.size());
@@ -220,24 +226,28 @@ final class LeaseClock {
     timers.clear();
     queue.clear();
     decided.clear();
-    newestLease = 0;
+    newestOrdinal = 0;
     term = leadingTerm;
   }
 
   /** The time of leases that it did not know begins now. */
   private void learn(Ownership state, long nowNanos) {
-    List<LeaseView> unknown = state.leasesAfter(newestLease, LEARNT_AT_ONCE);
+    GrantOrder order = state.leases().grantOrder();
+    newestOrdinal = order.equals(grants) ? newestOrdinal : 0;
+    grants = order;
+    List<GrantOrder.Numbered> unknown = order.after(newestOrdinal, LEARNT_AT_ONCE);
     knowsAll = unknown.size() < LEARNT_AT_ONCE;
-    for (LeaseView lease : unknown) {
+    for (GrantOrder.Numbered each : unknown) {
+      LeaseView lease = each.lease();
       Timer timer = new Timer(lease.id());
       timer.renewals = lease.renewals();
       timer.deadlineNanos = nowNanos + nanos(lease.remainingMillis());
       timer.inheritedMillis = isInherited(lease) ? lease.remainingMillis() : 0;
       timers.put(lease.id(), timer);
       plan(timer, nextLook(state, lease, timer));
-      newestLease = lease.id();
+      newestOrdinal = each.ordinal();
     }
-    if (timers.size() > 2 * state.leaseCount() + LEARNT_AT_ONCE) {
+    if (queue.size() > 2 * state.leaseCount() + LEARNT_AT_ONCE) {
       forgetEnded(state);
     }
   }
@@ -245,7 +255,12 @@ final class LeaseClock {
   /** Most timers belong to leases that were revoked long before their time. */
   private void forgetEnded(Ownership state) {
     timers.keySet().removeIf(lease -> state.lease(lease) == null);
-    queue.removeIf(timer -> !timers.containsKey(timer.lease));
+    queue.removeIf(this::isReplaced);
+  }
+
+  /** Whether its lease has ended; a newer one may have the same id. */
+  private boolean isReplaced(Timer timer) {
+    return !timer.equals(timers.get(timer.lease));
   }
 
   /**

@@ -1,16 +1,20 @@
 package dev.palisade.kv.edge.lease;
 
+import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireQueries;
+import dev.palisade.kv.edge.wire.WireValues;
 import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.proto.kv.LeaseState;
+import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
 import dev.palisade.proto.kv.LeaseTimeToLiveResponse;
 import dev.palisade.proto.kv.ListLeasesResponse;
 import dev.palisade.proto.kv.Operation;
@@ -42,16 +46,31 @@ final class LeaseLookup extends Reading {
       end(WireErrors.answersWait());
       return;
     }
-    if (claim()) {
-      Ownership state = state().ownership();
+    Ownership state = state().ownership();
+    LeaseTimeToLiveRequest asked = operation.getLeaseTimeToLive();
+    List<byte[]> keys = asked.getWithKeys() ? state.keysOf(asked.getLease()) : List.of();
+    if (!mayRead(keys)) {
+      // The authorizer's own text would name one of them.
+      String why =
+          "your roles do not let you read every key of lease %d; ask without its keys"
+              .formatted(asked.getLease());
+      end(WireErrors.of(new Denied(Denied.Reason.NOT_ALLOWED, why)));
+    } else if (claim()) {
       Result.Builder result = Result.newBuilder();
       if (operation.hasListLeases()) {
         result.setListLeases(leases(state));
       } else {
-        result.setLeaseTimeToLive(timeToLive(state));
+        result.setLeaseTimeToLive(
+            timeToLive(state).addAllKeys(keys.stream().map(WireValues::bytes).toList()));
       }
       acknowledge(result);
     }
+  }
+
+  private boolean mayRead(List<byte[]> keys) {
+    List<Need> needs =
+        keys.stream().<Need>map(key -> new Need.OfKeys(Verb.READ, Interval.of(key))).toList();
+    return state().denialOf(state().policy().callerOf(proof()), needs) == null;
   }
 
   private LeaseTimeToLiveResponse.Builder timeToLive(Ownership state) {

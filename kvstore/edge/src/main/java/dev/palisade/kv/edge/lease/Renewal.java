@@ -22,6 +22,7 @@ import dev.palisade.raft.replica.Replica;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -33,7 +34,12 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   private final LeaseClock clock;
   private final Replica<Outcome> replica;
   private final TreeSet<Long> leases;
+
+  /** The leases whose time to live the answer gives, in the order of the request. */
+  private final List<Long> listed;
+
   private final RenewLeasesResponse.Builder response = RenewLeasesResponse.newBuilder();
+  private final TreeMap<Long, Long> ttlMillis = new TreeMap<>();
   private ByteBuffer payload = ByteBuffer.allocate(0);
 
   /**
@@ -54,6 +60,10 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
           "%,d leases at once; renew at most %,d".formatted(count, Limits.LEASES_AT_ONCE));
     }
     leases = new TreeSet<>(operation.getRenewLeases().getLeasesList());
+    listed =
+        operation.getRenewLeases().getWithTtl()
+            ? operation.getRenewLeases().getLeasesList()
+            : List.of();
   }
 
   @Override
@@ -72,7 +82,10 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
       LeaseView lease = state().ownership().lease(id);
       if (lease == null) {
         response.addEnded(id);
-      } else if (!clock.renew(lease, now)) {
+        continue;
+      }
+      ttlMillis.put(id, lease.ttlMillis());
+      if (!clock.renew(lease, now)) {
         throughLog.add(id);
       }
     }
@@ -87,6 +100,10 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   }
 
   private void answer() {
+    TreeSet<Long> ended = new TreeSet<>(response.getEndedList());
+    for (long id : listed) {
+      response.addTtlMillis(ended.contains(id) ? 0 : ttlMillis.getOrDefault(id, 0L));
+    }
     if (claim()) {
       acknowledge(Result.newBuilder().setRenewLeases(response));
     }
@@ -102,6 +119,7 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
     if (outcome instanceof Outcome.LeasesRenewed(var ended)) {
       clock.renewedInLog(state().ownership(), leases, nowNanos());
       response.addAllEnded(ended);
+      ttlMillis.replaceAll(this::shortestTtl);
       answer();
     } else if (claim()) {
       // The roles changed meanwhile, and the entry renewed nothing.
@@ -109,6 +127,12 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
       WireOutcomes.write(outcome, refusal);
       acknowledge(refusal);
     }
+  }
+
+  /** While the entry was in flight, another lease may have taken the id. */
+  private long shortestTtl(long id, long before) {
+    LeaseView lease = state().ownership().lease(id);
+    return lease == null ? before : Math.min(before, lease.ttlMillis());
   }
 
   /** The client can send a renewal again, so it need not know whether this one took effect. */

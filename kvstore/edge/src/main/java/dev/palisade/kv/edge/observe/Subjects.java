@@ -1,9 +1,8 @@
 package dev.palisade.kv.edge.observe;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.proto.kv.Operation;
-import dev.palisade.proto.kv.TxnOperation;
-import dev.palisade.proto.kv.TxnRequest;
 
 /** Names what an operation is about, for observers. */
 final class Subjects {
@@ -16,7 +15,7 @@ final class Subjects {
       case GET -> operation.getGet().getKey();
       case DELETE -> operation.getDelete().getKey();
       case RANGE -> operation.getRange().getKey();
-      case TXN -> firstKey(operation.getTxn());
+      case TXN -> WireTxns.firstKey(operation.getTxn());
       case GRANT -> operation.getGrant().getFenceBytes();
       case RELEASE -> operation.getRelease().getGuard().getFenceBytes();
       case CHECK -> operation.getCheck().getFenceBytes();
@@ -50,20 +49,6 @@ final class Subjects {
           COMPACT,
           REQUEST_NOT_SET ->
           ByteString.EMPTY;
-    };
-  }
-
-  private static ByteString firstKey(TxnRequest txn) {
-    if (txn.getSuccessCount() == 0) {
-      return txn.getComparesCount() == 0 ? ByteString.EMPTY : txn.getCompares(0).getKey();
-    }
-    TxnOperation first = txn.getSuccess(0);
-    return switch (first.getOperationCase()) {
-      case PUT -> first.getPut().getKey();
-      case DELETE -> first.getDelete().getKey();
-      case GET -> first.getGet().getKey();
-      case RANGE -> first.getRange().getKey();
-      case TXN, OPERATION_NOT_SET -> ByteString.EMPTY;
     };
   }
 }

@@ -38,7 +38,8 @@ public final class AccessLookup extends Reading {
     Policy policy = state().policy();
     if (isList) {
       StateView view = state().view();
-      lookups.readLong(connection(), view, new ListRead(policy, state().holdings()));
+      lookups.readLong(
+          connection(), view, new ListRead(policy, state().accessVersion(), state().holdings()));
     } else if (!hasRoom(true)) {
       end(WireErrors.answersWait());
     } else if (claim()) {
@@ -49,9 +50,11 @@ public final class AccessLookup extends Reading {
   /** Lists the roles and principals as of the moment when the read became ready. */
   private final class ListRead implements RangeReader.LongRead {
     private final Policy policy;
+    private final long version;
     private final List<Holding> holdings;
 
-    ListRead(Policy policy, List<Holding> holdings) {
+    ListRead(Policy policy, long version, List<Holding> holdings) {
+      this.version = version;
       this.holdings = holdings;
       this.policy = policy;
     }
@@ -61,7 +64,9 @@ public final class AccessLookup extends Reading {
       if (!hasRoom(false)) {
         end(WireErrors.answersWait());
       } else if (claim()) {
-        acknowledge(Result.newBuilder().setListAccess(WireAccess.list(policy, holdings)));
+        acknowledge(
+            Result.newBuilder()
+                .setListAccess(WireAccess.list(policy, holdings).setVersion(version)));
       }
       lookups.longReadEnded();
     }

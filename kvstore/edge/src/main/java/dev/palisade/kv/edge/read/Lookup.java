@@ -11,6 +11,7 @@ import dev.palisade.kv.edge.wire.WireQueries;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.proto.kv.Error;
@@ -94,15 +95,29 @@ final class Lookup extends Reading {
       end(lookups.refused(refusal));
       return;
     }
-    if (lookup.query() instanceof Query.Scan scan) {
-      lookups.readLong(connection(), state().view(), new ScanRead(scan));
+    List<Guard> compared =
+        lookup.query() instanceof Query.Txn(var root) ? root.allTokens() : List.of();
+    noteEnded(compared);
+    long newestRevision = state().revision();
+    if (lookup.query() instanceof Query.Scan scan && !scan.isOfSingleKeys()) {
+      lookups.readLong(connection(), state().view(compared), new ScanRead(scan, newestRevision));
     } else {
-      read(state().read(lookup.query()));
+      read(state().read(lookup.query()), newestRevision);
+    }
+  }
+
+  /** A compare of a token that has ended refuses nothing, but belongs in the fence's history. */
+  private void noteEnded(List<Guard> tokens) {
+    for (Guard token : tokens) {
+      Outcome.Fenced ended = state().refusalOf(List.of(token));
+      if (ended != null) {
+        var unused = lookups.refused(ended);
+      }
     }
   }
 
   /** Most answers are short. Whether one is long shows only when it is there. */
-  private void read(Query.Answer found) {
+  private void read(Query.Answer found, long newestRevision) {
     if (needsWholeList && found instanceof Query.Answer.FencesListed page && page.more()) {
       end(EarlyRequests.listTooLong());
       return;
@@ -112,7 +127,7 @@ final class Lookup extends Reading {
     }
     times().applied(nowNanos());
     Result.Builder result = Result.newBuilder();
-    WireOutcomes.write(found, lookup.stale(), result);
+    WireOutcomes.write(found, lookup.stale(), newestRevision, result);
     Result built = result.build();
     if (built.getSerializedSize() > AnswerMemory.SMALL_BYTES && !hasRoom(false)) {
       answer(Result.newBuilder().setError(WireErrors.answersWait()));
@@ -124,16 +139,18 @@ final class Lookup extends Reading {
   /** Reads a range or a list for as long as its caller waits. */
   private final class ScanRead implements RangeReader.LongRead {
     private final Query.Scan scan;
+    private final long newestRevision;
 
-    ScanRead(Query.Scan scan) {
+    ScanRead(Query.Scan scan, long newestRevision) {
       this.scan = scan;
+      this.newestRevision = newestRevision;
     }
 
     @Override
     public void run(StateView view, Runnable pause) {
       try {
         if (hasRoom(true)) {
-          read(view.read(scan, () -> goOn(pause)));
+          read(view.read(scan, () -> goOn(pause)), newestRevision);
         } else {
           end(WireErrors.answersWait());
         }

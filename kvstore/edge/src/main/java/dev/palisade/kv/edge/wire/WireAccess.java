@@ -34,6 +34,17 @@ public final class WireAccess {
    * @throws IllegalArgumentException if a field has a value that no version of the protocol knows
    */
   static Command command(ChangeAccessRequest request) {
+    if (request.hasIfVersion()) {
+      return new Command.ChangeAccessIf(
+          request.getIfVersion(), change(request), request.getAdministrator());
+    }
+    if (!request.getAdministrator().isEmpty()) {
+      throw new IllegalArgumentException("administrator needs if_version; set that too");
+    }
+    return change(request);
+  }
+
+  private static Command.AccessCommand change(ChangeAccessRequest request) {
     return switch (request.getChangeCase()) {
       case PUT_ROLE -> new Command.PutRole(role(request.getPutRole()));
       case DROP_ROLE -> new Command.DropRole(request.getDropRole());
@@ -138,7 +149,7 @@ public final class WireAccess {
     return list;
   }
 
-  private static AccessRole.Builder wire(Role role) {
+  public static AccessRole.Builder wire(Role role) {
     AccessRole.Builder wire = AccessRole.newBuilder().setName(role.name());
     for (Rule rule : role.rules()) {
       AccessRule.Builder each = AccessRule.newBuilder();

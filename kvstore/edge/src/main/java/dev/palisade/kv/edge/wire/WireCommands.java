@@ -1,5 +1,7 @@
 package dev.palisade.kv.edge.wire;
 
+import static dev.palisade.kv.edge.wire.WireTxns.refuseUnlessWhole;
+
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Compare.Field;
@@ -10,6 +12,7 @@ import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Store.Direction;
@@ -17,12 +20,14 @@ import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.DeleteRequest;
+import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.LeaveRequest;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.OpenSessionRequest;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProclaimRequest;
+import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
@@ -61,16 +66,14 @@ public final class WireCommands {
     return switch (operation.getRequestCase()) {
       case PUT -> put(operation.getPut());
       case DELETE -> delete(operation.getDelete());
-      case TXN -> txn(operation.getTxn());
+      case TXN -> operation.getTxn().hasRead() ? null : txn(operation.getTxn());
       case COMPACT -> compact(operation.getCompact());
       case GRANT -> grant(operation.getGrant());
       case RELEASE -> new Command.Release(guard(operation.getRelease().getGuard()));
       case DECLARE_EXTERNAL ->
           new Command.DeclareExternal(
               operation.getDeclareExternal().getFence(), operation.getDeclareExternal().getMark());
-      case PROTECT ->
-          new Command.Protect(
-              operation.getProtect().getPrefix().toByteArray(), operation.getProtect().getFence());
+      case PROTECT -> protect(operation.getProtect());
       case UNPROTECT ->
           new Command.Unprotect(
               operation.getUnprotect().getPrefix().toByteArray(),
@@ -81,7 +84,7 @@ public final class WireCommands {
       case END_HOLDINGS -> new Command.EndHoldings(operation.getEndHoldings().getPrincipal());
       case OPEN_SESSION -> openSession(operation.getOpenSession());
       case CLOSE_SESSION -> new Command.CloseSession(operation.getCloseSession().getSession());
-      case GRANT_LEASE -> new Command.GrantLease(operation.getGrantLease().getTtlMillis());
+      case GRANT_LEASE -> grantLease(operation.getGrantLease());
       case REVOKE_LEASE -> new Command.RevokeLease(operation.getRevokeLease().getLease());
       case ACQUIRE -> acquire(operation.getAcquire());
       case LEAVE -> leave(operation.getLeave());
@@ -163,7 +166,28 @@ public final class WireCommands {
         delete.getReturnPrevious());
   }
 
+  private static Command protect(ProtectRequest protect) {
+    byte[] prefix = protect.getPrefix().toByteArray();
+    if (protect.getLockKey().isEmpty()) {
+      return new Command.Protect(prefix, protect.getFence());
+    }
+    if (!protect.getFence().isEmpty()) {
+      throw new IllegalArgumentException("fence and lock_key are both set; give one of them");
+    }
+    return new Command.ProtectByLock(prefix, new LockKeys(protect.getLockKey().toByteArray()));
+  }
+
+  /** The older command where it will do, because every feature level has it. */
+  private static Command grantLease(GrantLeaseRequest grant) {
+    return grant.getLease() == 0 && grant.getTtlMillis() <= Limits.MOST_LEASE_MILLIS
+        ? new Command.GrantLease(grant.getTtlMillis())
+        : new Command.GrantLeaseAs(grant.getLease(), grant.getTtlMillis());
+  }
+
   private static Command txn(TxnRequest txn) {
+    if (txn.getWhole()) {
+      return new Command.WholeTxn(WireTxns.root(txn), guards(txn.getGuardsList()));
+    }
     return new Command.Txn(
         txn.getComparesList().stream().map(WireCommands::compare).toList(),
         txn.getSuccessList().stream().map(WireCommands::operation).toList(),
@@ -185,6 +209,9 @@ public final class WireCommands {
   }
 
   private static TxnOp operation(TxnOperation operation) {
+    refuseUnlessWhole(operation.hasTxn(), "a nested transaction");
+    refuseUnlessWhole(operation.getPut().getKeepValue(), "keep_value");
+    refuseUnlessWhole(operation.getPut().getKeepLease(), "keep_lease");
     return switch (operation.getOperationCase()) {
       case PUT ->
           new TxnOp.Put(
@@ -199,6 +226,8 @@ public final class WireCommands {
       case GET -> new TxnOp.Get(operation.getGet().getKey().toByteArray());
       case RANGE -> {
         var range = operation.getRange();
+        refuseUnlessWhole(range.hasWhole(), "a transaction with a whole range");
+        refuseUnlessWhole(range.getAtRevision() != 0, "at_revision in a transaction");
         yield new TxnOp.Range(
             rangeQuery(
                 range(range.getKey(), range.getRangeEnd()),
@@ -212,18 +241,24 @@ public final class WireCommands {
     };
   }
 
+  static Operator operator(Compare compare) {
+    return switch (compare.getOperator()) {
+      case EQUAL -> Operator.EQUAL;
+      case NOT_EQUAL -> Operator.NOT_EQUAL;
+      case GREATER -> Operator.GREATER;
+      case LESS -> Operator.LESS;
+      case UNRECOGNIZED ->
+          throw new IllegalArgumentException(
+              "unknown compare operator " + compare.getOperatorValue());
+    };
+  }
+
   private static Command.Compare compare(Compare compare) {
+    refuseUnlessWhole(!compare.getRangeEnd().isEmpty(), "a compare of a range");
+    refuseUnlessWhole(compare.getTarget() == Compare.Target.LEASE, "a compare of a lease");
+    refuseUnlessWhole(compare.getTarget() == Compare.Target.TOKEN, "a compare of a token");
     byte[] key = compare.getKey().toByteArray();
-    Operator operator =
-        switch (compare.getOperator()) {
-          case EQUAL -> Operator.EQUAL;
-          case NOT_EQUAL -> Operator.NOT_EQUAL;
-          case GREATER -> Operator.GREATER;
-          case LESS -> Operator.LESS;
-          case UNRECOGNIZED ->
-              throw new IllegalArgumentException(
-                  "unknown compare operator " + compare.getOperatorValue());
-        };
+    Operator operator = operator(compare);
     return switch (compare.getTarget()) {
       case VALUE -> new Command.Compare.Value(key, operator, compare.getValue().toByteArray());
       case VERSION -> number(key, operator, Field.VERSION, compare);

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.wire;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits.Breach;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceState;
@@ -10,6 +11,7 @@ import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.FencedDetail;
+import dev.palisade.proto.kv.InvalidReason;
 import dev.palisade.proto.kv.LeaseEndedDetail;
 import dev.palisade.proto.kv.NotLeaderDetail;
 import dev.palisade.proto.kv.OverQuotaDetail;
@@ -49,6 +51,7 @@ public final class WireErrors {
                       .setPrefix(WireValues.bytes(prefix))
                       .setFence(fence))
               .build();
+      case Outcome.NotHolder notHolder -> notHolder(notHolder);
       case Outcome.OverQuota over -> overQuota(over);
       case Outcome.Denied(var reason, var message) ->
           refused(
@@ -59,6 +62,8 @@ public final class WireErrors {
                   message)
               .build();
       case Outcome.Invalid(var message) -> invalid(message);
+      case Outcome.Impossible(var reason, var message) ->
+          invalid(message).toBuilder().setReason(reason(reason)).build();
       case Outcome.NoRoom(var message) -> noRoom(message);
       case Outcome.RevisionCompacted(var compactedRevision) ->
           refused(
@@ -87,6 +92,32 @@ public final class WireErrors {
             .setMessage(error.getMessage() + "; this call showed the certificate of '" + name + "'")
             .build()
         : error;
+  }
+
+  private static InvalidReason reason(Outcome.Impossible.Reason reason) {
+    return switch (reason) {
+      case FUTURE_REVISION -> InvalidReason.FUTURE_REVISION;
+      case NO_SUCH_KEY -> InvalidReason.NO_SUCH_KEY;
+      case LEASE_EXISTS -> InvalidReason.LEASE_EXISTS;
+      case ANSWER_TOO_LONG -> InvalidReason.ANSWER_TOO_LONG;
+      case CHANGED -> InvalidReason.CHANGED;
+    };
+  }
+
+  private static Error notHolder(Outcome.NotHolder refusal) {
+    return refused(
+            ErrorCode.UNGUARDED,
+            "key %s lies below the protected prefix %s; hold the lock %s, and write in a transaction that compares the create revision of your key in it"
+                .formatted(
+                    Keys.show(refusal.key()),
+                    Keys.show(refusal.prefix()),
+                    Keys.show(refusal.lock().key())))
+        .setUnguarded(
+            UnguardedDetail.newBuilder()
+                .setKey(WireValues.bytes(refusal.key()))
+                .setPrefix(WireValues.bytes(refusal.prefix()))
+                .setLockKey(WireValues.bytes(refusal.lock().key())))
+        .build();
   }
 
   private static Error overQuota(Outcome.OverQuota over) {

@@ -2,8 +2,11 @@ package dev.palisade.kv.edge.wire;
 
 import dev.palisade.kv.state.command.FenceHistory.Refusal;
 import dev.palisade.kv.state.command.FenceHistory.Tenure;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.Protector;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.Answer;
 import dev.palisade.kv.state.command.Query.Answer.FenceRemembered;
 import dev.palisade.proto.kv.AcquireResponse;
@@ -37,6 +40,8 @@ import dev.palisade.proto.kv.RevokeLeaseResponse;
 import dev.palisade.proto.kv.SetQuotaResponse;
 import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.proto.kv.UnprotectResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts outcomes and answers of the state machine to the wire format. Arrays are wrapped, not
@@ -48,19 +53,12 @@ public final class WireOutcomes {
   /** Adds the result of a mutation. */
   public static void write(Outcome outcome, Result.Builder result) {
     switch (outcome) {
-      case Outcome.PutDone(var revision, var hlc, var previous) -> {
-        PutResponse.Builder put = PutResponse.newBuilder().setRevision(revision).setHlc(hlc);
-        if (previous != null) {
-          put.setPrevious(WireValues.pair(previous));
-        }
-        result.setPut(put);
-      }
-      case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) -> {
-        DeleteResponse.Builder delete =
-            DeleteResponse.newBuilder().setRevision(revision).setHlc(hlc).setDeleted(deleted);
-        previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
-        result.setDelete(delete);
-      }
+      case Outcome.PutDone(var revision, var hlc, var previous) ->
+          result.setPut(put(previous).setRevision(revision).setHlc(hlc));
+      case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) ->
+          result.setDelete(delete(deleted, previous).setRevision(revision).setHlc(hlc));
+      case Outcome.WholeTxnDone(var root, var hlc) ->
+          result.setTxn(WireTxns.response(root, hlc, false));
       case Outcome.TxnDone txn -> result.setTxn(txn(txn));
       case Outcome.Compacted(var revision) ->
           result.setCompact(CompactResponse.newBuilder().setCompactedRevision(revision));
@@ -107,18 +105,17 @@ public final class WireOutcomes {
     }
   }
 
-  /** Adds the result of a read. */
-  public static void write(Answer answer, boolean stale, Result.Builder result) {
+  /** Adds the result of a read from a state with this newest revision. */
+  public static void write(
+      Answer answer, boolean stale, long newestRevision, Result.Builder result) {
     switch (answer) {
-      case Answer.Got(var found, var revision) -> {
-        GetResponse.Builder get = GetResponse.newBuilder().setRevision(revision).setStale(stale);
-        if (found != null) {
-          get.setKv(WireValues.pair(found));
-        }
-        result.setGet(get);
-      }
+      case Answer.Got(var found, var revision) ->
+          result.setGet(
+              get(found).setRevision(revision).setNewestRevision(newestRevision).setStale(stale));
       case Answer.Ranged(var range, var revision) ->
-          result.setRange(range(range).setRevision(revision).setStale(stale));
+          result.setRange(
+              range(range).setRevision(revision).setNewestRevision(newestRevision).setStale(stale));
+      case Answer.Transacted(var root) -> result.setTxn(WireTxns.response(root, 0, stale));
       case Answer.FenceChecked(var live, var state, var revision) -> {
         CheckResponse.Builder check =
             CheckResponse.newBuilder().setLive(live).setRevision(revision).setStale(stale);
@@ -131,12 +128,7 @@ public final class WireOutcomes {
         ListFencesResponse.Builder list =
             ListFencesResponse.newBuilder().setMore(more).setRevision(revision).setStale(stale);
         fences.forEach(fence -> list.addFences(WireValues.fence(fence)));
-        protections.forEach(
-            protection ->
-                list.addProtections(
-                    Protection.newBuilder()
-                        .setPrefix(WireValues.bytes(protection.prefix()))
-                        .setFence(protection.fence())));
+        protections.forEach(protection -> list.addProtections(protection(protection)));
         result.setListFences(list);
       }
       case Answer.FenceRemembered remembered ->
@@ -161,36 +153,42 @@ public final class WireOutcomes {
       TxnResult each, Outcome.TxnDone txn) {
     var result = dev.palisade.proto.kv.TxnResult.newBuilder();
     switch (each) {
-      case TxnResult.Put(var previous) -> {
-        PutResponse.Builder put =
-            PutResponse.newBuilder().setRevision(txn.revision()).setHlc(txn.hlc());
-        if (previous != null) {
-          put.setPrevious(WireValues.pair(previous));
-        }
-        result.setPut(put);
-      }
-      case TxnResult.Delete(var deleted, var previous) -> {
-        DeleteResponse.Builder delete =
-            DeleteResponse.newBuilder()
-                .setRevision(txn.revision())
-                .setHlc(txn.hlc())
-                .setDeleted(deleted);
-        previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
-        result.setDelete(delete);
-      }
-      case TxnResult.Get(var found) -> {
-        GetResponse.Builder get = GetResponse.newBuilder().setRevision(txn.revision());
-        if (found != null) {
-          get.setKv(WireValues.pair(found));
-        }
-        result.setGet(get);
-      }
+      case TxnResult.Put(var previous) ->
+          result.setPut(put(previous).setRevision(txn.revision()).setHlc(txn.hlc()));
+      case TxnResult.Delete(var deleted, var previous) ->
+          result.setDelete(delete(deleted, previous).setRevision(txn.revision()).setHlc(txn.hlc()));
+      case TxnResult.Get(var found) -> result.setGet(get(found).setRevision(txn.revision()));
       case TxnResult.Range(var range) -> result.setRange(range(range).setRevision(txn.revision()));
     }
     return result;
   }
 
-  private static RangeResponse.Builder range(Outcome.RangeResult range) {
+  private static Protection.Builder protection(Query.Protection protection) {
+    Protection.Builder wire =
+        Protection.newBuilder().setPrefix(WireValues.bytes(protection.prefix()));
+    return switch (protection.by()) {
+      case Protector.Fence(var fence) -> wire.setFence(fence);
+      case LockKeys(var key) -> wire.setLockKey(WireValues.bytes(key));
+    };
+  }
+
+  static PutResponse.Builder put(Outcome.@Nullable KeyValue previous) {
+    PutResponse.Builder put = PutResponse.newBuilder();
+    return previous == null ? put : put.setPrevious(WireValues.pair(previous));
+  }
+
+  static DeleteResponse.Builder delete(long deleted, List<Outcome.KeyValue> previous) {
+    DeleteResponse.Builder delete = DeleteResponse.newBuilder().setDeleted(deleted);
+    previous.forEach(pair -> delete.addPrevious(WireValues.pair(pair)));
+    return delete;
+  }
+
+  static GetResponse.Builder get(Outcome.@Nullable KeyValue found) {
+    GetResponse.Builder get = GetResponse.newBuilder();
+    return found == null ? get : get.setKv(WireValues.pair(found));
+  }
+
+  static RangeResponse.Builder range(Outcome.RangeResult range) {
     RangeResponse.Builder response =
         RangeResponse.newBuilder().setCount(range.count()).setMore(range.more());
     range.pairs().forEach(pair -> response.addKvs(WireValues.pair(pair)));

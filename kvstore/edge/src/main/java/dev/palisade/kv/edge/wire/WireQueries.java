@@ -1,14 +1,18 @@
 package dev.palisade.kv.edge.wire;
 
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.ListFencesRequest;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RangeRequest;
+import dev.palisade.proto.kv.TxnRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,7 @@ public final class WireQueries {
     return switch (operation.getRequestCase()) {
       case GET -> get(operation.getGet());
       case RANGE -> range(operation.getRange());
+      case TXN -> operation.getTxn().hasRead() ? txn(operation.getTxn()) : null;
       case CHECK ->
           new Lookup(
               new Query.CheckFence(
@@ -52,7 +57,6 @@ public final class WireQueries {
               isStale(operation.getFenceHistory().getConsistency()));
       case PUT,
           DELETE,
-          TXN,
           COMPACT,
           GRANT,
           RELEASE,
@@ -87,29 +91,45 @@ public final class WireQueries {
   }
 
   private static Lookup get(GetRequest get) {
+    At at =
+        get.hasAsOfToken()
+            ? asOf(get.getAsOfToken(), get.getAtRevision(), get.getAtHlc())
+            : at(get.getAtRevision(), get.getAtHlc());
     return new Lookup(
-        new Query.Get(
-            get.getKey().toByteArray(),
-            get.hasAsOfToken()
-                ? asOf(get.getAsOfToken(), get.getAtRevision(), get.getAtHlc())
-                : at(get.getAtRevision(), get.getAtHlc())),
+        new Query.Get(get.getKey().toByteArray(), get.getAfterCompacted() ? watchable(at) : at),
         WireCommands.guards(get.getGuardsList()),
         isStale(get.getConsistency()));
   }
 
   private static Lookup range(RangeRequest range) {
+    KeyRange keys = WireCommands.range(range.getKey(), range.getRangeEnd());
+    Direction direction = WireCommands.direction(range.getDescending());
+    Shape shape = WireCommands.shape(range.getCountOnly(), range.getKeysOnly());
+    At asked =
+        range.hasAsOfToken()
+            ? asOf(range.getAsOfToken(), range.getAtRevision(), range.getAtHlc())
+            : at(range.getAtRevision(), range.getAtHlc());
+    At at = range.getAfterCompacted() ? watchable(asked) : asked;
+    Query query =
+        range.hasWhole()
+            ? new Query.Whole(
+                WireTxns.wholeRange(keys, range.getLimit(), direction, shape, range.getWhole()), at)
+            : new Query.Range(
+                WireCommands.rangeQuery(keys, range.getLimit(), direction, shape), at);
     return new Lookup(
-        new Query.Range(
-            WireCommands.rangeQuery(
-                WireCommands.range(range.getKey(), range.getRangeEnd()),
-                range.getLimit(),
-                WireCommands.direction(range.getDescending()),
-                WireCommands.shape(range.getCountOnly(), range.getKeysOnly())),
-            range.hasAsOfToken()
-                ? asOf(range.getAsOfToken(), range.getAtRevision(), range.getAtHlc())
-                : at(range.getAtRevision(), range.getAtHlc())),
-        WireCommands.guards(range.getGuardsList()),
-        isStale(range.getConsistency()));
+        query, WireCommands.guards(range.getGuardsList()), isStale(range.getConsistency()));
+  }
+
+  private static Lookup txn(TxnRequest txn) {
+    WireTxns.refuseUnlessWhole(!txn.getWhole(), "a transaction that runs as a read");
+    return new Lookup(
+        new Query.Txn(WireTxns.root(txn)),
+        WireCommands.guards(txn.getGuardsList()),
+        isStale(txn.getRead()));
+  }
+
+  private static At watchable(At at) {
+    return at instanceof At.Revision(var revision) ? new At.Watchable(revision) : at;
   }
 
   private static Lookup listFences(ListFencesRequest list) {

@@ -4,10 +4,13 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Request;
-import java.util.Arrays;
+import dev.palisade.kv.state.command.Step;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * Estimates what a mutation may cost every replica. The size of the request says little about that:
@@ -24,7 +27,7 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
   private static final int ONLY_ONCE_BYTES = 64 << 10;
 
   private static final long PAIR_BYTES =
-      Limits.KEY_BYTES + Limits.VALUE_BYTES + Limits.PAIR_OVERHEAD_BYTES;
+      Limits.KEY_BYTES + Limits.LARGEST_VALUE_BYTES + Limits.PAIR_OVERHEAD_BYTES;
 
   /**
    * Each operation of a transaction counts at least this much, and one on a range twice as much.
@@ -54,12 +57,14 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
         long compared = txn.compares().stream().mapToLong(ProposalPlan::readBytes).sum();
         yield compared + Math.max(readBytes(txn.success()), readBytes(txn.failure()));
       }
+      case Command.WholeTxn txn -> readBytes(txn.root());
       case Command.Compact _,
           Command.Grant _,
           Command.Release _,
           Command.NoteRefusals _,
           Command.DeclareExternal _,
           Command.Protect _,
+          Command.ProtectByLock _,
           Command.Unprotect _,
           Command.OpenSession _,
           Command.CloseSession _,
@@ -68,6 +73,7 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,
+          Command.ChangeAccessIf _,
           Command.QuotaCommand _ ->
           0;
     };
@@ -93,6 +99,38 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
     };
   }
 
+  private static long readBytes(Step step) {
+    return switch (step) {
+      case Step.Put put -> put.returnPrevious() || put.value() == null ? PAIR_BYTES : 0;
+      case Step.Delete delete -> readBytes(delete.range(), delete.returnPrevious());
+      case Step.Get _ -> PAIR_BYTES;
+      case Step.Range range -> readBytes(range.range().keys(), true);
+      case Step.Choice choice ->
+          sum(choice.conditions(), ProposalPlan::readBytes)
+              + Math.max(
+                  sum(choice.success(), ProposalPlan::readBytes),
+                  sum(choice.failure(), ProposalPlan::readBytes));
+    };
+  }
+
+  private static long readBytes(Condition condition) {
+    return switch (condition) {
+      case Condition.Value(var keys, var operator, _) ->
+          readBytes(
+              keys, operator == Compare.Operator.GREATER || operator == Compare.Operator.LESS);
+      case Condition.Number number -> readBytes(number.keys(), false);
+      case Condition.Token _ -> 0;
+    };
+  }
+
+  private static <T> long sum(List<T> parts, ToLongFunction<T> cost) {
+    long sum = 0;
+    for (T part : parts) {
+      sum += cost.applyAsLong(part);
+    }
+    return sum;
+  }
+
   /** The cost of a deletion: finding the keys of a range costs as much as returning them. */
   private static long readBytes(KeyRange range, boolean returnPrevious) {
     if (!isOneKey(range)) {
@@ -102,16 +140,33 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
   }
 
   private static boolean isOneKey(KeyRange range) {
-    return Arrays.equals(range.toExclusive(), KeyRange.ofKey(range.from()).toExclusive());
+    return Keys.isSingleKey(range);
   }
 
   private static long operationBytes(Command command) {
+    if (command instanceof Command.WholeTxn(var root, _)) {
+      return (operationsOf(root) - 1) * OPERATION_BYTES;
+    }
     if (!(command instanceof Command.Txn txn)) {
       return 0;
     }
     long operations = txn.compares().size();
     operations += Math.max(operations(txn.success()), operations(txn.failure()));
     return operations * OPERATION_BYTES;
+  }
+
+  private static long operationsOf(Step step) {
+    return switch (step) {
+      case Step.Put _, Step.Get _ -> 1;
+      case Step.Delete delete -> isOneKey(delete.range()) ? 1 : 2;
+      case Step.Range range -> isOneKey(range.range().keys()) ? 1 : 2;
+      case Step.Choice choice ->
+          1
+              + choice.conditions().size()
+              + Math.max(
+                  sum(choice.success(), ProposalPlan::operationsOf),
+                  sum(choice.failure(), ProposalPlan::operationsOf));
+    };
   }
 
   private static long operations(List<TxnOp> ops) {

@@ -56,6 +56,10 @@ class IdentityCheckTest {
           cluster: ? txn {compares {target: 3 number: 51}}       | OTHER_CLUSTER   | OTHER_CLUSTER
           cluster: ? txn {compares {target: 2 number: 51}}       | OTHER_CLUSTER   | OTHER_CLUSTER
           cluster: ? txn {compares {target: VERSION number: 51}} |                 | OTHER_CLUSTER
+          cluster: ? txn {compares {target: TOKEN number: 5}}    | FENCED          | FENCED
+          cluster: ? txn {failure {range {at_revision: 51}}}     | OTHER_CLUSTER   | OTHER_CLUSTER
+          cluster: ? range {whole {min_mod_revision: 51}}        | COMPACTED       | COMPACTED
+          cluster: ? txn {success {txn {success {put {lease: 5}}}}} |              | LEASE_ENDED
           cluster: ? observe {}                                  |                 | OTHER_CLUSTER
           """)
   void onlyLeasesAndTheRevisionsOfTheBackupOutliveTheirCluster(

@@ -78,11 +78,11 @@ class LongAnswersTest {
 
   @Test
   void transactionsThatReadMegabytesAreRefusedBeyondTheShareOfTheirConnection() throws Exception {
-    sendMany(200, getLong(), getLong(), getLong());
+    sendMany(200, getLong(), getLong());
     node.settle();
 
     List<Result> answered = greedy.results.stream().filter(Result::hasTxn).toList();
-    assertThat(answered).as("3 MiB each, of 8 MiB").hasSize(2);
+    assertThat(answered).as("room for 3 MiB each, of 8 MiB").hasSize(2);
     assertThat(greedy.results).hasSize(200);
     assertThat(greedy.results)
         .filteredOn(Result::hasError)
@@ -110,8 +110,8 @@ class LongAnswersTest {
     node.settle();
 
     // All find the long value at first: no short answer, and so nothing is put.
-    assertThat(greedy.results).filteredOn(Result::hasPut).hasSize(7);
-    assertThat(greedy.results).filteredOn(Result::hasError).hasSize(93);
+    assertThat(greedy.results).filteredOn(Result::hasPut).hasSize(5);
+    assertThat(greedy.results).filteredOn(Result::hasError).hasSize(95);
   }
 
   @Test

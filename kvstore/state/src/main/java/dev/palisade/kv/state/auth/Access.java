@@ -55,6 +55,11 @@ public final class Access {
 
   private volatile Policy policy = Policy.OPEN;
 
+  /** The sum over the rows of the policy. */
+  private final StateHash digest = new StateHash(0, 0);
+
+  private volatile long version;
+
   /**
    * @param drains whether the cluster has {@link dev.palisade.raft.FeatureLevel#DRAINING}
    * @param revision the newest one
@@ -75,10 +80,12 @@ public final class Access {
       for (; cursor.valid(); cursor.next()) {
         if (!watchRights.load(cursor.key(), cursor.value())) {
           read(cursor.key(), cursor.value(), all);
+          digest.add(Layout.ACCESS, cursor.key(), cursor.value());
         }
       }
     }
     bytes = growthBy(all);
+    version = digest.sum1();
     policy = policy.with(all.isEnforced, all.roles, all.principals);
   }
 
@@ -119,15 +126,44 @@ public final class Access {
     return policy;
   }
 
+  /** A digest of the {@link #policy}, equal on all replicas. Any thread. */
+  public long version() {
+    return version;
+  }
+
+  /** Runs a command if the policy still has the version that it names. */
+  public Outcome run(Command.ChangeAccessIf command, Caller caller, long id, Batch batch) {
+    if (command.version() != version) {
+      return new Outcome.Impossible(
+          Outcome.Impossible.Reason.CHANGED,
+          "the roles or principals have changed since they were listed; list them again");
+    }
+    String name = command.administrator();
+    if (name.isEmpty()) {
+      return run(command.change(), caller, id, batch);
+    }
+    Principal named = policy.principal(name);
+    if (named == null || named.credentials().isEmpty() || !policy.rightsOf(name).isAdmin()) {
+      return new Outcome.Invalid(
+          String.format(
+              Locale.ROOT,
+              "refused, because principal '%s' could not undo it; add it with a credential and the role '%s' first",
+              name,
+              Role.ROOT.name()));
+    }
+    return apply(command.change(), id, batch);
+  }
+
   /**
    * Runs a command of this caller; a credential that it adds gets this id. The changed rows go into
    * the batch. Keeps A1.
    */
   public Outcome run(Command.AccessCommand command, Caller caller, long id, Batch batch) {
     String refusal = refusalOf(command, caller);
-    if (refusal != null) {
-      return new Outcome.Invalid(refusal);
-    }
+    return refusal != null ? new Outcome.Invalid(refusal) : apply(command, id, batch);
+  }
+
+  private Outcome apply(Command.AccessCommand command, long id, Batch batch) {
     Change change = changeBy(command, id);
     long growth = growthBy(change);
     if (growth > AccessBounds.BYTES - bytes) {
@@ -155,6 +191,7 @@ public final class Access {
     }
     bytes += growth;
     policy = next;
+    version = digest.sum1();
     return new Outcome.AccessChanged(id);
   }
 
@@ -330,11 +367,13 @@ public final class Access {
     }
     if (before != null) {
       hash.subtract(Layout.ACCESS, key, before);
+      digest.subtract(Layout.ACCESS, key, before);
     }
     if (now == null) {
       batch.delete(key);
     } else {
       hash.add(Layout.ACCESS, key, now);
+      digest.add(Layout.ACCESS, key, now);
       batch.put(key, now);
     }
   }

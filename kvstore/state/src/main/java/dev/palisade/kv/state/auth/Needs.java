@@ -7,10 +7,14 @@ import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.command.WholeRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Lists everything that a caller must be allowed to do for an operation, by one walk over the
@@ -45,6 +49,8 @@ public final class Needs {
         needs.keys(Verb.READ, range.range());
         needs.moment(at);
       }
+      case Query.Whole(var range, var at) -> needs.read(range, at);
+      case Query.Txn(var root) -> needs.walk(root, Verb.READ);
       case Query.PastOfFence(var fence) -> needs.fence(Verb.READ, fence);
       case Query.CheckFence(var fence, _) -> needs.fence(Verb.READ, fence);
       case Query.ListFences _ -> {
@@ -110,6 +116,10 @@ public final class Needs {
         failure.forEach(this::walk);
         guards(guards);
       }
+      case Command.WholeTxn(var root, var guards) -> {
+        walk(root, Verb.WRITE);
+        guards(guards);
+      }
       case Command.Grant(var fence, _, _, var parent) -> {
         fence(Verb.FENCE_GRANT, fence);
         guards(parent == null ? List.of() : List.of(parent));
@@ -119,6 +129,11 @@ public final class Needs {
       case Command.Protect(var prefix, var fence) -> {
         keys(Verb.PROTECT, Interval.ofPrefix(prefix));
         fence(Verb.READ, fence);
+      }
+      case Command.ProtectByLock(var prefix, var lock) -> {
+        keys(Verb.PROTECT, Interval.ofPrefix(prefix));
+        keys(Verb.READ, Interval.of(lock.key()));
+        keys(Verb.READ, lock.queue());
       }
       case Command.Unprotect(var prefix, var guards) -> {
         keys(Verb.PROTECT, Interval.ofPrefix(prefix));
@@ -135,6 +150,7 @@ public final class Needs {
       case Command.LockCommand lock -> walk(lock);
       case Command.Compact _,
           Command.AccessCommand _,
+          Command.ChangeAccessIf _,
           Command.QuotaCommand _,
           Command.DeleteFence _,
           Command.EndHoldings _ ->
@@ -144,7 +160,7 @@ public final class Needs {
 
   private void walk(Command.LeaseCommand command) {
     switch (command) {
-      case Command.GrantLease _ -> cluster(Verb.LEASE);
+      case Command.GrantLease _, Command.GrantLeaseAs _ -> cluster(Verb.LEASE);
       case Command.RenewLeases(var leases) -> found.addAll(ofLeases(leases));
       case Command.RevokeLease(var lease) -> useLease(lease);
       case Command.CheckpointLeases _, Command.ExpireLeases _ -> found.add(new Need.LeaderOnly());
@@ -173,6 +189,39 @@ public final class Needs {
       case TxnOp.Get(var key) -> keys(Verb.READ, Interval.of(key));
       case TxnOp.Range(var query) -> keys(Verb.READ, query.range());
     }
+  }
+
+  /**
+   * Both lists of every choice, whichever will run.
+   *
+   * @param ofTokens what a token needs of its fence: a write presents it like a guard
+   */
+  private void walk(Step.Choice root, Verb ofTokens) {
+    for (Step step : root.allSteps()) {
+      switch (step) {
+        case Step.Put put -> {
+          // A kept value is written again, and so shown to those who may only watch.
+          boolean reads = put.returnPrevious() || put.value() == null;
+          put(put.key(), reads, Objects.requireNonNullElse(put.lease(), 0L));
+        }
+        case Step.Delete(var range, var returnPrevious) -> delete(range, returnPrevious);
+        case Step.Get(var key) -> keys(Verb.READ, Interval.of(key));
+        case Step.Range(var range, var at) -> read(range, at);
+        case Step.Choice choice -> choice.conditions().forEach(each -> walk(each, ofTokens));
+      }
+    }
+  }
+
+  private void walk(Condition condition, Verb ofTokens) {
+    switch (condition) {
+      case Condition.OfKeys compare -> keys(Verb.READ, compare.keys());
+      case Condition.Token(var token) -> fence(ofTokens, token.fence());
+    }
+  }
+
+  private void read(WholeRange range, Query.At at) {
+    keys(Verb.READ, range.keys());
+    moment(at);
   }
 
   private void put(byte[] key, boolean returnPrevious, long lease) {

@@ -6,6 +6,7 @@ import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import dev.palisade.kv.state.store.Store.Direction;
+import java.util.function.ToIntFunction;
 
 /** Numeric codes in payloads and rows. On disk: never renumber. */
 public final class Codes {
@@ -76,6 +77,58 @@ public final class Codes {
       case 2 -> Shape.COUNT;
       default -> throw reader.malformed("range shape " + code);
     };
+  }
+
+  static int of(Condition.Field field) {
+    return switch (field) {
+      case VERSION -> 0;
+      case CREATE_REVISION -> 1;
+      case MOD_REVISION -> 2;
+      case LEASE -> 3;
+    };
+  }
+
+  static Condition.Field fieldOfCondition(PayloadReader reader) {
+    return constant(reader, Condition.Field.values(), Codes::of, "compare field");
+  }
+
+  static int of(WholeRange.Order order) {
+    return switch (order) {
+      case KEY -> 0;
+      case VERSION -> 1;
+      case CREATE_REVISION -> 2;
+      case MOD_REVISION -> 3;
+      case VALUE -> 4;
+    };
+  }
+
+  static WholeRange.Order order(PayloadReader reader) {
+    return constant(reader, WholeRange.Order.values(), Codes::of, "range order");
+  }
+
+  static int of(Outcome.Impossible.Reason reason) {
+    return switch (reason) {
+      case FUTURE_REVISION -> 0;
+      case NO_SUCH_KEY -> 1;
+      case LEASE_EXISTS -> 2;
+      case ANSWER_TOO_LONG -> 3;
+      case CHANGED -> 4;
+    };
+  }
+
+  static Outcome.Impossible.Reason reasonOfImpossible(PayloadReader reader) {
+    return constant(reader, Outcome.Impossible.Reason.values(), Codes::of, "refusal reason");
+  }
+
+  private static <T> T constant(
+      PayloadReader reader, T[] all, ToIntFunction<T> codeOf, String what) {
+    int code = reader.number8();
+    for (T each : all) {
+      if (codeOf.applyAsInt(each) == code) {
+        return each;
+      }
+    }
+    throw reader.malformed(what + " " + code);
   }
 
   public static int of(FenceKind kind) {

@@ -21,12 +21,21 @@ public sealed interface Command {
     return this instanceof Compact
         || this instanceof ExpireLeases
         || this instanceof RevokeLease
-        || this instanceof EndHoldings;
+        || this instanceof EndHoldings
+        || (this instanceof WholeTxn txn && txn.readsThePast());
   }
 
   /** The feature level from which the log may contain it. */
   default int featureLevel() {
-    return this instanceof Freeing ? FeatureLevel.DRAINING : FeatureLevel.OLDEST;
+    return switch (this) {
+      case WholeTxn _, ProtectByLock _, GrantLeaseAs _, ChangeAccessIf _ -> FeatureLevel.ANY_NODE;
+      case CheckpointLeases(_, var leases) when leases.stream().anyMatch(each -> each.lease < 0) ->
+          FeatureLevel.ANY_NODE;
+      case ExpireLeases(_, var leases) when leases.stream().anyMatch(each -> each.lease < 0) ->
+          FeatureLevel.ANY_NODE;
+      case Freeing _ -> FeatureLevel.DRAINING;
+      default -> FeatureLevel.OLDEST;
+    };
   }
 
   /**
@@ -48,6 +57,18 @@ public sealed interface Command {
   /** Compares, then runs one of two lists. */
   record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failure, List<Guard> guards)
       implements Command {}
+
+  /** A transaction that may nest, and whose answer is never shortened; see {@link Step}. */
+  record WholeTxn(Step.Choice root, List<Guard> guards) implements Command {
+    boolean readsThePast() {
+      for (Step step : root.allSteps()) {
+        if (step instanceof Step.Range range && !(range.at() instanceof Query.At.Newest)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
 
   /** Drops versions that no read at or after {@code revision} can see. */
   record Compact(long revision) implements Command {}
@@ -73,6 +94,9 @@ public sealed interface Command {
 
   /** Protects a prefix: writes below it need a token of the fence. */
   record Protect(byte[] prefix, String fence) implements Command {}
+
+  /** Protects a prefix: writes below it must show that their client holds the lock. */
+  record ProtectByLock(byte[] prefix, LockKeys lock) implements Command {}
 
   /** Ends a protection. */
   record Unprotect(byte[] prefix, List<Guard> guards) implements Command {}
@@ -121,6 +145,13 @@ public sealed interface Command {
   record GrantLease(long ttlMillis) implements LeaseCommand {}
 
   /**
+   * Begins a lease, which may live longer than one of {@link GrantLease}.
+   *
+   * @param lease its id, which no lease may have; 0 derives it from the entry's index
+   */
+  record GrantLeaseAs(long lease, long ttlMillis) implements LeaseCommand {}
+
+  /**
    * Renews leases through the log. Most renewals are not in the log; these are, because another
    * entry in flight could end the lease, or because a checkpoint shortened it.
    */
@@ -130,7 +161,7 @@ public sealed interface Command {
    * Records the remaining time of leases that were not renewed for a while, so that repeated
    * elections do not keep them forever. It has no effect in another term.
    *
-   * @param leases by id, ascending
+   * @param leases by id, ascending as unsigned numbers
    */
   record CheckpointLeases(long term, List<Remaining> leases) implements LeaseCommand {}
 
@@ -139,7 +170,7 @@ public sealed interface Command {
    * leader has restarted the time of every lease. It also has none on a lease that was renewed
    * through the log since.
    *
-   * @param leases by id, ascending
+   * @param leases by id, ascending as unsigned numbers
    */
   record ExpireLeases(long term, List<Expiring> leases) implements LeaseCommand {}
 
@@ -198,6 +229,15 @@ public sealed interface Command {
 
   /** Starts or stops enforcing roles. */
   record EnforceRoles(boolean enforced) implements AccessCommand {}
+
+  /**
+   * Makes a change only if the roles and principals still have this version.
+   *
+   * @param administrator for {@link EnforceRoles}: the principal that must be able to undo it,
+   *     instead of the caller; otherwise empty
+   */
+  record ChangeAccessIf(long version, AccessCommand change, String administrator)
+      implements Command {}
 
   /** The commands of quotas. */
   sealed interface QuotaCommand extends Command {

@@ -26,6 +26,18 @@ public final class Limits {
   public static final int KEY_BYTES = 4_096;
   public static final int VALUE_BYTES = 1 << 20;
 
+  /** A value in a whole transaction, and so the largest one that a read can find. */
+  public static final int LARGEST_VALUE_BYTES = 3 << 19;
+
+  /** The levels of a whole transaction; the outermost is the first. */
+  public static final int TXN_DEPTH = 32;
+
+  /** The compares and operations of a whole transaction, on all levels and in all lists. */
+  public static final int TXN_PARTS = 4_096;
+
+  /** Those of them that name a range of keys; as many as one level can have. */
+  public static final int TXN_RANGES = 384;
+
   /** The compares of a transaction, and the operations in each of its lists. */
   public static final int TXN_OPERATIONS = 128;
 
@@ -97,6 +109,9 @@ public final class Limits {
   /** Ten years. */
   public static final long MOST_LEASE_MILLIS = 315_360_000_000L;
 
+  /** For {@link Command.GrantLeaseAs}: 285 years, whose nanoseconds still fit a long. */
+  public static final long LONGEST_LEASE_MILLIS = 9_000_000_000_000L;
+
   /** Leases that one command may renew, checkpoint or expire. */
   public static final int LEASES_AT_ONCE = 1_024;
 
@@ -167,6 +182,8 @@ public final class Limits {
     return switch (query) {
       case Query.Get(var key, var at) -> first(checkKey(key), checkAt(at));
       case Query.Range(var range, var at) -> first(checkRangeQuery(range), checkAt(at));
+      case Query.Whole(var range, var at) -> first(WholeLimits.check(range), checkAt(at));
+      case Query.Txn txn -> WholeLimits.check(txn);
       case Query.CheckFence(var fence, var token) ->
           token < 0
               ? new Breach.Malformed("token " + token + " is negative; 0 asks only for the state")
@@ -199,6 +216,7 @@ public final class Limits {
       case Command.Delete(var range, var guards, var returnPrevious) ->
           first(checkRange(range), checkGuards(guards));
       case Command.Txn txn -> checkTxn(txn);
+      case Command.WholeTxn(var root, var guards) -> WholeLimits.check(root, guards);
       case Command.Compact(var revision) ->
           revision < 1
               ? new Breach.Malformed("cannot compact at revision " + revision + "; the first is 1")
@@ -212,6 +230,8 @@ public final class Limits {
               ? new Breach.Malformed("mark " + mark + " of fence '" + fence + "' is negative")
               : checkFenceName(fence);
       case Command.Protect(var prefix, var fence) -> first(checkKey(prefix), checkFenceName(fence));
+      case Command.ProtectByLock(var prefix, var lock) ->
+          first(first(checkKey(prefix), checkKey(lock.key())), checkApart(prefix, lock));
       case Command.Unprotect(var prefix, var guards) ->
           first(checkKey(prefix), checkGuards(guards));
       case Command.OpenSession(var ttlMillis) ->
@@ -231,8 +251,31 @@ public final class Limits {
       case Command.LeaseCommand lease -> check(lease);
       case Command.LockCommand lock -> check(lock);
       case Command.AccessCommand access -> check(access);
+      case Command.ChangeAccessIf(_, var change, var administrator) ->
+          first(check(change), checkAdministrator(administrator, change));
       case Command.QuotaCommand quota -> check(quota);
     };
+  }
+
+  /** Everybody may write the keys of the lock, so they cannot be what it protects. */
+  private static @Nullable Breach checkApart(byte[] prefix, LockKeys lock) {
+    return lock.covers(KeyRange.ofKey(prefix))
+        ? new Breach.Malformed(
+            String.format(
+                Locale.ROOT,
+                "prefix %s is among the keys of lock %s, which every client must be able to write; give the lock another key",
+                Keys.show(prefix),
+                Keys.show(lock.key())))
+        : null;
+  }
+
+  private static @Nullable Breach checkAdministrator(String name, Command.AccessCommand change) {
+    if (name.isEmpty()) {
+      return null;
+    }
+    return change instanceof Command.EnforceRoles
+        ? checkName("principal", name)
+        : new Breach.Malformed("an administrator is named only to enforce roles; leave it out");
   }
 
   private static @Nullable Breach checkParent(String fence, @Nullable Guard parent) {
@@ -329,14 +372,17 @@ public final class Limits {
     };
   }
 
-  private static long bytesOf(KeyRange range) {
+  static long bytesOf(KeyRange range) {
     byte[] toExclusive = range.toExclusive();
     return (long) range.from().length + (toExclusive == null ? 0 : toExclusive.length);
   }
 
-  private static @Nullable Breach checkAt(Query.At at) {
+  static @Nullable Breach checkAt(Query.At at) {
     if (at instanceof Query.At.Token(var token)) {
       return checkGuard(token);
+    }
+    if (at instanceof Query.At.Watchable(var revision)) {
+      return checkAt(new Query.At.Revision(revision));
     }
     return at instanceof Query.At.Revision(var revision) && revision < 1
         ? new Breach.Malformed("cannot read at revision " + revision + "; the first is 1")
@@ -354,7 +400,7 @@ public final class Limits {
    * The bounds of a range may be empty, and the end may be one byte longer than a key, to be
    * directly after it.
    */
-  private static @Nullable Breach checkRange(KeyRange range) {
+  static @Nullable Breach checkRange(KeyRange range) {
     byte[] toExclusive = range.toExclusive();
     int longest = Math.max(range.from().length, toExclusive == null ? 0 : toExclusive.length - 1);
     return longest > KEY_BYTES
@@ -362,7 +408,7 @@ public final class Limits {
         : null;
   }
 
-  private static @Nullable Breach checkKey(byte[] key) {
+  static @Nullable Breach checkKey(byte[] key) {
     if (key.length == 0) {
       return new Breach.Malformed("key is empty; give 1 to " + KEY_BYTES + " bytes");
     }
@@ -376,16 +422,20 @@ public final class Limits {
   }
 
   private static @Nullable Breach checkValue(byte[] key, byte[] value) {
-    return value.length > VALUE_BYTES
+    return checkValue(key, value, VALUE_BYTES);
+  }
+
+  static @Nullable Breach checkValue(byte[] key, byte[] value, int limit) {
+    return value.length > limit
         ? tooLarge(
             "value",
             value.length,
-            VALUE_BYTES,
+            limit,
             "value of " + value.length + " bytes (key " + Keys.show(key) + "); split it")
         : null;
   }
 
-  private static @Nullable Breach checkGuards(List<Guard> guards) {
+  static @Nullable Breach checkGuards(List<Guard> guards) {
     Breach breach = tooMany("guards", guards.size(), GUARDS);
     for (int i = 0; breach == null && i < guards.size(); i++) {
       breach = checkGuard(guards.get(i));
@@ -415,15 +465,8 @@ public final class Limits {
   /** How the command exceeds the limits, or null. */
   private static @Nullable Breach check(Command.LeaseCommand command) {
     return switch (command) {
-      case Command.GrantLease(var ttlMillis) ->
-          ttlMillis < 1 || ttlMillis > MOST_LEASE_MILLIS
-              ? new Breach.Malformed(
-                  String.format(
-                      Locale.ROOT,
-                      "invalid lease of %d ms; expected 1 to %d ms",
-                      ttlMillis,
-                      MOST_LEASE_MILLIS))
-              : null;
+      case Command.GrantLease(var ttlMillis) -> checkTtl(ttlMillis, MOST_LEASE_MILLIS);
+      case Command.GrantLeaseAs(_, var ttlMillis) -> checkTtl(ttlMillis, LONGEST_LEASE_MILLIS);
       case Command.RenewLeases(var leases) -> tooManyLeases(leases.size());
       case Command.CheckpointLeases(_, var leases) ->
           first(
@@ -479,6 +522,14 @@ public final class Limits {
         : null;
   }
 
+  private static @Nullable Breach checkTtl(long ttlMillis, long limit) {
+    return ttlMillis < 1 || ttlMillis > limit
+        ? new Breach.Malformed(
+            String.format(
+                Locale.ROOT, "invalid lease of %d ms; expected 1 to %d ms", ttlMillis, limit))
+        : null;
+  }
+
   private static @Nullable Breach tooManyLeases(int leases) {
     return tooMany("leases", leases, LEASES_AT_ONCE);
   }
@@ -487,7 +538,7 @@ public final class Limits {
   private static @Nullable Breach checkOrder(List<Long> leases) {
     long before = 0;
     for (long lease : leases) {
-      if (lease <= before) {
+      if (Long.compareUnsigned(lease, before) <= 0) {
         return new Breach.Malformed(
             "lease " + lease + " comes after lease " + before + "; expected ascending ids");
       }
@@ -617,15 +668,15 @@ public final class Limits {
         : null;
   }
 
-  private static @Nullable Breach tooMany(String what, int actual, int limit) {
+  static @Nullable Breach tooMany(String what, int actual, int limit) {
     return actual > limit ? tooLarge(what, actual, limit, actual + " " + what) : null;
   }
 
-  private static Breach tooLarge(String what, long actual, long limit, String sentence) {
+  static Breach tooLarge(String what, long actual, long limit, String sentence) {
     return new Breach.TooLarge(what, actual, limit, sentence + "; the limit is " + limit);
   }
 
-  private static @Nullable Breach first(@Nullable Breach one, @Nullable Breach other) {
+  static @Nullable Breach first(@Nullable Breach one, @Nullable Breach other) {
     return one != null ? one : other;
   }
 }

@@ -16,6 +16,8 @@ public sealed interface Outcome {
   record TxnDone(boolean succeeded, List<TxnResult> results, long revision, long hlc)
       implements Outcome {}
 
+  record WholeTxnDone(StepResult.Chosen root, long hlc) implements Outcome {}
+
   record Compacted(long compactedRevision) implements Outcome {}
 
   record Granted(long token, long hlc, @Nullable FenceState previous) implements Outcome {}
@@ -120,6 +122,9 @@ public sealed interface Outcome {
   /** A write below a protected prefix has no token of the fence. */
   record Unguarded(byte[] key, byte[] prefix, String fence) implements Refused {}
 
+  /** A write below a protected prefix does not show that its client holds the lock. */
+  record NotHolder(byte[] key, byte[] prefix, LockKeys lock) implements Refused {}
+
   /**
    * The command would exceed the quota of a prefix.
    *
@@ -142,6 +147,20 @@ public sealed interface Outcome {
 
   /** The command is invalid in this state; the message says why. */
   record Invalid(String message) implements Refused {}
+
+  /** Like {@link Invalid}, for a reason that programs act on. */
+  record Impossible(Reason reason, String message) implements Refused {
+    /** Why. Stored answers contain the codes: never reorder. */
+    public enum Reason {
+      FUTURE_REVISION,
+      /** A put keeps the value or the lease of an absent key. */
+      NO_SUCH_KEY,
+      LEASE_EXISTS,
+      ANSWER_TOO_LONG,
+      /** The roles or principals have another version. */
+      CHANGED
+    }
+  }
 
   /**
    * A limit is reached; the same command may succeed later, with a new sequence. Below the feature
@@ -178,7 +197,8 @@ public sealed interface Outcome {
   /**
    * The result of reading a range.
    *
-   * @param count all keys of the range for the shape COUNT, otherwise -1
+   * @param count all keys of the range for the shape COUNT and for a {@link WholeRange}, otherwise
+   *     -1
    * @param more there are more keys in the range than were returned
    */
   record RangeResult(List<KeyValue> pairs, long count, boolean more) {}

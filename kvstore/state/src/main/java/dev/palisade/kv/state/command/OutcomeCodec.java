@@ -54,6 +54,9 @@ public final class OutcomeCodec {
   private static final int ANSWERS_DROPPED = 61;
   private static final int HOLDINGS_ENDED = 62;
   private static final int NO_ROOM = 63;
+  private static final int WHOLE_TXN_DONE = 70;
+  private static final int IMPOSSIBLE = 71;
+  private static final int NOT_HOLDER = 72;
 
   private static final int RESULT_PUT = 0;
   private static final int RESULT_DELETE = 1;
@@ -107,6 +110,11 @@ public final class OutcomeCodec {
         writer.varint(results.size());
         results.forEach(result -> writeResult(writer, result));
       }
+      case Outcome.WholeTxnDone(var root, var hlc) -> {
+        writer.number8(WHOLE_TXN_DONE);
+        StepResultCodec.write(writer, root);
+        writer.number64(hlc);
+      }
       case Outcome.Compacted(var revision) -> writeNumber(writer, COMPACTED, revision);
       case Outcome.Granted(var token, var hlc, var previous) -> {
         writeStamp(writer, GRANTED, token, hlc);
@@ -153,6 +161,17 @@ public final class OutcomeCodec {
         writer.bytes(prefix);
         writer.text(fence);
       }
+      case Outcome.NotHolder(var key, var prefix, var lock) -> {
+        writer.number8(NOT_HOLDER);
+        writer.bytes(key);
+        writer.bytes(prefix);
+        writer.bytes(lock.key());
+      }
+      case Outcome.Impossible(var reason, var message) -> {
+        writer.number8(IMPOSSIBLE);
+        writer.number8(Codes.of(reason));
+        writer.text(message);
+      }
       case Outcome.OverQuota over -> write(writer, over);
       case Outcome.Denied(var reason, var message) -> {
         writer.number8(DENIED);
@@ -184,6 +203,8 @@ public final class OutcomeCodec {
           new Outcome.DeleteDone(
               reader.varint(), reader.number64(), reader.varint(), readPairs(reader));
       case TXN_DONE -> readTxnDone(reader);
+      case WHOLE_TXN_DONE ->
+          new Outcome.WholeTxnDone(StepResultCodec.read(reader), reader.number64());
       case COMPACTED -> new Outcome.Compacted(reader.varint());
       case GRANTED ->
           new Outcome.Granted(
@@ -198,6 +219,9 @@ public final class OutcomeCodec {
       case REFUSALS_NOTED -> new Outcome.RefusalsNoted(reader.smallNumber());
       case FENCED -> new Fenced(Codes.reason(reader), reader.varint(), readFence(reader));
       case UNGUARDED -> new Outcome.Unguarded(reader.bytes(), reader.bytes(), reader.text());
+      case NOT_HOLDER ->
+          new Outcome.NotHolder(reader.bytes(), reader.bytes(), new LockKeys(reader.bytes()));
+      case IMPOSSIBLE -> new Outcome.Impossible(Codes.reasonOfImpossible(reader), reader.text());
       case INVALID -> new Outcome.Invalid(reader.text());
       case TOO_OLD -> new Outcome.RevisionCompacted(reader.varint());
       case SESSION_GONE -> new Outcome.NoSuchSession(reader.varint());
@@ -370,12 +394,12 @@ public final class OutcomeCodec {
     writer.number64(hlc);
   }
 
-  private static void writePairs(PayloadWriter writer, List<KeyValue> pairs) {
+  static void writePairs(PayloadWriter writer, List<KeyValue> pairs) {
     writer.varint(pairs.size());
     pairs.forEach(pair -> writePair(writer, pair));
   }
 
-  private static List<KeyValue> readPairs(PayloadReader reader) {
+  static List<KeyValue> readPairs(PayloadReader reader) {
     int count = reader.count(LEAST_PAIR_BYTES);
     List<KeyValue> pairs = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -384,14 +408,14 @@ public final class OutcomeCodec {
     return List.copyOf(pairs);
   }
 
-  private static void writeOptionalPair(PayloadWriter writer, @Nullable KeyValue pair) {
+  static void writeOptionalPair(PayloadWriter writer, @Nullable KeyValue pair) {
     writer.bool(pair != null);
     if (pair != null) {
       writePair(writer, pair);
     }
   }
 
-  private static @Nullable KeyValue readOptionalPair(PayloadReader reader) {
+  static @Nullable KeyValue readOptionalPair(PayloadReader reader) {
     return reader.bool() ? readPair(reader) : null;
   }
 

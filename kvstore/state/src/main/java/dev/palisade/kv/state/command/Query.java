@@ -12,9 +12,37 @@ public sealed interface Query {
   record Get(byte[] key, At at) implements Query {}
 
   /** A read of possibly many rows; it runs on another thread than the applying one. */
-  sealed interface Scan extends Query {}
+  sealed interface Scan extends Query {
+    /** Whether it names only single keys after all, which the applying thread reads. */
+    default boolean isOfSingleKeys() {
+      return false;
+    }
+  }
 
   record Range(RangeQuery query, At at) implements Scan {}
+
+  /** Reads a range with a true count, and an answer that is refused rather than shortened. */
+  record Whole(WholeRange range, At at) implements Scan {
+    @Override
+    public boolean isOfSingleKeys() {
+      return Keys.isSingleKey(range.keys());
+    }
+  }
+
+  /** A whole transaction without puts and deletions. */
+  record Txn(Step.Choice root) implements Scan {
+    @Override
+    public boolean isOfSingleKeys() {
+      for (Condition condition : root.allConditions()) {
+        if (condition instanceof Condition.OfKeys compare && !Keys.isSingleKey(compare.keys())) {
+          return false;
+        }
+      }
+      return root.allSteps().stream()
+          .noneMatch(
+              step -> step instanceof Step.Range(var range, _) && !Keys.isSingleKey(range.keys()));
+    }
+  }
 
   /** Asks whether a token is live; token 0 only asks for the state of the fence. */
   record CheckFence(String fence, long token) implements Query {}
@@ -55,6 +83,12 @@ public sealed interface Query {
     record Revision(long revision) implements At {}
 
     /**
+     * A revision at which a watch can start too: neither the compacted one, unless that is the
+     * newest, nor one that a restore skipped. Both are refused as compacted.
+     */
+    record Watchable(long revision) implements At {}
+
+    /**
      * The last revision whose timestamp is not later. The answer is final only once the state has
      * an entry with this or a later timestamp; until then, the read must wait.
      */
@@ -73,6 +107,8 @@ public sealed interface Query {
 
     record Ranged(RangeResult result, long revision) implements Answer {}
 
+    record Transacted(StepResult.Chosen root) implements Answer {}
+
     record FenceChecked(boolean live, @Nullable FenceState state, long revision)
         implements Answer {}
 
@@ -89,10 +125,10 @@ public sealed interface Query {
         @Nullable FenceState state, FenceHistory history, List<Long> live, long revision)
         implements Answer {}
 
-    /** Refused: Invalid or RevisionCompacted. */
+    /** Refused: Invalid, Impossible or RevisionCompacted. */
     record Refused(Outcome.Refused reason) implements Answer {}
   }
 
   /** A protected prefix. */
-  record Protection(byte[] prefix, String fence) {}
+  record Protection(byte[] prefix, Protector by) {}
 }

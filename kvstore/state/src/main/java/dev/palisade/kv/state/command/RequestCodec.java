@@ -59,6 +59,10 @@ public final class RequestCodec {
   private static final int DROP_ANSWERS = 61;
   private static final int END_IDLE_SESSIONS = 62;
   private static final int END_HOLDINGS = 63;
+  private static final int WHOLE_TXN = 70;
+  private static final int GRANT_LEASE_AS = 71;
+  private static final int CHANGE_ACCESS_IF = 72;
+  private static final int PROTECT_BY_LOCK = 73;
 
   private static final int COMPARE_VALUE = 0;
   private static final int COMPARE_NUMBER = 1;
@@ -128,6 +132,9 @@ public final class RequestCodec {
   }
 
   private static int expectedBytes(Command command) {
+    if (command instanceof Command.WholeTxn txn) {
+      return StepCodec.expectedBytes(txn.root());
+    }
     return command instanceof Command.Put put ? put.key().length + put.value().length + 64 : 256;
   }
 
@@ -153,6 +160,7 @@ public final class RequestCodec {
         writer.number8(TXN);
         writeTxn(writer, txn);
       }
+      case Command.WholeTxn txn -> write(writer, txn);
       case Command.Compact(var revision) -> writeNumber(writer, COMPACT, revision);
       case Command.Grant(var fence, var holder, var onlyIfFree, var parent) -> {
         writer.number8(parent == null ? GRANT : GRANT_CHILD);
@@ -176,11 +184,8 @@ public final class RequestCodec {
         writer.text(fence);
         writer.varint(mark);
       }
-      case Command.Protect(var prefix, var fence) -> {
-        writer.number8(PROTECT);
-        writer.bytes(prefix);
-        writer.text(fence);
-      }
+      case Command.Protect protect -> write(writer, protect);
+      case Command.ProtectByLock protect -> write(writer, protect);
       case Command.Unprotect(var prefix, var guards) -> {
         writer.number8(UNPROTECT);
         writer.bytes(prefix);
@@ -197,8 +202,43 @@ public final class RequestCodec {
       case Command.LeaseCommand lease -> write(writer, lease);
       case Command.LockCommand lock -> write(writer, lock);
       case Command.AccessCommand access -> write(writer, access);
+      case Command.ChangeAccessIf change -> write(writer, change);
       case Command.QuotaCommand quota -> write(writer, quota);
     }
+  }
+
+  private static void write(PayloadWriter writer, Command.WholeTxn txn) {
+    writer.number8(WHOLE_TXN);
+    StepCodec.write(writer, txn.root());
+    writeGuards(writer, txn.guards());
+  }
+
+  private static void write(PayloadWriter writer, Command.Protect protect) {
+    writer.number8(PROTECT);
+    writer.bytes(protect.prefix());
+    writer.text(protect.fence());
+  }
+
+  private static void write(PayloadWriter writer, Command.ProtectByLock protect) {
+    writer.number8(PROTECT_BY_LOCK);
+    writer.bytes(protect.prefix());
+    writer.bytes(protect.lock().key());
+  }
+
+  private static void write(PayloadWriter writer, Command.ChangeAccessIf change) {
+    writer.number8(CHANGE_ACCESS_IF);
+    writer.number64(change.version());
+    write(writer, change.change());
+    writer.text(change.administrator());
+  }
+
+  private static Command readChangeAccessIf(PayloadReader reader) {
+    long version = reader.number64();
+    int code = reader.number8();
+    if (!(readAccessCommand(code, reader) instanceof Command.AccessCommand change)) {
+      throw reader.malformed("command code " + code + " in a change of roles");
+    }
+    return new Command.ChangeAccessIf(version, change, reader.text());
   }
 
   private static Command readCommand(PayloadReader reader) {
@@ -211,6 +251,7 @@ public final class RequestCodec {
               reader.bytes(), reader.bytes(), readGuards(reader), reader.bool(), readLease(reader));
       case DELETE -> new Command.Delete(readRange(reader), readGuards(reader), reader.bool());
       case TXN -> readTxn(reader);
+      case WHOLE_TXN -> new Command.WholeTxn(StepCodec.read(reader), readGuards(reader));
       case COMPACT -> new Command.Compact(reader.varint());
       case GRANT -> new Command.Grant(reader.text(), reader.text(), reader.bool());
       case GRANT_CHILD ->
@@ -219,6 +260,8 @@ public final class RequestCodec {
       case RELEASE -> new Command.Release(readGuard(reader));
       case DECLARE_EXTERNAL -> new Command.DeclareExternal(reader.text(), reader.varint());
       case PROTECT -> new Command.Protect(reader.bytes(), reader.text());
+      case PROTECT_BY_LOCK ->
+          new Command.ProtectByLock(reader.bytes(), new LockKeys(reader.bytes()));
       case UNPROTECT -> new Command.Unprotect(reader.bytes(), readGuards(reader));
       case OPEN_SESSION -> new Command.OpenSession(reader.varint());
       case CLOSE_SESSION -> new Command.CloseSession(reader.varint());
@@ -229,6 +272,7 @@ public final class RequestCodec {
       case END_HOLDINGS -> new Command.EndHoldings(reader.text());
       case SET_QUOTA -> new Command.SetQuota(reader.bytes(), reader.varint());
       case REMOVE_QUOTA -> new Command.RemoveQuota(reader.bytes());
+      case CHANGE_ACCESS_IF -> readChangeAccessIf(reader);
       default -> readAccessCommand(code, reader);
     };
   }
@@ -236,6 +280,10 @@ public final class RequestCodec {
   private static void write(PayloadWriter writer, Command.LeaseCommand command) {
     switch (command) {
       case Command.GrantLease(var ttlMillis) -> writeNumber(writer, GRANT_LEASE, ttlMillis);
+      case Command.GrantLeaseAs(var lease, var ttlMillis) -> {
+        writeNumber(writer, GRANT_LEASE_AS, lease);
+        writer.varint(ttlMillis);
+      }
       case Command.RenewLeases(var leases) -> {
         writeNumber(writer, RENEW_LEASES, leases.size());
         leases.forEach(writer::varint);
@@ -288,6 +336,7 @@ public final class RequestCodec {
   private static Command readOwnershipCommand(int code, PayloadReader reader) {
     return switch (code) {
       case GRANT_LEASE -> new Command.GrantLease(reader.varint());
+      case GRANT_LEASE_AS -> new Command.GrantLeaseAs(reader.varint(), reader.varint());
       case RENEW_LEASES -> new Command.RenewLeases(reader.list(1, reader::varint));
       case CHECKPOINT_LEASES ->
           new Command.CheckpointLeases(
@@ -443,7 +492,7 @@ public final class RequestCodec {
     }
   }
 
-  private static void writeGuard(PayloadWriter writer, Guard guard) {
+  static void writeGuard(PayloadWriter writer, Guard guard) {
     writer.text(guard.fence());
     writer.varint(guard.token());
   }
@@ -460,11 +509,11 @@ public final class RequestCodec {
     return List.copyOf(guards);
   }
 
-  private static Guard readGuard(PayloadReader reader) {
+  static Guard readGuard(PayloadReader reader) {
     return new Guard(reader.text(), reader.varint());
   }
 
-  private static void writeRange(PayloadWriter writer, KeyRange range) {
+  static void writeRange(PayloadWriter writer, KeyRange range) {
     writer.bytes(range.from());
     byte[] toExclusive = range.toExclusive();
     writer.bool(toExclusive != null);
@@ -473,7 +522,7 @@ public final class RequestCodec {
     }
   }
 
-  private static KeyRange readRange(PayloadReader reader) {
+  static KeyRange readRange(PayloadReader reader) {
     byte[] from = reader.bytes();
     byte @Nullable [] toExclusive = reader.bool() ? reader.bytes() : null;
     return new KeyRange(from, toExclusive);

@@ -1,10 +1,10 @@
 package dev.palisade.kv.state.fence;
 
 import dev.palisade.kv.state.command.Outcome.FenceState;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,11 +48,11 @@ public final class FenceList {
         store.scan(from, Layout.endOf(Layout.PROTECTIONS), Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {
         byte[] prefix = Layout.rest(rows.key());
-        String fence = new String(rows.value(), StandardCharsets.UTF_8);
-        if (!page.take(Protections.costOf(prefix, fence))) {
+        Protector by = Protections.ofRow(rows.value());
+        if (!page.take(Protections.costOf(prefix, by))) {
           break;
         }
-        found.add(new Query.Protection(prefix, fence));
+        found.add(new Query.Protection(prefix, by));
       }
     }
     return found;

@@ -4,7 +4,11 @@ import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.Refused;
 import dev.palisade.kv.state.command.Outcome.Unguarded;
+import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Usage;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
@@ -18,23 +22,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The prefixes below which every write needs a token of a fence. For nested prefixes, a write needs
- * the tokens of all. They are all in memory, since every write checks them, so their number and
- * size are limited. Each batch writes the changes. Not thread-safe.
+ * The prefixes below which every write needs a token of a fence, or must come from the holder of a
+ * lock of keys. For nested prefixes, a write must satisfy all. They are all in memory, since every
+ * write checks them, so their number and size are limited. Each batch writes the changes. Not
+ * thread-safe.
  */
 public final class Protections {
   private final StateHash hash;
   private final int most;
   private final long mostBytes;
   private long bytes;
-  private final TreeMap<byte[], String> fences = new TreeMap<>(Arrays::compareUnsigned);
+  private final TreeMap<byte[], Protector> protectors = new TreeMap<>(Arrays::compareUnsigned);
   private final TreeSet<byte[]> changed = new TreeSet<>(Arrays::compareUnsigned);
 
   /** The memory for a prefix in addition to its bytes and those of its fence's name. */
   private static final int OVERHEAD_BYTES = 128;
+
+  /** Begins the row of a lock. On disk: never change. No name in UTF-8 has this byte. */
+  private static final byte LOCK_MARK = (byte) 0xFF;
 
   /** Allows as many prefixes, and as many bytes of them, as the limits say. */
   public Protections(StateHash hash, Bounds bounds) {
@@ -44,8 +53,8 @@ public final class Protections {
   }
 
   /** How much a protected prefix counts towards the limit in bytes. */
-  static long costOf(byte[] prefix, String fence) {
-    return (long) prefix.length + fence.getBytes(StandardCharsets.UTF_8).length + OVERHEAD_BYTES;
+  static long costOf(byte[] prefix, Protector by) {
+    return (long) prefix.length + rowOf(by).length + OVERHEAD_BYTES;
   }
 
   /** Reads all protections of the store. */
@@ -54,10 +63,10 @@ public final class Protections {
     try (Store.Cursor rows =
         store.scan(from, Layout.endOf(Layout.PROTECTIONS), Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {
-        String fence = new String(rows.value(), StandardCharsets.UTF_8);
+        Protector by = ofRow(rows.value());
         byte[] prefix = Layout.rest(rows.key());
-        fences.put(prefix, fence);
-        bytes += costOf(prefix, fence);
+        protectors.put(prefix, by);
+        bytes += costOf(prefix, by);
       }
     }
   }
@@ -69,27 +78,33 @@ public final class Protections {
    */
   public void requireFences(Fences known) {
     TreeSet<String> found = new TreeSet<>();
-    for (Map.Entry<byte[], String> entry : fences.entrySet()) {
-      if (found.add(entry.getValue())) {
-        known.requireExists(entry.getValue(), entry.getKey());
+    for (Map.Entry<byte[], Protector> entry : protectors.entrySet()) {
+      if (entry.getValue() instanceof Protector.Fence(var fence) && found.add(fence)) {
+        known.requireExists(fence, entry.getKey());
       }
     }
   }
 
-  /** The fence that protects exactly this prefix, or null. */
-  public @Nullable String fenceOf(byte[] prefix) {
-    return fences.get(prefix);
+  /** What protects exactly this prefix, or null. */
+  public @Nullable Protector protectorOf(byte[] prefix) {
+    return protectors.get(prefix);
   }
 
   /** A copy of the names of all fences that protect a prefix. */
   public Set<String> fences() {
-    return new TreeSet<>(fences.values());
+    Set<String> names = new TreeSet<>();
+    for (Protector by : protectors.values()) {
+      if (by instanceof Protector.Fence(var fence)) {
+        names.add(fence);
+      }
+    }
+    return names;
   }
 
   /** The first prefix that this fence protects, or null. */
   public byte @Nullable [] prefixOf(String fence) {
-    for (Map.Entry<byte[], String> entry : fences.entrySet()) {
-      if (entry.getValue().equals(fence)) {
+    for (Map.Entry<byte[], Protector> entry : protectors.entrySet()) {
+      if (entry.getValue() instanceof Protector.Fence(var name) && name.equals(fence)) {
         return entry.getKey();
       }
     }
@@ -99,17 +114,17 @@ public final class Protections {
   /** How much of its limits is used. */
   public List<Usage.Used> usage() {
     return List.of(
-        new Usage.Used(Usage.Limit.PREFIXES, fences.size(), most),
+        new Usage.Used(Usage.Limit.PREFIXES, protectors.size(), most),
         new Usage.Used(Usage.Limit.PREFIX_BYTES, bytes, mostBytes));
   }
 
   /** Why there is no room for one more, or null if there is. */
-  public @Nullable String refusalOf(byte[] prefix, String fence) {
-    if (fences.size() >= most) {
+  public @Nullable String refusalOf(byte[] prefix, Protector by) {
+    if (protectors.size() >= most) {
       return String.format(
           Locale.ROOT, "limit of %,d protected prefixes reached; unprotect one first", most);
     }
-    long cost = costOf(prefix, fence);
+    long cost = costOf(prefix, by);
     return cost > mostBytes - bytes
         ? String.format(
             Locale.ROOT,
@@ -123,15 +138,28 @@ public final class Protections {
   }
 
   /** The protection for which a write of this key has no token, or null. */
-  public @Nullable Unguarded missingFor(byte[] key, List<Guard> guards) {
+  public @Nullable Refused missingFor(byte[] key, List<Guard> guards) {
+    return missingFor(key, guards, _ -> false);
+  }
+
+  /** The same for a writer that has shown that it holds some locks. */
+  public @Nullable Refused missingFor(byte[] key, List<Guard> guards, Predicate<LockKeys> holds) {
+    return protectors.isEmpty()
+        ? null
+        : missingAbove(new Write(KeyRange.ofKey(key), guards, holds));
+  }
+
+  /** Looks at the prefixes of the first key of a write. */
+  private @Nullable Refused missingAbove(Write write) {
+    byte[] key = write.keys().from();
     // Each step continues with the longest prefix of the key that can still be protected.
     byte[] probe = key;
-    for (Map.Entry<byte[], String> entry = floor(probe); entry != null; entry = floor(probe)) {
+    for (Map.Entry<byte[], Protector> entry = floor(probe); entry != null; entry = floor(probe)) {
       byte[] prefix = entry.getKey();
       int difference = Arrays.mismatch(prefix, key);
       boolean covers = difference < 0 || difference == prefix.length;
-      if (covers && !isNamed(entry.getValue(), guards)) {
-        return new Unguarded(key, prefix, entry.getValue());
+      if (covers && !write.satisfies(entry.getValue())) {
+        return refusal(key, prefix, entry.getValue());
       }
       probe = Arrays.copyOf(key, covers ? prefix.length - 1 : difference);
     }
@@ -139,39 +167,63 @@ public final class Protections {
   }
 
   /** The protection for which a deletion of this range has no token, or null. */
-  public @Nullable Unguarded missingFor(KeyRange range, List<Guard> guards) {
-    if (fences.isEmpty() || Keys.isEmpty(range)) {
+  public @Nullable Refused missingFor(KeyRange range, List<Guard> guards) {
+    return missingFor(range, guards, _ -> false);
+  }
+
+  /** The same for a writer that has shown that it holds some locks. */
+  public @Nullable Refused missingFor(
+      KeyRange range, List<Guard> guards, Predicate<LockKeys> holds) {
+    if (protectors.isEmpty() || Keys.isEmpty(range)) {
       return null;
     }
-    Unguarded missing = missingFor(range.from(), guards);
+    Write write = new Write(range, guards, holds);
+    Refused missing = missingAbove(write);
     if (missing != null) {
       return missing;
     }
     byte[] toExclusive = range.toExclusive();
-    Map<byte[], String> within =
+    Map<byte[], Protector> within =
         toExclusive == null
-            ? fences.tailMap(range.from(), true)
-            : fences.subMap(range.from(), true, toExclusive, false);
-    for (Map.Entry<byte[], String> entry : within.entrySet()) {
-      if (!isNamed(entry.getValue(), guards)) {
-        return new Unguarded(entry.getKey(), entry.getKey(), entry.getValue());
+            ? protectors.tailMap(range.from(), true)
+            : protectors.subMap(range.from(), true, toExclusive, false);
+    for (Map.Entry<byte[], Protector> entry : within.entrySet()) {
+      if (!write.satisfies(entry.getValue())) {
+        return refusal(entry.getKey(), entry.getKey(), entry.getValue());
       }
     }
     return null;
   }
 
-  public void protect(byte[] prefix, String fence) {
-    fences.put(prefix, fence);
-    bytes += costOf(prefix, fence);
-    hash.add(Layout.PROTECTIONS, keyOf(prefix), rowOf(fence));
+  private record Write(KeyRange keys, List<Guard> guards, Predicate<LockKeys> holds) {
+    /** Whoever wants a lock must be able to write its keys, wherever they lie. */
+    boolean satisfies(Protector by) {
+      return switch (by) {
+        case Protector.Fence(var fence) -> isNamed(fence, guards);
+        case LockKeys lock -> lock.covers(keys) || holds.test(lock);
+      };
+    }
+  }
+
+  private static Refused refusal(byte[] key, byte[] prefix, Protector by) {
+    return switch (by) {
+      case Protector.Fence(var fence) -> new Unguarded(key, prefix, fence);
+      case LockKeys lock -> new Outcome.NotHolder(key, prefix, lock);
+    };
+  }
+
+  public void protect(byte[] prefix, Protector by) {
+    protectors.put(prefix, by);
+    bytes += costOf(prefix, by);
+    hash.add(Layout.PROTECTIONS, keyOf(prefix), rowOf(by));
     changed.add(prefix);
   }
 
   public void unprotect(byte[] prefix) {
-    String fence = fences.remove(prefix);
-    if (fence != null) {
-      bytes -= costOf(prefix, fence);
-      hash.subtract(Layout.PROTECTIONS, keyOf(prefix), rowOf(fence));
+    Protector by = protectors.remove(prefix);
+    if (by != null) {
+      bytes -= costOf(prefix, by);
+      hash.subtract(Layout.PROTECTIONS, keyOf(prefix), rowOf(by));
       changed.add(prefix);
     }
   }
@@ -179,18 +231,18 @@ public final class Protections {
   /** Adds the changes since the last batch. */
   public void write(Batch batch) {
     for (byte[] prefix : changed) {
-      String fence = fences.get(prefix);
-      if (fence == null) {
+      Protector by = protectors.get(prefix);
+      if (by == null) {
         batch.delete(keyOf(prefix));
       } else {
-        batch.put(keyOf(prefix), rowOf(fence));
+        batch.put(keyOf(prefix), rowOf(by));
       }
     }
     changed.clear();
   }
 
-  private Map.@Nullable Entry<byte[], String> floor(byte[] probe) {
-    return fences.isEmpty() ? null : fences.floorEntry(probe);
+  private Map.@Nullable Entry<byte[], Protector> floor(byte[] probe) {
+    return protectors.isEmpty() ? null : protectors.floorEntry(probe);
   }
 
   /** All guards are known to be live, so it is enough that one names the fence. */
@@ -207,7 +259,16 @@ public final class Protections {
     return Layout.key(Layout.PROTECTIONS, prefix);
   }
 
-  private static byte[] rowOf(String fence) {
-    return fence.getBytes(StandardCharsets.UTF_8);
+  private static byte[] rowOf(Protector by) {
+    return switch (by) {
+      case Protector.Fence(var fence) -> fence.getBytes(StandardCharsets.UTF_8);
+      case LockKeys(var key) -> Layout.key(LOCK_MARK, key);
+    };
+  }
+
+  static Protector ofRow(byte[] row) {
+    return row.length > 0 && row[0] == LOCK_MARK
+        ? new LockKeys(Layout.rest(row))
+        : new Protector.Fence(new String(row, StandardCharsets.UTF_8));
   }
 }

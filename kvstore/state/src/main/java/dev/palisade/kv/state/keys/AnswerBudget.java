@@ -4,17 +4,21 @@ import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * How much one command may still read and answer. Sizes are known before values are read, so a
  * command that is refused for them costs little. Not thread-safe.
  */
 public final class AnswerBudget {
+  private static final int ANY_KEYS = Integer.MAX_VALUE;
+
   private final long limitBytes;
   private long leftBytes;
 
@@ -23,6 +27,9 @@ public final class AnswerBudget {
 
   /** Keys that the ranges of a transaction may still read or count. */
   private int leftKeys;
+
+  /** What a whole transaction or range may still read besides its answer; see {@link #examine}. */
+  private long leftExaminedBytes;
 
   private final Bounds.Rules rules;
   private boolean isExceeded;
@@ -42,6 +49,7 @@ public final class AnswerBudget {
     this.isShort = isShort;
     leftBytes = limitBytes;
     leftKeys = mostKeys;
+    leftExaminedBytes = limitBytes;
   }
 
   /** Creates the budget of this request, whose session has room for this many bytes. */
@@ -63,6 +71,11 @@ public final class AnswerBudget {
         Limits.SMALL_ANSWER_BYTES, Limits.TXN_RANGE_KEYS, true, Bounds.Rules.CURRENT);
   }
 
+  /** For a read that is not in the log: it may pass any number of keys, until its deadline. */
+  public static AnswerBudget ofRead() {
+    return new AnswerBudget(Limits.ANSWER_BYTES, ANY_KEYS, false, Bounds.Rules.CURRENT);
+  }
+
   long limitBytes() {
     return limitBytes;
   }
@@ -82,14 +95,77 @@ public final class AnswerBudget {
     return take(version, version.valueBytes());
   }
 
-  private boolean take(Version version, int valueBytes) {
-    long bytes = (long) version.key().length + valueBytes + Limits.PAIR_OVERHEAD_BYTES;
+  boolean take(Version version, int valueBytes) {
+    long bytes = bytesOf(version, valueBytes);
     if (bytes > leftBytes) {
       isExceeded = true;
       return false;
     }
     leftBytes -= bytes;
     return true;
+  }
+
+  /** Undoes {@link #take} for a pair without its value. */
+  void giveBack(Version version) {
+    leftBytes += bytesOf(version, 0);
+  }
+
+  private static long bytesOf(Version version, int valueBytes) {
+    return (long) version.key().length + valueBytes + Limits.PAIR_OVERHEAD_BYTES;
+  }
+
+  /** Whether every replica does this work, so that it is limited too, and not only its memory. */
+  boolean limitsWork() {
+    return leftKeys != ANY_KEYS;
+  }
+
+  /** Counts a row that a scan passes; returns false if it is one too many. */
+  boolean takeKey() {
+    if (leftKeys == 0) {
+      isExceeded = true;
+      return false;
+    }
+    leftKeys -= limitsWork() ? 1 : 0;
+    return true;
+  }
+
+  /**
+   * Counts bytes that are read but not answered: values that are compared, sorted or kept, and the
+   * history of a range. Returns false if they are too many.
+   */
+  boolean examine(long bytes) {
+    if (bytes > leftExaminedBytes) {
+      isExceeded = true;
+      return false;
+    }
+    leftExaminedBytes -= bytes;
+    return true;
+  }
+
+  /** Examined bytes are no longer in memory. */
+  void dropped(long bytes) {
+    leftExaminedBytes += limitsWork() ? 0 : bytes;
+  }
+
+  /** Whether anything was denied. */
+  boolean isExceeded() {
+    return isExceeded;
+  }
+
+  /** The refusal of a whole transaction or range that has exceeded it. */
+  public Outcome.Impossible refusal() {
+    String message =
+        limitsWork()
+            ? String.format(
+                Locale.ROOT,
+                "a transaction that writes may answer %,d bytes, read as many besides, and pass %,d keys in ranges; read less at once, or outside of the transaction",
+                limitBytes,
+                Limits.TXN_RANGE_KEYS)
+            : String.format(
+                Locale.ROOT,
+                "the answer, or the values that it is sorted by, exceed %,d bytes; give a limit, or read the range in parts",
+                limitBytes);
+    return new Outcome.Impossible(Outcome.Impossible.Reason.ANSWER_TOO_LONG, message);
   }
 
   /** Reserves room for a value that a transaction compares by order; false if there is none. */

@@ -120,6 +120,13 @@ public final class Keyspace {
     return Version.storedValue(store, version);
   }
 
+  /** The same version without its value, if {@link #valueOf} can read that from the store. */
+  Version lighter(Version version) {
+    return version.value() == null || pending.containsKey(version.key())
+        ? version
+        : version.withValue(null);
+  }
+
   public KeyValue pairOf(Version version) {
     return version.pair(valueOf(version));
   }

@@ -1,6 +1,7 @@
 package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.FenceHistory;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Refused;
@@ -8,6 +9,7 @@ import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.fence.FenceHistoryRow;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
+import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Invariant;
 import java.util.Locale;
@@ -42,7 +44,8 @@ public final class RevisionHistory {
       case At.Revision(var revision) -> {
         if (revision > position.revision) {
           yield new Resolved.Unreadable(
-              new Outcome.Invalid(
+              new Outcome.Impossible(
+                  Outcome.Impossible.Reason.FUTURE_REVISION,
                   "revision "
                       + revision
                       + " does not exist yet: the newest is "
@@ -54,9 +57,54 @@ public final class RevisionHistory {
         Outcome.Invalid never = refusalIfSkipped(revision);
         yield never == null ? new Resolved.At(revision) : new Resolved.Unreadable(never);
       }
+      case At.Watchable(var revision) -> watchable(revision);
       case At.Hlc(var hlc) -> lastNotLaterThan(hlc);
       case At.Token(var token) -> lastOf(token);
     };
+  }
+
+  /** A refusal names the next revision that can be read in this way. */
+  private Resolved watchable(long revision) {
+    long oldest = Math.min(position.compactedRevision + 1, position.revision);
+    Epochs.Epoch skipping = epochs.skipping(Math.max(revision, oldest));
+    long next = skipping == null ? oldest : skipping.firstRevision();
+    return revision < next
+        ? new Resolved.Unreadable(new Outcome.RevisionCompacted(next))
+        : resolve(new At.Revision(revision));
+  }
+
+  /** The newest revision that is complete. */
+  long newest() {
+    return position.revision;
+  }
+
+  /** The version of a key at a revision that can be read, with its value; null if it was absent. */
+  @Nullable Version find(byte[] key, long atRevision) {
+    return PastScan.find(store, key, atRevision);
+  }
+
+  /** The versions of a range at a revision that can be read. */
+  VersionScan scan(KeyRange range, long atRevision, Store.Direction direction) {
+    return new PastScan(store, range, atRevision, direction);
+  }
+
+  /**
+   * Counts what {@link #scan} may have to read of this range, which is every version that is not
+   * compacted. All replicas have the same ones. Returns false if they exceed the budget.
+   */
+  boolean takeHistory(KeyRange range, AnswerBudget budget) {
+    byte[] toExclusive = range.toExclusive();
+    byte[] end =
+        toExclusive == null ? Layout.endOf(Layout.HISTORY) : Layout.historyFrom(toExclusive);
+    try (Store.Cursor rows =
+        store.scan(Layout.historyFrom(range.from()), end, Store.Direction.ASCENDING)) {
+      for (; rows.valid(); rows.next()) {
+        if (!budget.takeKey() || !budget.examine(rows.value().length)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** The last revision at which a token and all of its parents were live. */

@@ -3,7 +3,9 @@ package dev.palisade.kv.state.keys;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Step;
 import java.util.List;
 
 /** Finds the single keys that a command names and will look up. */
@@ -25,12 +27,14 @@ public final class TouchedKeys {
         }
         txn.success().forEach(op -> addTo(keys, op));
       }
+      case Command.WholeTxn txn -> addTo(keys, txn.root());
       case Command.Compact _,
           Command.Grant _,
           Command.Release _,
           Command.NoteRefusals _,
           Command.DeclareExternal _,
           Command.Protect _,
+          Command.ProtectByLock _,
           Command.Unprotect _,
           Command.OpenSession _,
           Command.CloseSession _,
@@ -39,6 +43,7 @@ public final class TouchedKeys {
           Command.LeaseCommand _,
           Command.LockCommand _,
           Command.AccessCommand _,
+          Command.ChangeAccessIf _,
           Command.QuotaCommand _ -> {}
     }
   }
@@ -49,6 +54,23 @@ public final class TouchedKeys {
       case TxnOp.Get get -> keys.add(get.key());
       case TxnOp.Delete delete -> addSingle(keys, delete.range());
       case TxnOp.Range _ -> {}
+    }
+  }
+
+  private static void addTo(List<byte[]> keys, Step step) {
+    switch (step) {
+      case Step.Put put -> keys.add(put.key());
+      case Step.Get get -> keys.add(get.key());
+      case Step.Delete delete -> addSingle(keys, delete.range());
+      case Step.Range range -> addSingle(keys, range.range().keys());
+      case Step.Choice choice -> {
+        for (Condition condition : choice.conditions()) {
+          if (condition instanceof Condition.OfKeys compare) {
+            addSingle(keys, compare.keys());
+          }
+        }
+        choice.success().forEach(each -> addTo(keys, each));
+      }
     }
   }
 

@@ -82,7 +82,7 @@ public final class Transaction {
     };
   }
 
-  private static boolean holds(Compare.Operator operator, int order) {
+  static boolean holds(Compare.Operator operator, int order) {
     return switch (operator) {
       case EQUAL -> order == 0;
       case NOT_EQUAL -> order != 0;

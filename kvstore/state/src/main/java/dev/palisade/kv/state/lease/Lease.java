@@ -21,7 +21,7 @@ public final class Lease {
   /** How long it lives after an election; less than the time to live after a checkpoint. */
   long remainingMillis;
 
-  /** How often it was renewed through the log. */
+  /** Rises with each renewal through the log. */
   public long renewals;
 
   /** The term in which the log last said how long it lives: at its grant, for example. */
@@ -38,6 +38,11 @@ public final class Lease {
 
   /** Whether the running hash includes its current row. */
   boolean isHashed;
+
+  // Its position among the leases in the order in which this process learned of them.
+  long ordinal;
+  @Nullable Lease older;
+  @Nullable Lease newer;
 
   Lease(long id, long ttlMillis, long term) {
     this.id = id;

@@ -5,7 +5,7 @@ package dev.palisade.kv.state.lease;
  *
  * @param remainingMillis how long it lives after an election; less than {@code ttlMillis} only if
  *     it was not renewed for a while
- * @param renewals how often it was renewed through the log
+ * @param renewals rises with each renewal through the log
  * @param term in which the log last said how long it lives
  * @param keys how many are attached to it
  * @param places how many it has in locks, held or waiting

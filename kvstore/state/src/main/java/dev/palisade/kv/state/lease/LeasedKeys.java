@@ -73,7 +73,10 @@ public final class LeasedKeys {
     }
     List<byte[]> keys = new ArrayList<>();
     byte[] from = Layout.key(Layout.LEASED_KEYS, lease.id);
-    byte[] toExclusive = Layout.key(Layout.LEASED_KEYS, lease.id + 1);
+    byte[] toExclusive =
+        lease.id == -1 // The highest id, as an unsigned number.
+            ? Layout.endOf(Layout.LEASED_KEYS)
+            : Layout.key(Layout.LEASED_KEYS, lease.id + 1);
     try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {
         keys.add(Layout.restAfterNumber(rows.key()));

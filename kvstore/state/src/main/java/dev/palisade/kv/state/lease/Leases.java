@@ -15,13 +15,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All leases, by id. They are in memory, and each batch writes the changes. No clock decides
- * anything here: a lease ends with a command. Not thread-safe.
+ * All leases, by id as an unsigned number. They are in memory, and each batch writes the changes.
+ * No clock decides anything here: a lease ends with a command. Not thread-safe.
  */
 public final class Leases {
   private final StateHash hash;
   private final Shares shares;
-  private final TreeMap<Long, Lease> leases = new TreeMap<>();
+  private final TreeMap<Long, Lease> leases = new TreeMap<>(Long::compareUnsigned);
+  private final GrantOrder grantOrder = new GrantOrder();
   private final TreeSet<Long> changed = new TreeSet<>();
 
   /** For other threads. */
@@ -43,6 +44,7 @@ public final class Leases {
         long id = BigEndian.getLong(rows.key(), 1);
         Lease lease = Lease.ofRow(id, rows.value());
         leases.put(id, lease);
+        grantOrder.add(lease);
         shares.add(lease.owner, 1);
       }
     }
@@ -51,6 +53,10 @@ public final class Leases {
 
   public @Nullable Lease find(long id) {
     return leases.get(id);
+  }
+
+  public GrantOrder grantOrder() {
+    return grantOrder;
   }
 
   /** How many leases each principal has. */
@@ -88,13 +94,15 @@ public final class Leases {
   }
 
   /** Begins a lease of a principal; with an empty name, everybody may use it. */
-  public void grant(long id, long ttlMillis, long term, String owner) {
+  public Lease grant(long id, long ttlMillis, long term, String owner) {
     Lease lease = new Lease(id, ttlMillis, term);
     lease.owner = owner.intern(); // One principal can have many leases.
     leases.put(id, lease);
+    grantOrder.add(lease);
     shares.add(owner, 1);
     changed.add(id);
     isEmpty = false;
+    return lease;
   }
 
   /** Gives a lease its full time again, also under later leaders. */
@@ -135,6 +143,7 @@ public final class Leases {
     Invariant.check(lease.keys == 0, "E2: lease %d ends with %d keys", lease.id, lease.keys);
     change(lease);
     leases.remove(lease.id);
+    grantOrder.remove(lease);
     shares.add(lease.owner, -1);
     isEmpty = leases.isEmpty();
   }

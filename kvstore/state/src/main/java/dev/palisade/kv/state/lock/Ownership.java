@@ -134,6 +134,12 @@ public final class Ownership {
     return lease == null ? null : lease.view();
   }
 
+  /** The keys that are attached to a lease, ascending; none if it does not exist. */
+  public List<byte[]> keysOf(long id) {
+    Lease lease = leases.find(id);
+    return lease == null ? List.of() : leased.of(lease);
+  }
+
   /** Whether a lease has a place in a queue. */
   public boolean isWaiting(long id) {
     Lease lease = leases.find(id);
@@ -153,7 +159,7 @@ public final class Ownership {
     return found == null ? null : found.owner;
   }
 
-  /** Up to this many leases with higher ids than this one, ascending. */
+  /** Up to this many leases with higher ids than this one, ascending as unsigned numbers. */
   public List<LeaseView> leasesAfter(long id, int limit) {
     return leases.after(id, limit);
   }

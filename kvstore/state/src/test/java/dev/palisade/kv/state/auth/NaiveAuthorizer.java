@@ -7,14 +7,17 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,13 @@ final class NaiveAuthorizer {
             && ops.stream().allMatch(op -> mayRun(who, op))
             && mayGuard(who, txn.guards());
       }
+      case Command.WholeTxn txn ->
+          mayRun(who, txn.root(), fence -> mayGuard(who, List.of(new Guard(fence, 1))))
+              && mayGuard(who, txn.guards());
+      case Command.ProtectByLock(var prefix, var lock) ->
+          mayProtect(who, prefix)
+              && at(who, Verb.READ, lock.key())
+              && all(who, Verb.READ, lock.queue());
       case Command.Compact _ -> has(who, Verb.ADMIN);
       case Command.Grant grant ->
           fence(who, grant.fence(), Verb.FENCE_GRANT)
@@ -51,7 +61,7 @@ final class NaiveAuthorizer {
       case Command.Unprotect unprotect ->
           mayProtect(who, unprotect.prefix()) && mayGuard(who, unprotect.guards());
       case Command.OpenSession _ -> true;
-      case Command.GrantLease _ -> has(who, Verb.LEASE);
+      case Command.GrantLease _, Command.GrantLeaseAs _ -> has(who, Verb.LEASE);
       case Command.RenewLeases renew ->
           has(who, Verb.LEASE) && renew.leases().stream().allMatch(lease -> owns(who, lease));
       case Command.RevokeLease revoke -> has(who, Verb.LEASE) && owns(who, revoke.lease());
@@ -70,6 +80,7 @@ final class NaiveAuthorizer {
           Command.ExpireLeases _ ->
           false;
       case Command.AccessCommand _,
+          Command.ChangeAccessIf _,
           Command.QuotaCommand _,
           Command.DeleteFence _,
           Command.EndHoldings _ ->
@@ -82,6 +93,8 @@ final class NaiveAuthorizer {
       case Query.Get get -> at(who, Verb.READ, get.key()) && maySee(who, get.at());
       case Query.Range range ->
           all(who, Verb.READ, range.query().range()) && maySee(who, range.at());
+      case Query.Whole(var range, var at) -> all(who, Verb.READ, range.keys()) && maySee(who, at);
+      case Query.Txn(var root) -> mayRun(who, root, fence -> mayLookAt(who, fence));
       case Query.PastOfFence(var fence) -> mayLookAt(who, fence);
       case Query.CheckFence _, Query.ListFences _ ->
           throw new IllegalArgumentException("the test reads keys only");
@@ -102,6 +115,27 @@ final class NaiveAuthorizer {
       case TxnOp.Delete delete -> mayDelete(who, delete.range(), delete.returnPrevious());
       case TxnOp.Get get -> at(who, Verb.READ, get.key());
       case TxnOp.Range range -> all(who, Verb.READ, range.query().range());
+    };
+  }
+
+  private boolean mayRun(String who, Step step, Predicate<String> mayCompareToken) {
+    return switch (step) {
+      case Step.Put put ->
+          mayPut(who, put.key(), put.returnPrevious(), put.lease() == null ? 0 : put.lease())
+              && (put.value() != null || at(who, Verb.READ, put.key()));
+      case Step.Delete delete -> mayDelete(who, delete.range(), delete.returnPrevious());
+      case Step.Get get -> at(who, Verb.READ, get.key());
+      case Step.Range range -> all(who, Verb.READ, range.range().keys());
+      case Step.Choice(var conditions, var success, var failure) ->
+          conditions.stream()
+                  .allMatch(
+                      each ->
+                          switch (each) {
+                            case Condition.OfKeys compare -> all(who, Verb.READ, compare.keys());
+                            case Condition.Token(var token) -> mayCompareToken.test(token.fence());
+                          })
+              && success.stream().allMatch(each -> mayRun(who, each, mayCompareToken))
+              && failure.stream().allMatch(each -> mayRun(who, each, mayCompareToken));
     };
   }
 

@@ -13,6 +13,8 @@ import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RandomRequests;
+import dev.palisade.kv.state.RandomWholeRequests;
+import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
@@ -26,6 +28,7 @@ import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +58,7 @@ class RandomRolesTest {
   private final Random random = new Random(seed);
   private final NaiveModel model = new NaiveModel(LIMITS);
   private final RandomRequests requests = new RandomRequests(random, model);
+  private final RandomWholeRequests wholeRequests = new RandomWholeRequests(random, model);
   private final NaiveAuthorizer naive = new NaiveAuthorizer();
   private MemoryStore store = new MemoryStore();
   private KvStateMachine leader = new KvStateMachine(store, LIMITS);
@@ -65,6 +69,10 @@ class RandomRolesTest {
 
   @Test
   void everyReplicaAllowsWhatANaiveAuthorizerAllows() {
+    Entry raise = TestMachine.membership(++index, 1, FeatureLevel.ANY_NODE);
+    leader.apply(List.of(raise));
+    behind.add(raise);
+    model.continueAt(FeatureLevel.ANY_NODE);
     run(new Command.PutPrincipal("root", List.of(Role.ROOT.name())), Caller.STRANGER);
     run(certificate("root"), Caller.STRANGER);
     Caller root = leader.policy().callerOf(new Proof.Certificate("root"));
@@ -81,15 +89,17 @@ class RandomRolesTest {
       }
       if (i % 500 == 499) {
         store = copyOf(store); // As after a restore.
+        long version = leader.accessVersion();
         leader = new KvStateMachine(store, LIMITS);
+        assertThat(leader.accessVersion()).isEqualTo(version);
       }
       String who = pick(NAMES);
       Caller caller = leader.policy().callerOf(new Proof.Certificate(who));
-      Command command = requests.next().command();
+      Command command = i % 3 == 0 ? wholeRequests.command(index) : requests.next().command();
       if (Limits.check(new Request(null, command)) == null) {
         write(who, caller, command);
       }
-      read(who, caller, requests.query());
+      read(who, caller, i % 3 == 0 ? wholeRequests.query() : requests.query());
     }
     catchUp();
     assertThat(denied).as("denied").isBetween(operations / 4, operations * 19 / 20);

@@ -1,0 +1,222 @@
+package dev.palisade.kv.model;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.palisade.kv.model.NaiveFences.RefusedException;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Outcome.Impossible;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.command.StepResult;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One whole transaction of {@link NaiveModel}: first its path, then its checks, then its steps. */
+final class NaiveWholeTxn {
+  private final NaiveKeys keys;
+  private final NaiveFences fences;
+  private final long before;
+
+  /** The guards, and the tokens of the choices that succeeded. */
+  final List<Guard> carried = new ArrayList<>();
+
+  /** The tokens on the path that are not live. */
+  final List<Guard> ended = new ArrayList<>();
+
+  private final Node root;
+
+  /**
+   * A step on the path.
+   *
+   * @param held the guards and the conditions of the choices above it that succeeded
+   * @param below for a choice, the list that runs
+   */
+  private record Node(Step step, List<Condition> held, boolean succeeded, List<Node> below) {
+    Stream<Node> all() {
+      return Stream.concat(Stream.of(this), below.stream().flatMap(Node::all));
+    }
+  }
+
+  /** Judges the conditions at this revision. */
+  NaiveWholeTxn(
+      Step.Choice choice, List<Guard> guards, NaiveKeys keys, NaiveFences fences, long before) {
+    this.keys = keys;
+    this.fences = fences;
+    this.before = before;
+    carried.addAll(guards);
+    root = follow(choice, guards.stream().<Condition>map(Condition.Token::new).toList());
+  }
+
+  private Node follow(Step step, List<Condition> held) {
+    if (!(step instanceof Step.Choice(var conditions, var success, var failure))) {
+      return new Node(step, held, false, List.of());
+    }
+    tokensIn(conditions).stream()
+        .filter(token -> fences.refusalOf(token) != null)
+        .forEach(ended::add);
+    if (!conditions.stream().allMatch(this::holds)) {
+      return new Node(step, held, false, failure.stream().map(each -> follow(each, held)).toList());
+    }
+    tokensIn(conditions).stream()
+        .filter(token -> !carried.contains(token))
+        .forEachOrdered(carried::add);
+    List<Condition> more = Stream.concat(held.stream(), conditions.stream()).toList();
+    return new Node(step, held, true, success.stream().map(each -> follow(each, more)).toList());
+  }
+
+  private static List<Guard> tokensIn(List<Condition> conditions) {
+    return conditions.stream()
+        .flatMap(
+            each -> each instanceof Condition.Token(var token) ? Stream.of(token) : Stream.empty())
+        .toList();
+  }
+
+  private boolean holds(Condition condition) {
+    return switch (condition) {
+      case Condition.Token(var token) -> fences.refusalOf(token) == null;
+      case Condition.Value(var range, var operator, var value) -> {
+        List<KeyValue> found = keys.select(range, before);
+        yield !found.isEmpty()
+            && found.stream()
+                .allMatch(
+                    pair -> NaiveKeys.holds(operator, Arrays.compareUnsigned(pair.value(), value)));
+      }
+      case Condition.Number(var range, var operator, var field, var number) -> {
+        List<Long> found =
+            keys.select(range, before).stream().map(pair -> numberOf(pair, field)).toList();
+        yield (found.isEmpty() ? List.of(0L) : found)
+            .stream().allMatch(each -> NaiveKeys.holds(operator, Long.compare(each, number)));
+      }
+    };
+  }
+
+  private static long numberOf(KeyValue pair, Condition.Field field) {
+    return switch (field) {
+      case VERSION -> pair.version();
+      case CREATE_REVISION -> pair.createRevision();
+      case MOD_REVISION -> pair.modRevision();
+      case LEASE -> pair.lease();
+    };
+  }
+
+  /** Refuses the transaction if the state before it does not allow one of its writes. */
+  void checkWrites(NaiveOwnership ownership) {
+    for (Node node : root.all().toList()) {
+      if (node.step instanceof Step.Delete delete) {
+        fences.checkProtections(delete.range(), tokensIn(node.held), lock -> isHolder(node, lock));
+      } else if (node.step instanceof Step.Put put) {
+        fences.checkProtections(
+            KeyRange.ofKey(put.key()), tokensIn(node.held), lock -> isHolder(node, lock));
+        requireKeyToKeep(put);
+        Long lease = put.lease();
+        if (lease != null && lease != 0) {
+          ownership.requireLease(lease);
+        }
+      }
+    }
+  }
+
+  private boolean isHolder(Node node, byte[] lock) {
+    Optional<byte[]> holder =
+        keys.select(new KeyRange(lock, null), before).stream()
+            .filter(pair -> NaiveFences.isKeyOfLock(pair.key(), lock))
+            .sorted(Comparator.comparingLong(KeyValue::createRevision))
+            .map(KeyValue::key)
+            .findFirst();
+    return holder.isPresent()
+        && node.held.stream().anyMatch(each -> identifies(each, holder.get(), lock));
+  }
+
+  private static boolean identifies(Condition condition, byte[] holder, byte[] lock) {
+    if (!(condition instanceof Condition.OfKeys compare)
+        || compare.operator() != Command.Compare.Operator.EQUAL
+        || !Arrays.equals(compare.keys().from(), holder)
+        || !Arrays.equals(compare.keys().toExclusive(), KeyRange.ofKey(holder).toExclusive())) {
+      return false;
+    }
+    return switch (compare) {
+      case Condition.Value value -> Arrays.equals(holder, lock) && value.value().length > 0;
+      case Condition.Number number ->
+          number.field() == Condition.Field.CREATE_REVISION
+              || number.field() == Condition.Field.MOD_REVISION;
+    };
+  }
+
+  /** Refuses the transaction if one of its ranges names a revision that cannot be read. */
+  void checkRevisions(long compacted) {
+    for (Node node : root.all().toList()) {
+      if (node.step instanceof Step.Range(_, var at) && !(at instanceof At.Newest)) {
+        long oldest = at instanceof At.Watchable ? Math.min(compacted + 1, before) : compacted;
+        if (revisionOf(at) > before) {
+          throw new RefusedException(new Impossible(Impossible.Reason.FUTURE_REVISION, ""));
+        }
+        if (revisionOf(at) < oldest) {
+          throw new RefusedException(new Outcome.RevisionCompacted(oldest));
+        }
+      }
+    }
+  }
+
+  /** Runs the steps; their changes get the next revision and this timestamp. */
+  StepResult.Chosen run(long hlc) {
+    return (StepResult.Chosen) run(root, hlc);
+  }
+
+  private StepResult run(Node node, long hlc) {
+    return switch (node.step) {
+      case Step.Put put -> {
+        requireKeyToKeep(put);
+        KeyValue old = keys.get(put.key(), revision());
+        byte[] value = put.value() != null ? put.value() : requireNonNull(old).value();
+        long lease = put.lease() != null ? put.lease() : requireNonNull(old).lease();
+        keys.run(new TxnOp.Put(put.key(), value, false, lease), before + 1, hlc);
+        yield new StepResult.Put(put.returnPrevious() ? old : null, revision());
+      }
+      case Step.Delete(var range, var returnPrevious) -> {
+        var done =
+            (TxnResult.Delete) keys.run(new TxnOp.Delete(range, returnPrevious), before + 1, hlc);
+        yield new StepResult.Delete(done.deleted(), done.previous(), revision());
+      }
+      case Step.Get(var key) -> new StepResult.Get(keys.get(key, revision()), revision());
+      case Step.Range(var range, var at) ->
+          new StepResult.Range(keys.range(range, revisionOf(at)), revisionOf(at), revision());
+      case Step.Choice _ -> {
+        List<StepResult> results = new ArrayList<>();
+        node.below.forEach(each -> results.add(run(each, hlc)));
+        yield new StepResult.Chosen(node.succeeded, results, revision());
+      }
+    };
+  }
+
+  private void requireKeyToKeep(Step.Put put) {
+    if (put.keepsSomething() && keys.get(put.key(), revision()) == null) {
+      keys.undo(before + 1);
+      throw new RefusedException(new Impossible(Impossible.Reason.NO_SUCH_KEY, ""));
+    }
+  }
+
+  private long revision() {
+    return keys.hasChangedAt(before + 1) ? before + 1 : before;
+  }
+
+  private long revisionOf(At at) {
+    return switch (at) {
+      case At.Newest() -> revision();
+      case At.Revision(var revision) -> revision;
+      case At.Watchable(var revision) -> revision;
+      case At.Hlc _, At.Token _ ->
+          throw new IllegalArgumentException("not in a transaction: " + at);
+    };
+  }
+}

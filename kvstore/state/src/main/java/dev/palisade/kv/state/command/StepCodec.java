@@ -1,0 +1,225 @@
+package dev.palisade.kv.state.command;
+
+import dev.palisade.kv.state.command.Query.At;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of a whole transaction in a log entry; docs/formats-state.md describes them. */
+final class StepCodec {
+  // On disk and on the wire: never renumber.
+  private static final int PUT = 0;
+  private static final int DELETE = 1;
+  private static final int GET = 2;
+  private static final int RANGE = 3;
+  private static final int CHOICE = 4;
+
+  private static final int VALUE = 0;
+  private static final int NUMBER = 1;
+  private static final int TOKEN = 2;
+
+  private static final int AT_NEWEST = 0;
+  private static final int AT_REVISION = 1;
+  private static final int AT_WATCHABLE = 2;
+
+  private final PayloadReader reader;
+  private int parts;
+
+  private StepCodec(PayloadReader reader) {
+    this.reader = reader;
+  }
+
+  /** Enough for most transactions, so that their values are copied once. */
+  static int expectedBytes(Step.Choice root) {
+    int bytes = 512;
+    for (Step step : root.success()) {
+      byte[] value = step instanceof Step.Put put ? put.value() : null;
+      bytes += value == null ? 0 : value.length;
+    }
+    return bytes;
+  }
+
+  static void write(PayloadWriter writer, Step.Choice choice) {
+    writer.varint(choice.conditions().size());
+    choice.conditions().forEach(condition -> writeCondition(writer, condition));
+    for (List<Step> steps : List.of(choice.success(), choice.failure())) {
+      writer.varint(steps.size());
+      steps.forEach(step -> writeStep(writer, step));
+    }
+  }
+
+  /** Refuses a transaction that is too deep or has too many parts before it builds them. */
+  static Step.Choice read(PayloadReader reader) {
+    return new StepCodec(reader).readChoice(1);
+  }
+
+  private Step.Choice readChoice(int depth) {
+    if (depth > Limits.TXN_DEPTH) {
+      throw reader.malformed("a transaction of more than " + Limits.TXN_DEPTH + " levels");
+    }
+    return new Step.Choice(
+        readList(this::readCondition),
+        readList(() -> readStep(depth)),
+        readList(() -> readStep(depth)));
+  }
+
+  private <T> List<T> readList(Supplier<T> part) {
+    int count = reader.count(2);
+    parts += count;
+    if (parts > Limits.TXN_PARTS) {
+      throw reader.malformed("a transaction of more than " + Limits.TXN_PARTS + " parts");
+    }
+    List<T> all = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      all.add(part.get());
+    }
+    return List.copyOf(all);
+  }
+
+  private static void writeCondition(PayloadWriter writer, Condition condition) {
+    switch (condition) {
+      case Condition.Value(var keys, var operator, var value) -> {
+        writer.number8(VALUE);
+        RequestCodec.writeRange(writer, keys);
+        writer.number8(Codes.of(operator));
+        writer.bytes(value);
+      }
+      case Condition.Number(var keys, var operator, var field, var number) -> {
+        writer.number8(NUMBER);
+        RequestCodec.writeRange(writer, keys);
+        writer.number8(Codes.of(operator));
+        writer.number8(Codes.of(field));
+        writer.varint(number);
+      }
+      case Condition.Token(var token) -> {
+        writer.number8(TOKEN);
+        RequestCodec.writeGuard(writer, token);
+      }
+    }
+  }
+
+  private Condition readCondition() {
+    int code = reader.number8();
+    return switch (code) {
+      case VALUE ->
+          new Condition.Value(
+              RequestCodec.readRange(reader), Codes.operator(reader), reader.bytes());
+      case NUMBER ->
+          new Condition.Number(
+              RequestCodec.readRange(reader),
+              Codes.operator(reader),
+              Codes.fieldOfCondition(reader),
+              reader.varint());
+      case TOKEN -> new Condition.Token(RequestCodec.readGuard(reader));
+      default -> throw reader.malformed("compare code " + code);
+    };
+  }
+
+  private static void writeStep(PayloadWriter writer, Step step) {
+    switch (step) {
+      case Step.Put put -> writePut(writer, put);
+      case Step.Delete(var range, var returnPrevious) -> {
+        writer.number8(DELETE);
+        RequestCodec.writeRange(writer, range);
+        writer.bool(returnPrevious);
+      }
+      case Step.Get(var key) -> {
+        writer.number8(GET);
+        writer.bytes(key);
+      }
+      case Step.Range(var range, var at) -> {
+        writer.number8(RANGE);
+        writeRange(writer, range);
+        writeAt(writer, at);
+      }
+      case Step.Choice choice -> {
+        writer.number8(CHOICE);
+        write(writer, choice);
+      }
+    }
+  }
+
+  private Step readStep(int depth) {
+    int code = reader.number8();
+    return switch (code) {
+      case PUT -> readPut();
+      case DELETE -> new Step.Delete(RequestCodec.readRange(reader), reader.bool());
+      case GET -> new Step.Get(reader.bytes());
+      case RANGE -> new Step.Range(readRange(), readAt());
+      case CHOICE -> readChoice(depth + 1);
+      default -> throw reader.malformed("operation code " + code);
+    };
+  }
+
+  private static void writePut(PayloadWriter writer, Step.Put put) {
+    writer.number8(PUT);
+    writer.bytes(put.key());
+    byte[] value = put.value();
+    writer.bool(value != null);
+    if (value != null) {
+      writer.bytes(value);
+    }
+    Long lease = put.lease();
+    writer.bool(lease != null);
+    if (lease != null) {
+      writer.varint(lease);
+    }
+    writer.bool(put.returnPrevious());
+  }
+
+  private Step readPut() {
+    byte[] key = reader.bytes();
+    byte @Nullable [] value = reader.bool() ? reader.bytes() : null;
+    Long lease = reader.bool() ? Long.valueOf(reader.varint()) : null;
+    return new Step.Put(key, value, lease, reader.bool());
+  }
+
+  private static void writeRange(PayloadWriter writer, WholeRange range) {
+    RequestCodec.writeRange(writer, range.keys());
+    writer.varint(range.limit());
+    writer.number8(Codes.of(range.sorting().order()));
+    writer.number8(Codes.of(range.sorting().direction()));
+    writer.number8(Codes.of(range.shape()));
+    for (WholeRange.Window window : List.of(range.modified(), range.created())) {
+      writer.varint(window.least());
+      writer.varint(window.most());
+    }
+  }
+
+  private WholeRange readRange() {
+    return new WholeRange(
+        RequestCodec.readRange(reader),
+        reader.varint(),
+        new WholeRange.Sorting(Codes.order(reader), Codes.direction(reader)),
+        Codes.shape(reader),
+        new WholeRange.Window(reader.varint(), reader.varint()),
+        new WholeRange.Window(reader.varint(), reader.varint()));
+  }
+
+  private static void writeAt(PayloadWriter writer, At at) {
+    switch (at) {
+      case At.Newest() -> writer.number8(AT_NEWEST);
+      case At.Revision(var revision) -> {
+        writer.number8(AT_REVISION);
+        writer.varint(revision);
+      }
+      case At.Watchable(var revision) -> {
+        writer.number8(AT_WATCHABLE);
+        writer.varint(revision);
+      }
+      case At.Hlc _, At.Token _ ->
+          throw new IllegalArgumentException("a transaction reads only at revisions, not at " + at);
+    }
+  }
+
+  private At readAt() {
+    int code = reader.number8();
+    return switch (code) {
+      case AT_NEWEST -> new At.Newest();
+      case AT_REVISION -> new At.Revision(reader.varint());
+      case AT_WATCHABLE -> new At.Watchable(reader.varint());
+      default -> throw reader.malformed("revision code " + code);
+    };
+  }
+}

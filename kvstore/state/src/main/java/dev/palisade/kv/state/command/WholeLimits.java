@@ -1,0 +1,117 @@
+package dev.palisade.kv.state.command;
+
+import static dev.palisade.kv.state.command.Limits.first;
+
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Limits.Breach;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks whole transactions and ranges against the {@link Limits}. Not thread-safe. */
+final class WholeLimits {
+  private final List<Guard> tokens;
+  private int parts;
+  private int ranges;
+  private long bytes;
+
+  private WholeLimits(List<Guard> guards) {
+    tokens = new ArrayList<>(guards);
+  }
+
+  /** How the transaction exceeds the limits, or null. */
+  static @Nullable Breach check(Step.Choice root, List<Guard> guards) {
+    WholeLimits sum = new WholeLimits(guards);
+    Breach breach = sum.checkChoice(root, 1);
+    breach = first(breach, Limits.tooMany("operations", sum.parts, Limits.TXN_PARTS));
+    breach = first(breach, Limits.tooMany("ranges", sum.ranges, Limits.TXN_RANGES));
+    if (breach == null && sum.bytes > Limits.TXN_BYTES) {
+      return Limits.tooLarge(
+          "transaction",
+          sum.bytes,
+          Limits.TXN_BYTES,
+          "transaction of " + sum.bytes + " bytes; split it");
+    }
+    return first(breach, Limits.checkGuards(sum.tokens));
+  }
+
+  /** The same for one that runs as a read. */
+  static @Nullable Breach check(Query.Txn txn) {
+    boolean writes =
+        txn.root().allSteps().stream()
+            .anyMatch(step -> step instanceof Step.Put || step instanceof Step.Delete);
+    return writes
+        ? new Breach.Malformed("a transaction with a put or a deletion cannot run as a read")
+        : check(txn.root(), List.of());
+  }
+
+  /** How the range exceeds the limits, or null. */
+  static @Nullable Breach check(WholeRange range) {
+    return range.limit() < 0
+        ? new Breach.Malformed("limit " + range.limit() + " is negative; give 0 for no limit")
+        : Limits.checkRange(range.keys());
+  }
+
+  private @Nullable Breach checkChoice(Step.Choice choice, int depth) {
+    int longest =
+        Math.max(
+            choice.conditions().size(), Math.max(choice.success().size(), choice.failure().size()));
+    Breach breach =
+        first(
+            Limits.tooMany("levels", depth, Limits.TXN_DEPTH),
+            Limits.tooMany("operations", longest, Limits.TXN_OPERATIONS));
+    parts += choice.conditions().size() + choice.success().size() + choice.failure().size();
+    for (int i = 0; breach == null && i < choice.conditions().size(); i++) {
+      breach = checkCondition(choice.conditions().get(i));
+    }
+    for (List<Step> steps : List.of(choice.success(), choice.failure())) {
+      for (int i = 0; breach == null && i < steps.size(); i++) {
+        breach = checkStep(steps.get(i), depth);
+      }
+    }
+    return breach;
+  }
+
+  private @Nullable Breach checkCondition(Condition condition) {
+    return switch (condition) {
+      case Condition.Value(var keys, _, var value) ->
+          first(checkRange(keys), checkValue(keys.from(), value));
+      case Condition.Number number -> checkRange(number.keys());
+      case Condition.Token(var token) -> {
+        tokens.add(token);
+        yield null;
+      }
+    };
+  }
+
+  private @Nullable Breach checkStep(Step step, int depth) {
+    return switch (step) {
+      case Step.Put put -> {
+        byte[] value = put.value();
+        yield first(checkKey(put.key()), value == null ? null : checkValue(put.key(), value));
+      }
+      case Step.Delete delete -> checkRange(delete.range());
+      case Step.Get(var key) -> checkKey(key);
+      case Step.Range(var range, var at) ->
+          first(checkRange(range.keys()), first(check(range), Limits.checkAt(at)));
+      case Step.Choice choice -> checkChoice(choice, depth + 1);
+    };
+  }
+
+  private @Nullable Breach checkKey(byte[] key) {
+    bytes += key.length;
+    return Limits.checkKey(key);
+  }
+
+  private @Nullable Breach checkValue(byte[] key, byte[] value) {
+    bytes += value.length;
+    return Limits.checkValue(key, value, Limits.LARGEST_VALUE_BYTES);
+  }
+
+  private @Nullable Breach checkRange(KeyRange range) {
+    bytes += Limits.bytesOf(range);
+    ranges += Keys.isSingleKey(range) ? 0 : 1;
+    return Limits.checkRange(range);
+  }
+}

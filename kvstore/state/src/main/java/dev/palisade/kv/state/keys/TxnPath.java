@@ -1,0 +1,117 @@
+package dev.palisade.kv.state.keys;
+
+import dev.palisade.kv.state.command.Command.Compare.Operator;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Step;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The way that a whole transaction takes through its choices. All conditions on it are judged
+ * before the first step runs, so nested ones too see the state before the transaction. Not
+ * thread-safe.
+ */
+public final class TxnPath {
+  private final KeyReader reader;
+  private final Predicate<Guard> isLive;
+
+  /** Whether each choice on the path succeeded, in the order in which they are reached. */
+  private final List<Boolean> decisions = new ArrayList<>();
+
+  private final List<Taken> taken = new ArrayList<>();
+  private final List<Guard> tokens = new ArrayList<>(0);
+  private final List<Guard> endedTokens = new ArrayList<>(0);
+
+  /** A step on the path other than a choice, and what its client has shown for it. */
+  record Taken(Step step, Shown shown) {}
+
+  /**
+   * The evidence for a step: the guards, and the conditions of all choices above it that succeeded.
+   *
+   * @param equalities the conditions that a single key equals something
+   */
+  record Shown(List<Guard> tokens, List<Condition.OfKeys> equalities) {
+    Shown and(List<Condition> held) {
+      List<Guard> moreTokens = new ArrayList<>(tokens);
+      List<Condition.OfKeys> moreEqualities = new ArrayList<>(equalities);
+      for (Condition condition : held) {
+        switch (condition) {
+          case Condition.Token(var token) -> moreTokens.add(token);
+          case Condition.OfKeys compare -> {
+            if (compare.operator() == Operator.EQUAL && Keys.isSingleKey(compare.keys())) {
+              moreEqualities.add(compare);
+            }
+          }
+        }
+      }
+      return new Shown(moreTokens, moreEqualities);
+    }
+  }
+
+  /** Judges the conditions of a transaction whose guards are live. */
+  public TxnPath(Step.Choice root, List<Guard> guards, KeyReader reader, Predicate<Guard> isLive) {
+    this.reader = reader;
+    this.isLive = isLive;
+    tokens.addAll(guards);
+    follow(root, new Shown(guards, List.of()));
+  }
+
+  /** The guards, and the tokens of all choices that succeeded. */
+  public List<Guard> tokens() {
+    return tokens;
+  }
+
+  /** The tokens on the path that are not live. */
+  public List<Guard> endedTokens() {
+    return endedTokens;
+  }
+
+  List<Taken> taken() {
+    return taken;
+  }
+
+  Iterator<Boolean> decisions() {
+    return decisions.iterator();
+  }
+
+  private void follow(Step.Choice choice, Shown above) {
+    boolean succeeds = holds(choice.conditions());
+    decisions.add(succeeds);
+    Shown shown =
+        succeeds && !choice.conditions().isEmpty() ? above.and(choice.conditions()) : above;
+    for (Guard token : shown.tokens().subList(above.tokens().size(), shown.tokens().size())) {
+      if (!tokens.contains(token)) {
+        tokens.add(token);
+      }
+    }
+    for (Step step : succeeds ? choice.success() : choice.failure()) {
+      if (step instanceof Step.Choice nested) {
+        follow(nested, shown);
+      } else {
+        taken.add(new Taken(step, shown));
+      }
+    }
+  }
+
+  /** Judges every token, so that one that has ended is noticed wherever it stands in the list. */
+  private boolean holds(List<Condition> conditions) {
+    boolean holds = true;
+    for (Condition condition : conditions) {
+      switch (condition) {
+        case Condition.Token(var token) -> {
+          if (!isLive.test(token)) {
+            endedTokens.add(token);
+            holds = false;
+          }
+        }
+        case Condition.OfKeys compare ->
+            holds = holds && !reader.budget().isExceeded() && reader.holds(compare);
+      }
+    }
+    return holds;
+  }
+}
