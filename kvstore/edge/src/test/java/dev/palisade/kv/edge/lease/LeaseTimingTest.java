@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockShare;
@@ -14,6 +15,7 @@ import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -266,6 +268,24 @@ class LeaseTimingTest {
     passTo(2_000);
 
     assertThat(written).containsExactly("1000: 1 ends");
+  }
+
+  @Test
+  void aLeaseOutlivesTheExpiryAndTheTimerOfAnEarlierOneWithItsId() {
+    machine.apply(List.of(TestMachine.membership(++lastIndex, 1, FeatureLevel.ANY_NODE)));
+    apply(new Command.GrantLeaseAs(7, 1_000));
+    clock.granted(state, term, nanos());
+    nowMillis = 1_000;
+    Command expiry = clock.decide(state, term, nanos()).getFirst();
+
+    apply(new Command.RevokeLease(7));
+    apply(new Command.GrantLeaseAs(7, 1_500));
+    clock.granted(state, term, nanos());
+    apply(expiry);
+    clock.ended();
+
+    passTo(3_000);
+    assertThat(written).containsExactly("2500: 7 ends");
   }
 
   private long nanos() {
