@@ -17,6 +17,7 @@ record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
   EtcdPort.Served served(EtcdOperations operations) {
     EtcdAccess callers = new EtcdAccess(access, node, passwords);
     List<BindableService> services = new ArrayList<>(operations.services(node));
+    services.add(callers.service());
     services.add(new EtcdKv(node));
     services.add(new EtcdLeases(node));
     services.add(new EtcdWatches(node));

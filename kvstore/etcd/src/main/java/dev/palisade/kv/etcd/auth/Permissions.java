@@ -2,6 +2,7 @@ package dev.palisade.kv.etcd.auth;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.proto.etcd.Permission;
 import dev.palisade.proto.kv.AccessRange;
 import dev.palisade.proto.kv.AccessRole;
@@ -23,8 +24,8 @@ final class Permissions {
   /** As the end of a range. */
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
-  private static final ByteString FENCES = ByteString.copyFromUtf8("palisade/fences/");
-  private static final ByteString AFTER_FENCES = ByteString.copyFromUtf8("palisade/fences0");
+  private static final ByteString FENCES = ByteString.copyFromUtf8(FenceKeys.PREFIX);
+  private static final ByteString AFTER_FENCES = ByteString.copyFromUtf8(FenceKeys.PREFIX.replaceFirst("/$", "0"));
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 

@@ -4,6 +4,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.etcd.auth.AuthError;
 import dev.palisade.kv.etcd.auth.CurrentRoles;
+import dev.palisade.kv.etcd.auth.EtcdAuth;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.server.port.AccessGuard.Beginning;
@@ -45,6 +46,11 @@ public final class EtcdAccess implements ServerInterceptor {
     this.node = node;
     roles = new CurrentRoles(node);
     logins = new EtcdLogins(this::policy, passwords, guard.clients(), InstantSource.system());
+  }
+
+  /** The service that gives the tokens which this class accepts. */
+  public EtcdAuth service() {
+    return new EtcdAuth(node, roles, logins);
   }
 
   @Override
