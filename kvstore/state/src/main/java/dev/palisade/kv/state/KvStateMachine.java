@@ -18,6 +18,7 @@ import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
 import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.ListCounts;
 import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
@@ -69,6 +70,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       new Outcome.NoRoom("no room for a long answer until clients acknowledge earlier ones");
 
   private final Store store;
+  private final ListCounts listCounts = new ListCounts();
   private final Bounds bounds;
   private final AppliedPosition position = new AppliedPosition();
   private final StateHash hash;
@@ -310,7 +312,10 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** The same for a transaction that compares these tokens; for the view, no other one is live. */
   public StateView view(List<Command.Guard> tokens) {
     return StateView.of(
-        store, log.recent(), tokens.stream().filter(token -> fences.check(token) == null).toList());
+        store,
+        log.recent(),
+        listCounts,
+        tokens.stream().filter(token -> fences.check(token) == null).toList());
   }
 
   /** Reads the state after the last batch. Called by the applying thread, between batches. */

@@ -11,6 +11,8 @@ import dev.palisade.kv.state.fence.FenceList;
 import dev.palisade.kv.state.keys.AnswerBudget;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.ListCounts;
+import dev.palisade.kv.state.keys.PageReader;
 import dev.palisade.kv.state.keys.PastScan;
 import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.RevisionHistory;
@@ -52,12 +54,15 @@ public final class StateView implements AutoCloseable {
   private final Epochs epochs;
 
   private final RecentRevisions recent;
+  private final ListCounts counts;
   private final List<Guard> liveTokens;
 
-  private StateView(Store snapshot, RecentRevisions recent, List<Guard> liveTokens) {
+  private StateView(
+      Store snapshot, RecentRevisions recent, ListCounts counts, List<Guard> liveTokens) {
     this.liveTokens = liveTokens;
     this.snapshot = snapshot;
     this.recent = recent;
+    this.counts = counts;
     byte[] row = snapshot.get(Layout.POSITION_KEY);
     if (row != null) {
       position.readRow(row);
@@ -70,10 +75,11 @@ public final class StateView implements AutoCloseable {
   }
 
   /** Creates a view of a store with complete batches, as the state machine writes them. */
-  static StateView of(Store store, RecentRevisions recent, List<Guard> liveTokens) {
+  static StateView of(
+      Store store, RecentRevisions recent, ListCounts counts, List<Guard> liveTokens) {
     Store snapshot = store.snapshot();
     try {
-      return new StateView(snapshot, recent, liveTokens);
+      return new StateView(snapshot, recent, counts, liveTokens);
     } catch (RuntimeException e) {
       snapshot.close();
       throw e;
@@ -94,7 +100,11 @@ public final class StateView implements AutoCloseable {
             case RevisionHistory.Resolved.Unreadable(var reason) ->
                 new Query.Answer.Refused(reason);
           };
-      case Query.Whole whole -> reader(check).answer(whole);
+      case Query.Whole whole ->
+          PageReader.isPage(whole.range())
+              ? new PageReader(snapshot, keyspace, past, counts, check::throwIfStopped)
+                  .answer(whole)
+              : reader(check).answer(whole);
       case Query.Txn txn -> WholeTransaction.read(txn, reader(check), liveTokens::contains);
       case Query.ListFences list -> FenceList.page(snapshot, list, position.revision);
     };

@@ -96,7 +96,9 @@ public record Version(
    * @throws StateDamagedException if it is malformed
    */
   public static Version ofLatestRow(byte[] key, byte[] row) {
-    RowDamage.requireLength("the latest version of key " + Keys.show(key), row, LATEST_BYTES);
+    if (row.length != LATEST_BYTES) { // Building the text would cost a scan more than the row.
+      RowDamage.requireLength("the latest version of key " + Keys.show(key), row, LATEST_BYTES);
+    }
     return ofLatestRow(key, row, 0);
   }
 
