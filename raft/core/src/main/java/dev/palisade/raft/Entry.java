@@ -1,6 +1,7 @@
 package dev.palisade.raft;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One log entry with its content.
@@ -10,5 +11,12 @@ import java.nio.ByteBuffer;
  * @param hlc the hybrid logical timestamp that the leader stamped at proposal (48 bits of
  *     milliseconds, 16 of counter)
  * @param payload the content, read-only; a reader that moves the position must duplicate it first
+ * @param origin of a command; null if it names none
  */
-public record Entry(EntryId id, EntryKind kind, long hlc, ByteBuffer payload) {}
+public record Entry(
+    EntryId id, EntryKind kind, long hlc, ByteBuffer payload, @Nullable Origin origin) {
+  /** An entry without an origin. */
+  public Entry(EntryId id, EntryKind kind, long hlc, ByteBuffer payload) {
+    this(id, kind, hlc, payload, null);
+  }
+}

@@ -1,6 +1,9 @@
 package dev.palisade.raft;
 
-/** What an entry's payload is. The codes are on disk and on the wire: never renumber. */
+/**
+ * What an entry's payload is. The codes are on disk and on the wire: never renumber. Code 5 is a
+ * {@link #COMMAND} with an {@link Origin}.
+ */
 public enum EntryKind {
   /**
    * Empty. A leader's first entry is one, so that it can commit in its own term. Later ones exist

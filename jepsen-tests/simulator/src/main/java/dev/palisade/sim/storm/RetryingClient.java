@@ -80,7 +80,7 @@ final class RetryingClient implements StormClient {
     if (!isOpen || current == null || toSend.isEmpty()) {
       return;
     }
-    OperationBatch.Builder batch = OperationBatch.newBuilder();
+    OperationBatch.Builder batch = OperationBatch.newBuilder().setRedirect(true);
     for (Pending call : toSend) {
       call.id = ++lastId;
       call.attempts++;

@@ -155,7 +155,7 @@ final class Outbox {
   private final class Batch {
     private final Link link;
     private final long nowNanos;
-    private final OperationBatch.Builder operations = OperationBatch.newBuilder();
+    private final OperationBatch.Builder operations = OperationBatch.newBuilder().setRedirect(true);
     private int bytes;
 
     Batch(Link link, long nowNanos) {

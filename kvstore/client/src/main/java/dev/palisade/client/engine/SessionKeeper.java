@@ -190,7 +190,7 @@ final class SessionKeeper {
             .setCloseSession(CloseSessionRequest.newBuilder().setSession(id))
             .setCluster(cluster)
             .setTimeoutMillis(CLOSE_TIMEOUT_MILLIS);
-    link.send(OperationBatch.newBuilder().addOperations(closing).build());
+    link.send(OperationBatch.newBuilder().setRedirect(true).addOperations(closing).build());
     link.halfClose();
   }
 

@@ -44,6 +44,7 @@ public final class ClientStream implements Reply {
   private boolean paused;
   private boolean awaitsQueue;
   private int unanswered;
+  private volatile boolean wantsRedirect;
 
   ClientStream(
       Connection connection,
@@ -67,6 +68,7 @@ public final class ClientStream implements Reply {
           "a batch of %,d operations exceeds %,d; send smaller batches"
               .formatted(count, MAX_BATCH_OPERATIONS));
     } else if (receive(count)) {
+      wantsRedirect = batch.getRedirect();
       operations.submit(batch.getOperationsList(), this);
       answering.turns().run();
       askForMore();
@@ -143,6 +145,11 @@ public final class ClientStream implements Reply {
   @Override
   public Proof proof() {
     return proof;
+  }
+
+  @Override
+  public boolean wantsRedirect() {
+    return wantsRedirect;
   }
 
   @Override

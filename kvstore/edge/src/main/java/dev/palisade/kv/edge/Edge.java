@@ -10,6 +10,9 @@ import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.Answers;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.call.Routing;
+import dev.palisade.kv.edge.forward.Forwarding;
+import dev.palisade.kv.edge.forward.Operators;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LeaseAndLockRounds;
 import dev.palisade.kv.edge.lock.LockWaiters;
@@ -29,11 +32,14 @@ import dev.palisade.kv.edge.write.Mutations;
 import dev.palisade.kv.edge.write.Writes;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.replica.Replica;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -50,6 +56,8 @@ public final class Edge {
   private final AdmissionQueue queue;
   private final CallReporter reporter;
   private final Calls calls;
+  private final Forwarding forwarding;
+  private final AtomicBoolean isResumeDue = new AtomicBoolean();
   private final LockWaiters lockWaiters;
   private final Operations operations;
   private final AnswerDelivery answering;
@@ -83,7 +91,10 @@ public final class Edge {
     answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
     reporter = new CallReporter(replica.self(), ports.calls(), time);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
-    calls = new Calls(admission, renewals, queue, answers, time);
+    calls = new Calls(admission, renewals, queue, answers, new Routing(replica, leadership), time);
+    forwarding =
+        new Forwarding(
+            calls, () -> state.get().policy(), ports.peers(), turns, ports.connections(), time);
     Reads reads = new Reads(calls, replica, state, leadership);
 
     // The subjects.
@@ -95,14 +106,15 @@ public final class Edge {
         new Lookups(
             calls, reads, ports.reader(), turns, refusedReads, settings.maxClockOffsetMillis());
     Mutations mutations = new Mutations(calls, replica, state, memory, leases, lockWaiters);
-    Writes writes = new Writes(calls, reads, mutations, state, leadership, space, sessions);
+    Writes writes =
+        new Writes(calls, reads, mutations, state, space, sessions, forwarding.forwarder());
     watches = new Watches(replica, state, answering, ports.reader(), refusedReads, time);
 
     // What clients and the clock set off.
     Readings readings = new Readings(reads, lookups, sessions, leases, lockWaiters);
-    operations = new Operations(calls, writes, lookups, reads, readings, state);
     HistoryCompaction history =
         new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space);
+    operations = new Operations(calls, writes, lookups, reads, readings, forwarding, state);
     maintenance =
         new Maintenance(
             replica, state, leadership, sessions, refusedReads, history, time.monotonicNanos());
@@ -128,6 +140,32 @@ public final class Edge {
     return new WatchStream(connection, proof, client, watches, answering);
   }
 
+  /** A frame of another node arrived. Call it in a turn that serves clients. */
+  public void received(NodeId from, ForwardFrame frame) {
+    forwarding.received(from, frame, operations::resume);
+    answering.turns().run();
+  }
+
+  /** A link to another node accepts frames again. Call it in a turn that serves clients. */
+  public void peersReady() {
+    forwarding.ready();
+  }
+
+  /** Takes membership changes and leadership transfers to the leader. */
+  public Operators operators() {
+    return forwarding.operators();
+  }
+
+  /** How often this node has sent a call to a leader. */
+  public long forwardedCalls() {
+    return forwarding.sent();
+  }
+
+  /** How many calls of followers this node has taken as the leader. */
+  public long callsOfFollowers() {
+    return forwarding.received();
+  }
+
   /**
    * Does periodic work: ends operations whose deadline has passed, and on the leader ends leases
    * that were not renewed, expires silent sessions and compacts old versions. One thread at a time
@@ -136,6 +174,10 @@ public final class Edge {
   public void tick() {
     long now = time.monotonicNanos();
     calls.endLate(now);
+    if (calls.mayResume() && isResumeDue.compareAndSet(false, true)) {
+      answering.turns().add(this::resume);
+    }
+    forwarding.tick(now);
     queue.tick(now);
     maintenance.tick(now);
     watches.tick();
@@ -143,8 +185,14 @@ public final class Edge {
     answering.turns().run();
   }
 
+  private void resume() {
+    isResumeDue.set(false);
+    calls.resume(operations::resume);
+  }
+
   /** Refuses all new operations from now on, and ends all watches. */
   public void stop() {
+    calls.stop();
     operations.stop();
     watches.stop();
   }
@@ -194,6 +242,7 @@ public final class Edge {
    * #stop}, once nothing else runs. Afterwards every admitted operation has ended.
    */
   public void close() {
+    calls.stop();
     queue.refuseAll();
     calls.endAll();
     admission.requireNone();

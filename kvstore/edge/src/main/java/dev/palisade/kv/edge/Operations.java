@@ -7,6 +7,7 @@ import dev.palisade.kv.edge.call.IdentityRecheck;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.call.Reply;
+import dev.palisade.kv.edge.forward.Forwarding;
 import dev.palisade.kv.edge.read.Lookups;
 import dev.palisade.kv.edge.wire.EarlyRequests;
 import dev.palisade.kv.edge.wire.WireCommands;
@@ -31,6 +32,7 @@ final class Operations {
   private final Lookups lookups;
   private final Reads reads;
   private final Readings readings;
+  private final Forwarding forwarding;
   private final Supplier<KvStateMachine> state;
   private volatile boolean stopping;
 
@@ -40,12 +42,14 @@ final class Operations {
       Lookups lookups,
       Reads reads,
       Readings readings,
+      Forwarding forwarding,
       Supplier<KvStateMachine> state) {
     this.calls = calls;
     this.writes = writes;
     this.lookups = lookups;
     this.reads = reads;
     this.readings = readings;
+    this.forwarding = forwarding;
     this.state = state;
   }
 
@@ -61,6 +65,15 @@ final class Operations {
       }
     }
     calls.advance(arrival);
+  }
+
+  /** Accepts an operation that has arrived before: one that was postponed or forwarded. */
+  void resume(Operation operation, Arrival arrival) {
+    try {
+      take(operation, arrival);
+    } catch (IllegalArgumentException e) {
+      calls.refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), arrival.reply());
+    }
   }
 
   /** Refuses all new operations from now on. */
@@ -89,6 +102,9 @@ final class Operations {
     WireQueries.Lookup lookup = WireQueries.lookup(operation);
     if (lookup != null) {
       lookups.take(operation, lookup, arrival);
+      return;
+    }
+    if (forwarding.takes(operation, arrival)) {
       return;
     }
     Reading reading = readings.of(operation, arrival);

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.audit.AuditTrail;
+import dev.palisade.kv.edge.forward.Peers;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.observe.CallObserver;
 import dev.palisade.kv.edge.read.RangeReader;
@@ -14,6 +15,7 @@ import dev.palisade.raft.clock.TimeSource;
  * @param turns that serve clients
  * @param reader of ranges
  * @param audit records what clients do
+ * @param peers the other nodes, for forwarded calls
  * @param calls gets the calls that observers of the node may want to see
  */
 public record Ports(
@@ -22,8 +24,20 @@ public record Ports(
     ClientTurns turns,
     RangeReader reader,
     AuditTrail audit,
-    CallObserver calls) {
-  /** Without an audit log and without observers. */
+    CallObserver calls,
+    Peers peers) {
+  /** For a node that is alone. */
+  public Ports(
+      TimeSource time,
+      Connections connections,
+      ClientTurns turns,
+      RangeReader reader,
+      AuditTrail audit,
+      CallObserver calls) {
+    this(time, connections, turns, reader, audit, calls, Peers.NONE);
+  }
+
+  /** The same without an audit log and without observers. */
   public Ports(TimeSource time, Connections connections, ClientTurns turns, RangeReader reader) {
     this(time, connections, turns, reader, AuditTrail.NONE, CallObserver.NONE);
   }

@@ -33,6 +33,7 @@ import dev.palisade.kv.server.service.AccessService;
 import dev.palisade.kv.server.service.DiagnosticsService;
 import dev.palisade.kv.server.service.FenceService;
 import dev.palisade.kv.server.service.KvService;
+import dev.palisade.kv.server.service.LeaderActions;
 import dev.palisade.kv.server.service.LeaseService;
 import dev.palisade.kv.server.service.LockService;
 import dev.palisade.kv.server.service.LongReads;
@@ -155,13 +156,7 @@ public final class PalisadeServer implements AutoCloseable {
     passwords = new Passwords(this::policy);
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
-    edge =
-        new Edge(
-            replica,
-            state::machine,
-            leadership,
-            new Ports(time, connections, clients, longReads, audit, new CallEvents(observers)),
-            config.edge());
+    edge = openEdge(new CallEvents(observers));
     canary = new Canary(edge, clients, events.canaries());
     evictions =
         new EvictionHook(
@@ -218,6 +213,14 @@ public final class PalisadeServer implements AutoCloseable {
     return etcd == null ? traffic : traffic.plus(etcd.traffic());
   }
 
+  private Edge openEdge(CallEvents calls) {
+    PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
+    Ports ports = new Ports(time, connections, clients, longReads, audit, calls, peers);
+    Edge opened = new Edge(node.replica(), state::machine, leadership, ports, config.edge());
+    peers.serve(opened);
+    return opened;
+  }
+
   /** The roles as of the last applied entry. */
   Policy policy() {
     return state.machine().policy();
@@ -232,6 +235,8 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private List<BindableService> services(Replica<Outcome> replica, Diagnostics diagnostics) {
+    edge.operators()
+        .servedBy(new LeaderActions(replica, leadership, connections, evictions.evictions()));
     UnaryCalls unary = new UnaryCalls(edge);
     return List.of(
         new KvService(edge, unary),
@@ -248,7 +253,12 @@ public final class PalisadeServer implements AutoCloseable {
             state,
             leadership,
             new NodeService.Helpers(
-                timer.thread(), clients, longReads, figures, connections, evictions.evictions())),
+                timer.thread(),
+                clients,
+                longReads,
+                figures,
+                edge.operators(),
+                evictions.evictions())),
         snapshots,
         new DiagnosticsService(
             config.self().value(), diagnostics, figures, timer.thread(), clients));

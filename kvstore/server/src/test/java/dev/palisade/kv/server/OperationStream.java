@@ -31,9 +31,18 @@ final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseabl
     return result.get(5, TimeUnit.SECONDS);
   }
 
+  /** Like {@link #run}, as a client that finds the leader itself. */
+  Result runOrRedirect(Operation.Builder operation) throws Exception {
+    return runAll(List.of(operation), OperationBatch.newBuilder().setRedirect(true)).getFirst();
+  }
+
   /** Sends all in one batch; the results in the same order. */
   List<Result> runAll(List<Operation.Builder> operations) throws Exception {
-    OperationBatch.Builder batch = OperationBatch.newBuilder();
+    return runAll(operations, OperationBatch.newBuilder());
+  }
+
+  private List<Result> runAll(List<Operation.Builder> operations, OperationBatch.Builder batch)
+      throws Exception {
     long first = waiting.size() + 1L;
     for (int i = 0; i < operations.size(); i++) {
       waiting.put(first + i, new CompletableFuture<>());

@@ -2,7 +2,6 @@ package dev.palisade.kv.server;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.palisade.kv.server.port.ConsoleHeader;
@@ -13,11 +12,11 @@ import dev.palisade.proto.kv.FollowResponse;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.NodeFigures;
+import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.raft.NodeId;
 import io.grpc.Context;
-import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -54,8 +53,9 @@ class TrafficFiguresTest {
       assertThat(figures(cluster, leader).getPuts()).isOne();
 
       NodeId follower = cluster.follower();
-      assertThatThrownBy(() -> cluster.kv(follower).put(PUT))
-          .isInstanceOf(StatusRuntimeException.class);
+      try (OperationStream stream = new OperationStream(cluster.channel(follower))) {
+        assertThat(stream.runOrRedirect(Operation.newBuilder().setPut(PUT)).hasError()).isTrue();
+      }
       assertThat(figures(cluster, follower).getFailures()).as("sent on to the leader").isZero();
     }
   }

@@ -9,6 +9,8 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GetResponse;
+import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.raft.NodeId;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -78,7 +80,10 @@ class WithoutQuorumTest {
       Awaitility.await("the follower serves, for it knows who leads")
           .atMost(Duration.ofSeconds(20))
           .until(() -> health(cluster, follower) == ServingStatus.SERVING);
-      Error error = refusal(cluster, follower, true);
+      Error error;
+      try (OperationStream stream = new OperationStream(cluster.channel(follower))) {
+        error = stream.runOrRedirect(Operation.newBuilder().setPut(PUT)).getError();
+      }
       assertThat(error.getCode()).isEqualTo(ErrorCode.NOT_LEADER);
       assertThat(error.getOutcome()).isEqualTo(Error.Outcome.REFUSED);
       assertThat(error.getNotLeader().getLeaderEndpoint())
@@ -90,13 +95,15 @@ class WithoutQuorumTest {
   }
 
   private static Error refusal(ServerCluster cluster, NodeId node, boolean write) {
+    // A call waits for a leader until the node reports no quorum.
+    KvGrpc.KvBlockingStub kv = cluster.kv(node).withDeadlineAfter(30, TimeUnit.SECONDS);
     return ServerCluster.errorOf(
         catchThrowable(
             () -> {
               if (write) {
-                cluster.kv(node).put(PUT);
+                kv.put(PUT);
               } else {
-                cluster.kv(node).get(GET);
+                kv.get(GET);
               }
             }));
   }

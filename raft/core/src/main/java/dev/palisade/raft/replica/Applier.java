@@ -42,11 +42,13 @@ public final class Applier<R> {
    * The objects that follow what is applied.
    *
    * @param pending the calls that wait for it
+   * @param awaited the calls that look for their commands in it
    * @param restored is called when a snapshot has replaced the state
    * @param marked gets the hash of the state after a mark
    */
   record Told<R>(
       PendingProposals<R> pending,
+      AwaitedEntries<R> awaited,
       Snapshotter snapshotter,
       Consumer<Snapshot> restored,
       Consumer<StateReport> marked) {}
@@ -71,6 +73,7 @@ public final class Applier<R> {
   private final Wal wal;
   private final StateMachine<R> stateMachine;
   private final PendingProposals<R> pending;
+  private final AwaitedEntries<R> awaited;
   private final TimeSource time;
   private final Runnable signal;
   private final Runnable turnEnded;
@@ -107,6 +110,7 @@ public final class Applier<R> {
     this.stateMachine = stateMachine;
     this.judge = judge;
     pending = told.pending();
+    awaited = told.awaited();
     snapshotter = told.snapshotter();
     restored = told.restored();
     marked = told.marked();
@@ -199,8 +203,9 @@ public final class Applier<R> {
     return asOfReads.nextDeadlineNanos();
   }
 
-  /** Ends the reads that wait for a timestamp. Call it after the last turn. */
+  /** Ends what waits for an entry or a timestamp. Call it after the last turn. */
   void stopped() {
+    awaited.skipped();
     asOfReads.takeAll().forEach(read -> read.refused(Refusal.NOT_LEADER));
   }
 
@@ -224,6 +229,7 @@ public final class Applier<R> {
         appliedIndex);
     // The skipped entries are in the snapshot, but their results are not.
     pending.leadershipLost(appliedIndex);
+    awaited.skipped();
     // From here on, a crash can leave the state ahead of the log; only this record explains why.
     wal.beginInstall(snapshot.lastIncluded());
     stateMachine.restore(snapshot);
@@ -290,7 +296,9 @@ public final class Applier<R> {
     wal.applied(appliedIndex);
     snapshotter.applied(results.size(), batch.range(from, next).ids().totalStoredBytes());
     times.record(time.monotonicNanos() - beganNanos);
-    pending.applied(entries.subList(0, results.size()), results);
+    List<Entry> applied = entries.subList(0, results.size());
+    pending.applied(applied, results);
+    awaited.applied(applied, results);
     return true;
   }
 

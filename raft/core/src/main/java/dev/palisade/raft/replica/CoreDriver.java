@@ -2,6 +2,7 @@ package dev.palisade.raft.replica;
 
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -10,6 +11,7 @@ import dev.palisade.raft.clock.HybridClock;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Effect.Outcome;
+import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Message;
@@ -284,14 +286,29 @@ final class CoreDriver<R> {
     if (calls.isEmpty()) {
       return false;
     }
+    if (calls.stream().anyMatch(this::isMisplaced)) {
+      calls.stream().filter(this::isMisplaced).forEach(call -> call.refused(Refusal.NOT_LEADER));
+      calls.removeIf(this::isMisplaced);
+      if (calls.isEmpty()) {
+        return true;
+      }
+    }
     int[] storedBytes = new int[calls.size()];
     for (int i = 0; i < storedBytes.length; i++) {
-      storedBytes[i] = EntryCodec.storedBytes(calls.get(i).payload().remaining());
+      PendingProposal<R> call = calls.get(i);
+      int originBytes = call.origin() == null ? 0 : EntryCodec.ORIGIN_BYTES;
+      storedBytes[i] = EntryCodec.storedBytes(originBytes + call.payload().remaining());
     }
     proposedCalls = calls;
     step(new Event.Proposed(storedBytes));
     proposedCalls = List.of();
     return true;
+  }
+
+  /** Whether it was meant for another term, or has an origin that a member may not understand. */
+  private boolean isMisplaced(PendingProposal<R> call) {
+    return (call.onlyInTerm() != 0 && call.onlyInTerm() != status.term())
+        || (call.origin() != null && membership.featureLevel() < FeatureLevel.ANY_NODE);
   }
 
   private boolean askWaitingReads() {

@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica;
 
+import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
@@ -80,8 +81,9 @@ final class EntryMaker {
     long chain = wal.chainOfLast();
     for (int i = 0; i < count; i++) {
       EntryId id = new EntryId(firstIndex + i, term);
-      ByteBuffer payload = calls.get(i).payload();
-      records[i] = EntryCodec.encode(id, calls.get(i).kind(), hlc + i, chain, payload);
+      PendingProposal<?> call = calls.get(i);
+      Entry entry = new Entry(id, call.kind(), hlc + i, call.payload(), call.origin());
+      records[i] = EntryCodec.encode(entry, chain);
       chain = EntryCodec.chainOf(records[i]);
       storedBytes[i] = records[i].remaining();
     }

@@ -1,8 +1,10 @@
 package dev.palisade.raft.replica;
 
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.Origin;
 import dev.palisade.raft.core.Effect.Refusal;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One command that waits for its result. Exactly one of the methods that end it is called, once, by
@@ -17,6 +19,16 @@ public interface PendingProposal<R> {
   /** What the payload is. */
   default EntryKind kind() {
     return EntryKind.COMMAND;
+  }
+
+  /** The mark that its entry gets; null for none. */
+  default @Nullable Origin origin() {
+    return null;
+  }
+
+  /** The only term in which it may be appended, as {@link AwaitedEntry} needs it; 0 for any. */
+  default long onlyInTerm() {
+    return 0;
   }
 
   /** Monotonic nanoseconds after which the command is dropped instead of proposed. */

@@ -45,6 +45,7 @@ public final class Replica<R> {
       Runnable replica, Runnable logWriter, Runnable applier, Runnable snapshotter) {}
 
   private final Inbox<R> inbox;
+  private final AwaitedEntries<R> awaited;
   private final HybridClock clock;
   private final Applier<R> applier;
   private final LogWriter logWriter;
@@ -89,6 +90,7 @@ public final class Replica<R> {
             index -> inbox.snapshot(new Event.Compacted(index)),
             signals.logWriter());
     PendingProposals<R> pending = new PendingProposals<>();
+    awaited = new AwaitedEntries<>(parts.seed());
     long replayedIndex = wal.entryIds().lastIndex();
     applier =
         new Applier<>(
@@ -96,7 +98,11 @@ public final class Replica<R> {
             stateMachine,
             new StateJudge(self, stateMachine, this::membership, replayedIndex),
             new Applier.Told<>(
-                pending, snapshotter, this::restored, report -> inbox.reported(self, report)),
+                pending,
+                awaited,
+                snapshotter,
+                this::restored,
+                report -> inbox.reported(self, report)),
             new Applier.Turns(parts.time(), signals.applier(), parts.listener()::turnEnded));
     RaftCore core = new RaftCore(parts.config(), recovery.initial(), recovered, parts.seed());
     driver =
@@ -125,6 +131,11 @@ public final class Replica<R> {
 
   public Snapshotter snapshotter() {
     return snapshotter;
+  }
+
+  /** Finds the outcome of commands that another leader may have appended. */
+  public AwaitedEntries<R> awaited() {
+    return awaited;
   }
 
   public HybridClock clock() {

@@ -29,6 +29,7 @@ import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.replica.spi.TracedEntry;
 import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.raft.transport.Announcements;
+import dev.palisade.raft.transport.CallLinks;
 import dev.palisade.raft.transport.GrpcTransport;
 import dev.palisade.raft.transport.PeerFigures;
 import dev.palisade.raft.transport.PeerListener;
@@ -234,6 +235,11 @@ public final class RaftNode<R> implements AutoCloseable {
   /** What this node tells its peers about itself, and what they have told it. */
   public Announcements announcements() {
     return transport.announcements();
+  }
+
+  /** The links for the calls that followers forward. */
+  public CallLinks calls() {
+    return transport.calls();
   }
 
   /** Its failure detectors. */

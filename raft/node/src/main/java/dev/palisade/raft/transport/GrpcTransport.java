@@ -32,11 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Links to all peers over gRPC. Each peer has three, on separate connections: one for votes,
- * entries and answers, one for heartbeats, one for snapshots. The set of peers may change. A former
- * peer keeps its links for a while, since it may have to learn of its removal. If a node that is
- * not a peer connects, this node connects back only when the replica has an answer for it, and only
- * to a few such nodes at a time. Thread-safe.
+ * Links to all peers over gRPC. Each peer has four, on separate connections: one for votes, entries
+ * and answers, one for heartbeats, one for forwarded calls, one for snapshots. The set of peers may
+ * change. A former peer keeps its links for a while, since it may have to learn of its removal. If
+ * a node that is not a peer connects, this node connects back only when the replica has an answer
+ * for it, and only to a few such nodes at a time. Thread-safe.
  */
 public final class GrpcTransport implements Transport, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcTransport.class);
@@ -84,6 +84,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       new EndedPeers(this::addressOf, inbound::isOpenOf, peer -> gone.accept(peer));
   private final ConcurrentSkipListMap<NodeId, PeerLinks> peers = new ConcurrentSkipListMap<>();
 
+  private final CallLinks calls = new CallLinks(peers::get, this::isWanted);
+
   /** The nodes with links. Guarded by this. */
   private Set<NodeId> wanted;
 
@@ -115,6 +117,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     announcements = new Announcements(addresses.self(), this::isWanted);
     wanted = new TreeSet<>(addresses.peers().keySet());
     addresses.peers().forEach(this::open);
+  }
+
+  public CallLinks calls() {
+    return calls;
   }
 
   public Announcements announcements() {
@@ -154,6 +160,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
                   node, PeerLink.Kind.REPLICATE, channels.to(node, address, traffic), shared),
               new PeerLink(
                   node, PeerLink.Kind.HEARTBEAT, channels.to(node, address, traffic), shared),
+              new CallLink(
+                  new PeerLink(
+                      node, PeerLink.Kind.CALLS, channels.to(node, address, traffic), shared)),
               new SnapshotLink(node, channels.to(node, address, traffic), identity),
               new AtomicLong(),
               new AtomicLong(System.nanoTime()),
@@ -163,6 +172,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       LOG.error("no link to {}: {} cannot be dialled", node, address, e);
       return;
     }
+    peer.calls().link().whenReady(calls::ready);
     peers.put(node, peer);
     if (before != null) {
       before.close();
@@ -225,7 +235,13 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     gone = listener::gone;
     PeerService.StreamHooks hooks =
         new PeerService.StreamHooks(
-            this::greeted, this::heard, this::received, inbound, this::isWanted, announcements);
+            this::greeted,
+            this::heard,
+            this::received,
+            inbound,
+            this::isWanted,
+            announcements,
+            calls);
     PeerService service = new PeerService(identity, hooks, this::isEarly, listener);
     return ServerInterceptors.intercept(
         ServerInterceptors.useInputStreamMessages(service.bindService()),
@@ -382,6 +398,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             peer.silentSince().set(HEARD);
             reset(node, peer, TimeUnit.NANOSECONDS.toMillis(now - silentSince));
           }
+          checkCalls(node, peer, now);
         });
     forgetStrangers(now);
   }
@@ -392,9 +409,18 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     try {
       peer.replicate().reset(SILENCE_NANOS, reason);
       peer.heartbeat().reset(SILENCE_NANOS, reason);
+      peer.calls().link().reset(SILENCE_NANOS, reason);
     } catch (RuntimeException e) {
       // Catch everything: if this threw, it would never run again for any peer.
       LOG.warn("could not make new connections to {}, {}", node, reason, e);
+    }
+  }
+
+  private static void checkCalls(NodeId node, PeerLinks peer, long nowNanos) {
+    try {
+      peer.calls().check(nowNanos);
+    } catch (RuntimeException e) {
+      LOG.debug("could not check the link for calls to {}", node, e); // The next round does.
     }
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * before this node notices the loss. Thread-safe.
  */
 final class InboundStreams {
-  /** Two, plus some whose connections are lost without this node knowing it. */
+  /** Three, plus some whose connections are lost without this node knowing it. */
   private static final int MOST_OF_A_MEMBER = 8;
 
   private static final int MOST_OF_STRANGERS = 64;

@@ -145,7 +145,7 @@ final class MessageCodec {
       case LOST ->
           plain(new Message.Lost(frame.getLost().getTerm(), decode(frame.getLost().getLast())));
       case TIMEOUT_NOW -> plain(new Message.TimeoutNow(frame.getTimeoutNow().getTerm()));
-      case HELLO, STATE_REPORT, BEAT, ROSTER_QUESTION, KNOWN_NODES, BODY_NOT_SET ->
+      case HELLO, STATE_REPORT, BEAT, ROSTER_QUESTION, KNOWN_NODES, CALLS, BODY_NOT_SET ->
           throw new IllegalArgumentException("a frame without a message: " + frame.getBodyCase());
     };
   }

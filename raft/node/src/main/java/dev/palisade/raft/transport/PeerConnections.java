@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * frames of working peers are complete soon. Peers connect again by themselves. Thread-safe.
  */
 final class PeerConnections extends ServerStreamTracer.Factory {
-  /** More than the three of each other member. */
+  /** More than the four of each other member. */
   static final int MOST = 256;
 
   /** One frame of the largest size, and some that are usual. */

@@ -35,10 +35,11 @@ import org.slf4j.LoggerFactory;
  * sender.
  */
 final class PeerLink {
-  /** Which of the two streams. */
+  /** Which of the streams. */
   enum Kind {
     REPLICATE,
-    HEARTBEAT
+    HEARTBEAT,
+    CALLS
   }
 
   /**
@@ -84,6 +85,11 @@ final class PeerLink {
   /** Whether the peer on the open stream knows the frames about rosters. */
   private boolean keepsRoster;
 
+  /** Runs with this link's lock held, so it must not wait. */
+  private volatile Runnable whenReady = () -> {};
+
+  private final AtomicLong framesHeard = new AtomicLong();
+
   private boolean readingDisk;
   private boolean closed;
 
@@ -112,7 +118,7 @@ final class PeerLink {
       channel.enterIdle();
       PeerGrpc.PeerStub stub = PeerGrpc.newStub(channel);
       switch (kind) {
-        case REPLICATE -> stub.replicate(stream);
+        case REPLICATE, CALLS -> stub.replicate(stream);
         case HEARTBEAT -> stub.heartbeat(stream);
       }
     } catch (RuntimeException e) {
@@ -193,6 +199,27 @@ final class PeerLink {
     if (open != null && open.isReady() && write(open, frame) && frame.hasBeat()) {
       early.beatWasSent();
     }
+  }
+
+  /** Whether the stream accepts a frame now; if not, {@link #whenReady} says when it does. */
+  synchronized boolean isReady() {
+    return open != null && open.isReady();
+  }
+
+  void whenReady(Runnable listener) {
+    whenReady = listener;
+  }
+
+  /** Sends this even if the stream is not ready; drops it if there is no stream. */
+  synchronized void sendInAnyCase(PeerFrame frame) {
+    if (open != null) {
+      write(open, frame);
+    }
+  }
+
+  /** How many frames the peer has sent on the streams of this link, greetings included. */
+  long framesHeard() {
+    return framesHeard.get();
   }
 
   /**
@@ -315,11 +342,13 @@ final class PeerLink {
       LOG.info("linked to {}", peer);
     }
     failure = "";
+    whenReady.run();
   }
 
   private synchronized void ready(Stream stream) {
     if (stream == current) {
       drain();
+      whenReady.run();
     }
   }
 
@@ -370,6 +399,7 @@ final class PeerLink {
 
     @Override
     public void onNext(PeerFrame frame) {
+      framesHeard.incrementAndGet();
       greeted(this, frame);
     }
 

@@ -15,6 +15,7 @@ record PeerLinks(
     InetSocketAddress address,
     PeerLink replicate,
     PeerLink heartbeat,
+    CallLink calls,
     SnapshotLink snapshots,
     AtomicLong silentSince,
     AtomicLong heardAt,
@@ -44,11 +45,13 @@ record PeerLinks(
   void connect() {
     replicate.connect();
     heartbeat.connect();
+    calls.link().connect();
   }
 
   void close() {
     replicate.close();
     heartbeat.close();
+    calls.link().close();
     snapshots.close();
   }
 }

@@ -9,6 +9,7 @@ import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import io.grpc.Status;
+import io.grpc.stub.CallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
@@ -53,7 +54,8 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       ObjLongConsumer<NodeId> received,
       InboundStreams streams,
       Predicate<NodeId> isMember,
-      Announcements announcements) {}
+      Announcements announcements,
+      CallLinks calls) {}
 
   PeerService(
       LinkIdentity identity, StreamHooks door, Predicate<NodeId> isEarly, PeerListener listener) {
@@ -151,6 +153,10 @@ final class PeerService extends PeerGrpc.PeerImplBase {
         return;
       }
       door.received().accept(peer, frame.getSerializedSize());
+      if (frame.hasCalls()) {
+        takeCalls(peer, frame);
+        return;
+      }
       MessageCodec.Inbound inbound;
       try {
         if (frame.hasBeat()) {
@@ -195,6 +201,20 @@ final class PeerService extends PeerGrpc.PeerImplBase {
         if (!closed) {
           closed = true;
           answers.onCompleted();
+        }
+      }
+    }
+
+    private void takeCalls(NodeId peer, PeerFrame frame) {
+      if (!frame.getCalls().isEmpty()) {
+        door.calls().received(peer, frame.getCalls());
+        return;
+      }
+      synchronized (answers) {
+        if (!closed
+            && answers instanceof CallStreamObserver<PeerFrame> stream
+            && stream.isReady()) {
+          answers.onNext(CallLink.RECEIPT);
         }
       }
     }

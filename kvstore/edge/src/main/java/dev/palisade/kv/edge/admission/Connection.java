@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.admission;
 import dev.palisade.raft.Invariant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection, and how much memory this node uses for it. Thread-safe. */
@@ -17,6 +18,9 @@ public abstract class Connection {
 
   /** By class, what waits to begin; used by turns that serve clients only. */
   private final @Nullable ConnectionQueue[] flows = new ConnectionQueue[WorkClass.values().length];
+
+  /** Used by turns that serve clients only; 0 until its first call is forwarded. */
+  private long forwardedAs;
 
   /** The last one that arrived on this connection, until a removal has used it. */
   final AtomicReference<@Nullable AnnouncedEviction> announced = new AtomicReference<>();
@@ -62,6 +66,14 @@ public abstract class Connection {
   /** The address of the client, for people; empty if unknown. */
   public String from() {
     return "";
+  }
+
+  /** The number under which the leader knows this connection; the first call draws it. */
+  public final long forwardedAs(LongSupplier fresh) {
+    if (forwardedAs == 0) {
+      forwardedAs = fresh.getAsLong();
+    }
+    return forwardedAs;
   }
 
   /** Its client has announced an eviction, for the next removal of that node. */

@@ -64,9 +64,13 @@ public final class Answers {
     reply.add(result.setCluster(state.get().lineage().identity()).build());
   }
 
-  /** Says in a result that this node has confirmed it as the leader of this term. */
-  void nameLeader(Result.Builder result, long term) {
-    result.setNode(self.value()).setTerm(term);
+  /**
+   * Says in a result which leader has confirmed it, and in which term.
+   *
+   * @param leader null for this node
+   */
+  void nameLeader(Result.Builder result, @Nullable NodeId leader, long term) {
+    result.setNode((leader == null ? self : leader).value()).setTerm(term);
   }
 
   /** Answers an operation that was admitted, with what its caller may see of the result. */
@@ -74,7 +78,7 @@ public final class Answers {
       Result.Builder result, Reply reply, @Nullable AuditedOperation audited, CallTimes times) {
     audit(audited, result, reply);
     reporter.ended(times, result, reply.isTraffic());
-    if (result.hasError()) {
+    if (result.hasError() && reply.ofFollower() == null) {
       result.setError(WireErrors.namingCaller(result.getError(), reply.proof()));
     }
     VisibleResult.restrict(result, state.get().policy(), reply.proof());
@@ -100,8 +104,9 @@ public final class Answers {
     };
   }
 
+  /** A forwarded operation is recorded by its follower, which knows the client and the outcome. */
   private void audit(@Nullable AuditedOperation audited, Result.Builder result, Reply reply) {
-    if (audited != null) {
+    if (audited != null && reply.ofFollower() == null) {
       audited.ended(result, reply.connection(), reply.proof(), state.get().policy(), audit);
     }
   }

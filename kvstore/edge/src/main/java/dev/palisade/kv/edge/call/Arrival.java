@@ -8,10 +8,12 @@ import java.util.List;
 /**
  * Operations of one caller that arrived together.
  *
- * @param nowNanos when they arrived
+ * @param nowNanos when they arrived, or began again after they had waited for a leader
+ * @param firstNanos when they arrived
  * @param proposals collects those of them that are proposed together
  */
-public record Arrival(long nowNanos, Reply reply, List<PendingProposal<Outcome>> proposals) {
+public record Arrival(
+    long nowNanos, long firstNanos, Reply reply, List<PendingProposal<Outcome>> proposals) {
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
   /** The time after which nobody waits for this one of them. */
@@ -20,6 +22,6 @@ public record Arrival(long nowNanos, Reply reply, List<PendingProposal<Outcome>>
         operation.getTimeoutMillis() == 0
             ? DEFAULT_TIMEOUT_MILLIS
             : Integer.toUnsignedLong(operation.getTimeoutMillis());
-    return nowNanos + millis * 1_000_000;
+    return firstNanos + millis * 1_000_000;
   }
 }

@@ -4,15 +4,20 @@ import dev.palisade.kv.edge.admission.Admission;
 import dev.palisade.kv.edge.admission.AdmissionQueue;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.WorkClass;
+import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.PendingProposal;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 
 /**
  * Takes operations from their arrival to their end: it admits or refuses them, queues them for the
@@ -25,11 +30,16 @@ public final class Calls {
    */
   private final ConcurrentLinkedQueue<InFlight> operations = new ConcurrentLinkedQueue<>();
 
+  /** Those of them that begin again once a leader is known. They keep their room meanwhile. */
+  private final ConcurrentLinkedQueue<InFlight> postponed = new ConcurrentLinkedQueue<>();
+
   private final Admission admission;
   private final Admission renewals;
   private final AdmissionQueue queue;
   private final Answers answers;
+  private final Routing routing;
   private final TimeSource time;
+  private volatile boolean isStopping;
 
   /**
    * Starts with nothing in flight.
@@ -42,17 +52,24 @@ public final class Calls {
       Admission renewals,
       AdmissionQueue queue,
       Answers answers,
+      Routing routing,
       TimeSource time) {
     this.admission = admission;
     this.renewals = renewals;
     this.queue = queue;
     this.answers = answers;
+    this.routing = routing;
     this.time = time;
+  }
+
+  public Routing routing() {
+    return routing;
   }
 
   /** These operations of this caller arrive now. {@link #advance} follows once all are taken. */
   public Arrival arrive(List<Operation> arriving, Reply reply) {
-    return new Arrival(nowNanos(), reply, new ArrayList<>(arriving.size()));
+    long now = nowNanos();
+    return new Arrival(now, now, reply, new ArrayList<>(arriving.size()));
   }
 
   /** Counts an operation as it arrived. */
@@ -88,23 +105,62 @@ public final class Calls {
     queue.advance(arrival.proposals(), arrival.nowNanos());
   }
 
-  /** Ends the operations whose deadline has passed. One caller at a time. */
+  /**
+   * Ends the operations whose deadline has passed, and those that wait for a leader once this node
+   * reports no quorum. One caller at a time.
+   */
   public void endLate(long nowNanos) {
+    Leadership leadership = routing.leadership();
+    Error noQuorum =
+        !operations.isEmpty() && leadership.lacksQuorum(nowNanos)
+            ? leadership.refusal(nowNanos)
+            : Error.getDefaultInstance();
     for (Iterator<InFlight> each = operations.iterator(); each.hasNext(); ) {
       InFlight operation = each.next();
       if (!operation.hasEnded() && operation.deadlineNanos() - nowNanos < 0) {
         operation.endLate();
       }
+      if (!operation.hasEnded() && noQuorum.getCode() == ErrorCode.NO_QUORUM) {
+        operation.endWithoutQuorum(noQuorum);
+      }
       if (operation.hasEnded()) {
         each.remove();
       }
     }
+    postponed.removeIf(InFlight::hasEnded);
+  }
+
+  /** Whether {@link #resume} has something to do. */
+  public boolean mayResume() {
+    return !postponed.isEmpty() && routing.leadership().isKnown();
+  }
+
+  /**
+   * Lets the postponed operations begin again, in their order. Only in a turn that serves clients.
+   *
+   * @param take admits an operation as if it had just arrived
+   */
+  public void resume(BiConsumer<Operation, Arrival> take) {
+    long now = nowNanos();
+    List<InFlight> due = new ArrayList<>();
+    for (InFlight next = postponed.poll(); next != null; next = postponed.poll()) {
+      due.add(next);
+    }
+    List<PendingProposal<Outcome>> proposals = new ArrayList<>();
+    due.forEach(operation -> operation.beginAgain(now, proposals, take));
+    queue.advance(proposals, now);
+  }
+
+  /** From now on, no operation waits for another leader. */
+  public void stop() {
+    isStopping = true;
   }
 
   /** Ends all operations. No other thread may run. */
   public void endAll() {
     operations.forEach(InFlight::endLate);
     operations.clear();
+    postponed.clear();
   }
 
   // For the operations themselves.
@@ -117,6 +173,11 @@ public final class Calls {
   /** The replica gets this operation; from now on its deadline is checked. */
   void began(InFlight operation) {
     operations.add(operation);
+  }
+
+  /** Keeps an operation for {@link #resume}; returns false if this node is stopping. */
+  boolean postpone(InFlight operation) {
+    return !isStopping && postponed.add(operation);
   }
 
   /** The replica has done its part of an operation that it got at this time. */

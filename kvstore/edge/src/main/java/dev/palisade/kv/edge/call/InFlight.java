@@ -12,13 +12,16 @@ import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>O1: it is answered once, by the thread that claimed it. O2: the room that it took at its
  * admission is released with its answer.
+ *
+ * <p>If its caller wants no redirect, an operation that certainly changed nothing is postponed
+ * instead of refused when the leader changes. Once a leader is known, a new {@code InFlight} takes
+ * its place and its duty to answer.
  */
 public abstract class InFlight implements QueuedOperation {
   private static final int WAITING = 0;
@@ -42,12 +49,24 @@ public abstract class InFlight implements QueuedOperation {
   private final Reply reply;
   private final WorkClass workClass;
   private final Calls calls;
+
+  /** From its arrival to the begin of this attempt. */
+  private final long postponedNanos;
+
+  /** Kept for another attempt; null if the caller wants a redirect instead. */
+  private final @Nullable Operation repeatable;
+
+  private volatile boolean isPostponed;
+
   private final AtomicInteger stage = new AtomicInteger(WAITING);
 
   /**
    * Set by the replica before it passes this to the applier; 0 before that, and for stale reads.
    */
   private long term;
+
+  /** The leader of that term; null for this node. */
+  private @Nullable NodeId leader;
 
   /** For observers. Set at its admission, before anything else happens. */
   private CallTimes times = NOT_ADMITTED;
@@ -68,12 +87,14 @@ public abstract class InFlight implements QueuedOperation {
     reply = arrival.reply();
     this.bytes = bytes;
     this.calls = calls;
+    postponedNanos = arrival.nowNanos() - arrival.firstNanos();
+    repeatable = calls.routing().servesAnywhere(reply) ? operation : null;
   }
 
   /** It arrived at this time, and was admitted now. Call it before anything else. */
   public final void admitted(Operation operation, long arrivedAtNanos) {
     audited = calls.answers().auditedPartOf(operation);
-    times = calls.answers().timesOf(operation, reply, arrivedAtNanos);
+    times = calls.answers().timesOf(operation, reply, arrivedAtNanos - postponedNanos);
   }
 
   @Override
@@ -88,7 +109,7 @@ public abstract class InFlight implements QueuedOperation {
 
   @Override
   public final long arrivedNanos() {
-    return times.arrivedNanos;
+    return times.arrivedNanos + postponedNanos;
   }
 
   @Override
@@ -138,7 +159,49 @@ public abstract class InFlight implements QueuedOperation {
   @Override
   public void refused(Refusal reason) {
     leavePipeline();
-    end(errorOf(reason));
+    switch (reason) {
+      case NOT_LEADER, TRANSFERRING, NO_QUORUM -> repeatOrEnd(errorOf(reason));
+      case OVERLOADED, REPAIRING -> end(errorOf(reason));
+    }
+  }
+
+  /**
+   * It has certainly changed nothing, and may succeed in a moment. It begins again, here or at the
+   * follower that forwarded it; a caller that repeats operations itself gets this error.
+   */
+  protected final void repeatOrEnd(Error error) {
+    if (reply.ofFollower() != null) {
+      end(errorOf(Refusal.NOT_LEADER));
+    } else if (!postpone(error)) {
+      endNow(error);
+    }
+  }
+
+  private boolean postpone(Error error) {
+    if (repeatable == null || hasEnded() || mayHaveChangedState(error)) {
+      return false;
+    }
+    isPostponed = true;
+    return calls.postpone(this);
+  }
+
+  /** Gives its room back, and has {@code take} admit the operation anew. Keeps O1 and O2. */
+  final void beginAgain(
+      long nowNanos,
+      List<PendingProposal<Outcome>> proposals,
+      BiConsumer<Operation, Arrival> take) {
+    if (isAbandoned() || deadlineNanos - nowNanos < 0) {
+      endLate();
+    } else if (repeatable != null && claim()) {
+      stage.setPlain(ANSWERED);
+      releaseRoom();
+      take.accept(repeatable, new Arrival(nowNanos, times.arrivedNanos, reply, proposals));
+    }
+  }
+
+  /** Whether its caller wants the answer from this node, whichever leads. */
+  public final boolean isServedAnywhere() {
+    return repeatable != null;
   }
 
   @Override
@@ -163,10 +226,37 @@ public abstract class InFlight implements QueuedOperation {
   }
 
   public final void endLate() {
-    end(late());
+    endNow(
+        isPostponed
+            ? WireErrors.deadline(
+                "the deadline passed while the operation waited for a leader",
+                Error.Outcome.REFUSED)
+            : late());
   }
 
+  /** This node reports no quorum; that ends the operation if it waits for a leader. */
+  final void endWithoutQuorum(Error refusal) {
+    Error error = isPostponed ? refusal : withoutQuorum(refusal);
+    if (error != null) {
+      endNow(error);
+    }
+  }
+
+  /** The error to report once this node reports no quorum; null if the operation goes on. */
+  protected @Nullable Error withoutQuorum(Error refusal) {
+    return null;
+  }
+
+  /** Answers with this error, unless it is a redirect that the caller does not want. */
   public final void end(Error error) {
+    boolean isRedirect =
+        error.getCode() == ErrorCode.NOT_LEADER && error.getOutcome() == Error.Outcome.REFUSED;
+    if (!isRedirect || !postpone(error)) {
+      endNow(error);
+    }
+  }
+
+  private void endNow(Error error) {
     if (claim()) {
       answer(Result.newBuilder().setError(error));
     }
@@ -204,10 +294,16 @@ public abstract class InFlight implements QueuedOperation {
     term = leaderTerm;
   }
 
+  /** The same for this leader, which may be another node. */
+  protected final void ledBy(NodeId node, long leaderTerm) {
+    ledIn(leaderTerm);
+    leader = node;
+  }
+
   /** Sends the result, with the term and the leader. */
   protected final void acknowledge(Result.Builder result) {
     if (term > 0) {
-      calls.answers().nameLeader(result, term);
+      calls.answers().nameLeader(result, leader, term);
     }
     answer(result);
   }

@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Reading extends InFlight implements PendingRead {
   private final Reads reads;
+  private final boolean acceptsFollower;
+  private volatile boolean hasAskedLeader;
 
   protected Reading(Operation operation, Arrival arrival, Reads reads) {
     super(operation, operation.getSerializedSize(), arrival, reads.calls());
     this.reads = reads;
+    acceptsFollower = isServedAnywhere() && !Routing.readsAtLeader(operation);
   }
 
   /** What the caller must be allowed to do. */
@@ -49,7 +52,21 @@ public abstract class Reading extends InFlight implements PendingRead {
   /** Asks the leader. */
   @Override
   protected void start(List<PendingProposal<Outcome>> proposals) {
+    hasAskedLeader = true;
+    if (acceptsFollower && !reads.leads()) {
+      leavePipeline(); // The wait for another node is no work of this replica.
+    }
     reads.confirm(this);
+  }
+
+  @Override
+  public final boolean acceptsFollower() {
+    return acceptsFollower;
+  }
+
+  @Override
+  protected final @Nullable Error withoutQuorum(Error refusal) {
+    return acceptsFollower && hasAskedLeader ? refusal : null;
   }
 
   /** Instead of {@link #start}: reads what this node has applied, whether it leads or not. */
@@ -70,7 +87,7 @@ public abstract class Reading extends InFlight implements PendingRead {
 
   @Override
   public void confirmed(NodeId leader, long term) {
-    ledIn(term);
+    ledBy(leader, term);
     counts().confirmed(ageNanos());
     times().confirmed(nowNanos());
   }

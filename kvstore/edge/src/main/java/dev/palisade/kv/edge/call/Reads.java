@@ -36,7 +36,7 @@ public final class Reads {
     this.leadership = leadership;
   }
 
-  /** Only the leader can answer it, once a majority has confirmed that it leads. */
+  /** It is answered once a majority has confirmed the leader. */
   public void take(Operation operation, Reading reading, Arrival arrival) {
     if (isEnforcingRoles() && isBarred(operation, reading.needs(), false, arrival.reply())) {
       return;
@@ -63,7 +63,7 @@ public final class Reads {
       calls.refuse(operation, WireErrors.of(denied), reply);
       return true;
     }
-    if (!isStale && !leadership.isHere()) {
+    if (!isStale && !leadership.isHere() && !calls.routing().servesAnywhere(reply)) {
       calls.refuse(operation, leadership.refusalWithoutLeader(), reply);
       return true;
     }
@@ -76,7 +76,7 @@ public final class Reads {
     return calls;
   }
 
-  /** Makes it ready once a majority has confirmed that this node leads. */
+  /** Makes it ready once a majority has confirmed the leader. */
   void confirm(Reading reading) {
     replica.read(reading);
   }
@@ -84,6 +84,10 @@ public final class Reads {
   /** Makes it ready without asking another node. */
   void readLocal(Reading reading) {
     replica.readLocal(reading);
+  }
+
+  boolean leads() {
+    return leadership.isHere();
   }
 
   KvStateMachine state() {

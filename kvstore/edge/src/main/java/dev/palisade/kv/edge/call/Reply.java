@@ -3,9 +3,19 @@ package dev.palisade.kv.edge.call;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.Origin;
+import org.jspecify.annotations.Nullable;
 
 /** Where the results of a caller's operations go. Thread-safe; never blocks, never throws. */
 public interface Reply {
+  /**
+   * How a follower wants the command of a forwarded operation in the log, where it looks for it.
+   *
+   * @param term the only one in which it may be appended
+   * @param allowsLongAnswer whether the follower has room for an answer that is not short
+   */
+  record OfFollower(Origin origin, long term, boolean allowsLongAnswer) {}
+
   /**
    * Whether a result for this caller may be created now. If not, the caller must read earlier ones
    * first.
@@ -28,6 +38,16 @@ public interface Reply {
   /** Whether its operations arrive on a stream, and not each in a unary call. */
   default boolean isStream() {
     return false;
+  }
+
+  /** Whether the caller finds the leader itself, and wants NOT_LEADER from every other node. */
+  default boolean wantsRedirect() {
+    return false;
+  }
+
+  /** Null unless the caller is a follower, which forwards one operation of its own client. */
+  default @Nullable OfFollower ofFollower() {
+    return null;
   }
 
   /** Whether the caller has gone: nobody gets further results. */

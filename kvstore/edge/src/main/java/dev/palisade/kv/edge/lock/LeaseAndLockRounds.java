@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Periodic work of the leader for leases and locks: it proposes to end leases that were not
- * renewed, and answers calls that have waited for a lock long enough. It reads the state on the
+ * Periodic work for leases and locks: the leader proposes to end leases that were not renewed, and
+ * every node answers calls that have waited for a lock long enough. It reads the state on the
  * applying thread, and only if there is something to do. One tick at a time.
  */
 public final class LeaseAndLockRounds {
@@ -61,8 +61,12 @@ public final class LeaseAndLockRounds {
   }
 
   private boolean isDue(long term, long nowNanos) {
+    if (lockWaiters.missesChangesOf(state.get())) {
+      return true;
+    }
     if (term == 0) {
-      return !lockWaiters.isEmpty();
+      return !lockWaiters.isEmpty()
+          && (lockWaiters.needsLeadership() || lockWaiters.isDue(nowNanos) || isToJudge(term));
     }
     return isToJudge(term) || lockWaiters.isDue(nowNanos) || leases.isDue(term, nowNanos);
   }
@@ -89,17 +93,16 @@ public final class LeaseAndLockRounds {
   private void run(long term) {
     isWaiting.set(false);
     long now = time.monotonicNanos();
-    if (leadership.isHere()) {
-      lockWaiters.answerLate(now);
-    } else {
-      lockWaiters.refuseAll(leadership.refusal(now));
+    if (!leadership.isHere() && lockWaiters.needsLeadership()) {
+      lockWaiters.redirect(leadership.refusal(now));
     }
-    if (term == 0) {
-      return;
-    }
+    lockWaiters.watch(state.get());
+    lockWaiters.answerLate(now);
     if (isToJudge(term)) {
       judge(term);
     }
-    leases.proposeWhatIsDue(term, now);
+    if (term != 0) {
+      leases.proposeWhatIsDue(term, now);
+    }
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call that waits for a lock, as a long poll: it is answered when the lock changes, or when it
  * has waited long enough. It does not change the state, so the client can repeat it at any time,
- * with this leader or the next.
+ * with this leader or the next. A follower serves it from its own state, like any read.
  */
 abstract class LockWaiter extends Reading {
   /** When it is answered although nothing changed. */
@@ -65,7 +65,7 @@ abstract class LockWaiter extends Reading {
     if (!mayWait || hasNews()) {
       answerNow();
     } else if (beginWait()) {
-      state().ownership().watch(waiters);
+      waiters.watch(state());
       waiters.add(this, nowNanos());
     }
   }

@@ -3,8 +3,10 @@ package dev.palisade.kv.edge.lock;
 import dev.palisade.kv.edge.admission.Admission;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.lock.LockWatcher;
 import dev.palisade.proto.kv.Error;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The calls that wait for a change of a lock. When a place is granted, only the calls for this
  * place are answered, however many wait. Only the applying thread may call the methods, except
- * {@link #isDue}, {@link #isEmpty} and {@link #room}.
+ * {@link #isDue}, {@link #isEmpty}, {@link #needsLeadership} and {@link #room}.
  */
 public final class LockWaiters implements LockWatcher {
   private static final Comparator<LockWaiter> BY_TIME =
@@ -46,10 +48,14 @@ public final class LockWaiters implements LockWatcher {
 
   private long lastNumber;
 
+  /** How many of the calls want a redirect once this node no longer leads. */
+  private volatile int redirected;
+
   // For other threads.
   private volatile boolean isEmpty = true;
   private volatile boolean hasChanged;
   private volatile long nextNanos;
+  private volatile WeakReference<@Nullable KvStateMachine> watched = new WeakReference<>(null);
 
   /** Lets this many calls wait at once, with requests of this size together. */
   public LockWaiters(long mostCalls, long mostBytes) {
@@ -79,12 +85,18 @@ public final class LockWaiters implements LockWatcher {
     return isEmpty;
   }
 
+  /** Whether a call waits that only a leader may answer. */
+  boolean needsLeadership() {
+    return redirected > 0;
+  }
+
   void add(LockWaiter call, long nowNanos) {
     if (byTime.isEmpty()) {
       nextRoundNanos = nowNanos + ROUND_NANOS;
     }
     call.number = ++lastNumber;
     byTime.add(call);
+    count(call, 1);
     if (call.ticket() != 0) {
       byTicket.computeIfAbsent(call.ticket(), _ -> new ArrayList<>(1)).add(call);
     } else {
@@ -146,7 +158,7 @@ public final class LockWaiters implements LockWatcher {
   /** They would count as in flight until their deadlines, which their clients chose. */
   private void endAbandoned() {
     for (LockWaiter call : List.copyOf(byTime)) {
-      if (call.isAbandoned()) {
+      if (call.isAbandoned() || call.hasEnded()) {
         remove(call);
         call.endLate();
       }
@@ -165,21 +177,48 @@ public final class LockWaiters implements LockWatcher {
     tellOthers();
   }
 
-  /** This node no longer leads: the clients must ask another one. */
-  void refuseAll(Error error) {
+  /** This node no longer leads: the clients that want a redirect must ask another one. */
+  void redirect(Error error) {
+    for (LockWaiter call : List.copyOf(byTime)) {
+      if (!call.isServedAnywhere()) {
+        remove(call);
+        call.end(error);
+      }
+    }
+    tellOthers();
+  }
+
+  /** Whether calls wait, and a snapshot has replaced the state that they watch. Any thread. */
+  boolean missesChangesOf(KvStateMachine state) {
+    return !isEmpty && !watched.refersTo(state);
+  }
+
+  /** Follows the changes of this state. Calls that watched another one are answered now. */
+  void watch(KvStateMachine state) {
+    if (watched.refersTo(state)) {
+      return;
+    }
+    watched = new WeakReference<>(state);
+    state.ownership().watch(this);
     for (LockWaiter call : List.copyOf(byTime)) {
       remove(call);
-      call.end(error);
+      call.answerNow();
     }
-    changed.clear();
-    hasChanged = false;
     tellOthers();
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the applying thread writes it.
+  private void count(LockWaiter call, int change) {
+    if (!call.isServedAnywhere()) {
+      redirected += change;
+    }
   }
 
   private void remove(LockWaiter call) {
     if (!byTime.remove(call)) {
       return;
     }
+    count(call, -1);
     if (call.ticket() != 0) {
       remove(byTicket, call.ticket(), call);
     } else {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The leader as this node knows it, and the error for clients that asked the wrong node. */
 public final class Leadership {
   /** What this node knows, and since when. */
-  private record View(RoleName role, long term, @Nullable NodeId leader, long sinceNanos) {}
+  public record View(RoleName role, long term, @Nullable NodeId leader, long sinceNanos) {}
 
   private volatile Map<NodeId, MemberAddress> addresses;
 
@@ -61,6 +61,20 @@ public final class Leadership {
     return isSuspected;
   }
 
+  /** The role, the term and the leader, as of one moment. */
+  public View view() {
+    return view;
+  }
+
+  /** Whether this node has known no leader for so long that it reports no quorum. */
+  public boolean lacksQuorum(long nowNanos) {
+    return lacksQuorum(view, nowNanos);
+  }
+
+  private boolean lacksQuorum(View now, long nowNanos) {
+    return now.leader() == null && nowNanos - now.sinceNanos() > patienceNanos;
+  }
+
   /** Whether this node leads. */
   public boolean isHere() {
     return view.role() == RoleName.LEADER;
@@ -100,7 +114,7 @@ public final class Leadership {
   public Error refusal(long nowNanos) {
     View now = view;
     NodeId leader = now.leader();
-    if (leader == null && nowNanos - now.sinceNanos() > patienceNanos) {
+    if (lacksQuorum(now, nowNanos)) {
       return WireErrors.noQuorum(
           "no leader for %,d ms: a majority of the nodes cannot be reached"
               .formatted((nowNanos - now.sinceNanos()) / 1_000_000),

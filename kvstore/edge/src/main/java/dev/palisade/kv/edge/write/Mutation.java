@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.write;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.InFlight;
+import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireOutcomes;
 import dev.palisade.kv.state.command.Outcome;
@@ -12,7 +13,9 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.Origin;
 import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.replica.AwaitedEntry;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.ProposalStages;
 import java.nio.ByteBuffer;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The thread that submits it owns it until it is proposed. Then the replica and its applier do,
  * one after the other.
+ *
+ * <p>If this node steps down and the caller wants no redirect, the mutation waits until the log of
+ * the next leader shows its outcome.
  */
 final class Mutation extends InFlight implements PendingProposal<Outcome> {
   /** Replaces a payload that the replica no longer needs. */
@@ -36,6 +42,17 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   private final @Nullable CompactionInSteps steps;
 
   private final Request.@Nullable Once once;
+
+  /** Null unless a follower has forwarded it; that one reserves the room for its answer. */
+  private final Reply.@Nullable OfFollower ofFollower;
+
+  /** The mark of its command in the log; null if nobody will look for it there. */
+  private final @Nullable Origin origin;
+
+  private long proposedTerm;
+
+  /** Whether it waits for the log of the next leader. */
+  private volatile boolean isInDoubt;
 
   private ByteBuffer payload;
 
@@ -58,8 +75,26 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
             ? mutations.stepsBefore(this, plan.request(), operation.getCompact().getKeep())
             : null;
     once = plan.request().once();
-    whole = plan.beginsShort() ? plan.request() : null;
-    payload = RequestCodec.encode(plan.first());
+    ofFollower = arrival.reply().ofFollower();
+    if (ofFollower == null) {
+      origin = calls.routing().mayForward(arrival.reply()) ? mutations.newOrigin() : null;
+      whole = plan.beginsShort() ? plan.request() : null;
+      payload = RequestCodec.encode(plan.first());
+    } else {
+      origin = ofFollower.origin();
+      Request request = plan.request();
+      payload = RequestCodec.encode(ofFollower.allowsLongAnswer() ? request : request.shortly());
+    }
+  }
+
+  @Override
+  public @Nullable Origin origin() {
+    return origin;
+  }
+
+  @Override
+  public long onlyInTerm() {
+    return ofFollower == null ? 0 : ofFollower.term();
   }
 
   @Override
@@ -119,6 +154,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   public void proposed(long term, ProposalStages stages) {
     payload = TAKEN; // One copy in memory is enough.
     times().proposed(stages);
+    proposedTerm = term;
     ledIn(term);
     counts().proposed(stages.proposedNanos() - arrivedNanos());
   }
@@ -171,6 +207,20 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   @Override
   public void unknown() {
     leavePipeline();
+    if (origin != null && ofFollower == null) {
+      isInDoubt = true;
+      mutations.await(origin, proposedTerm, new InLog());
+    } else {
+      endUnknown();
+    }
+  }
+
+  @Override
+  protected @Nullable Error withoutQuorum(Error refusal) {
+    return isInDoubt ? ForwardedMutation.inDoubt(refusal) : null;
+  }
+
+  private void endUnknown() {
     unreserve();
     end(
         WireErrors.noQuorum(
@@ -185,5 +235,23 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
         "the deadline passed while the operation was being replicated: it may or may not be"
             + " applied",
         Error.Outcome.UNKNOWN);
+  }
+
+  /** Looks for its command after this node has stepped down. */
+  private final class InLog implements AwaitedEntry<Outcome> {
+    @Override
+    public void applied(Outcome outcome) {
+      done(outcome);
+    }
+
+    @Override
+    public void lost() {
+      refused(Refusal.NOT_LEADER);
+    }
+
+    @Override
+    public void untraceable() {
+      endUnknown();
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.forward.Forwarder;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LockWaiters;
 import dev.palisade.kv.state.KvStateMachine;
@@ -11,6 +12,8 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.Origin;
+import dev.palisade.raft.replica.AwaitedEntry;
 import dev.palisade.raft.replica.Replica;
 import java.util.List;
 import java.util.function.Supplier;
@@ -48,6 +51,29 @@ public final class Mutations {
     Mutation mutation = new Mutation(operation, plan, arrival, calls, this);
     mutation.admitted(operation, arrival.nowNanos());
     return mutation;
+  }
+
+  /** The same at a follower. */
+  ForwardedMutation createForwarded(
+      Operation operation, ProposalPlan plan, Arrival arrival, Forwarder forwarder) {
+    ForwardedMutation mutation =
+        new ForwardedMutation(operation, plan, arrival, calls, forwarder, this);
+    mutation.admitted(operation, arrival.nowNanos());
+    return mutation;
+  }
+
+  /** A mark by which this node recognizes a command in the log. */
+  Origin newOrigin() {
+    return replica.awaited().newOrigin();
+  }
+
+  /** Looks for the command with this mark, which only the leader of this term appends. */
+  void await(Origin origin, long term, AwaitedEntry<Outcome> entry) {
+    replica.awaited().await(origin, term, entry);
+  }
+
+  long compactedRevision() {
+    return state.get().compactedRevision();
   }
 
   /** The steps that come before this compaction of a client. */

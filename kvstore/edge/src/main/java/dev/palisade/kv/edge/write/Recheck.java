@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A mutation that its caller may not do, as far as this leader has applied the roles. A new leader
  * may have committed roles that it has not applied yet. So it confirms that it leads, as for a
  * read, and checks again with everything committed until then. If the caller may do it after all,
- * it sends the operation again.
+ * the operation begins again.
  */
 final class Recheck extends Reading {
   private final Request.@Nullable Once once;
@@ -54,7 +54,7 @@ final class Recheck extends Reading {
 
   @Override
   protected void read() {
-    end(WireErrors.overloaded("the roles have just changed"));
+    repeatOrEnd(WireErrors.overloaded("the roles have just changed"));
   }
 
   /**

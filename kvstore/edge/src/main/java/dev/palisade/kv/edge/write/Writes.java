@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.forward.Forwarder;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.session.SessionExpiry;
 import dev.palisade.kv.edge.wire.EarlyRequests;
@@ -26,7 +27,8 @@ import java.util.function.Supplier;
 
 /**
  * Decides whether a mutation goes to the log: it must be within the limits, allowed, at the leader,
- * of a feature level that the cluster has, and find room. Thread-safe; never blocks.
+ * of a feature level that the cluster has, and find room. A follower forwards it, and the leader
+ * decides again. Thread-safe; never blocks.
  */
 public final class Writes {
   private final Calls calls;
@@ -36,22 +38,24 @@ public final class Writes {
   private final Leadership leadership;
   private final Space space;
   private final SessionExpiry sessions;
+  private final Forwarder forwarder;
 
   public Writes(
       Calls calls,
       Reads reads,
       Mutations mutations,
       Supplier<KvStateMachine> state,
-      Leadership leadership,
       Space space,
-      SessionExpiry sessions) {
+      SessionExpiry sessions,
+      Forwarder forwarder) {
     this.calls = calls;
     this.reads = reads;
     this.mutations = mutations;
     this.state = state;
-    this.leadership = leadership;
+    leadership = calls.routing().leadership();
     this.space = space;
     this.sessions = sessions;
+    this.forwarder = forwarder;
   }
 
   /** Admits or refuses an operation that changes the state. */
@@ -69,10 +73,27 @@ public final class Writes {
     if (policy.isEnforced() && isDenied(operation, request, arrival)) {
       return;
     }
-    if (!leadership.isHere()) {
+    if (leadership.isHere()) {
+      lead(operation, request, arrival);
+    } else if (calls.routing().mayForward(arrival.reply())) {
+      forward(operation, request, arrival);
+    } else {
       calls.refuse(operation, leadership.refusal(arrival.nowNanos()), arrival.reply());
+    }
+  }
+
+  private void forward(Operation operation, Request request, Arrival arrival) {
+    ProposalPlan plan = ProposalPlan.of(request, operation.getSerializedSize());
+    if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
+    ForwardedMutation mutation = mutations.createForwarded(operation, plan, arrival, forwarder);
+    if (!mayAnswerLong(plan) || mutation.reserve()) {
+      calls.submit(mutation, arrival);
+    }
+  }
+
+  private void lead(Operation operation, Request request, Arrival arrival) {
     if (EarlyRequests.isAmbiguousPut(operation)) {
       calls.refuse(operation, EarlyRequests.ambiguousPut(), arrival.reply());
       return;
@@ -105,14 +126,20 @@ public final class Writes {
       sessions.heard(once.session(), arrival.nowNanos());
     }
     Mutation mutation = mutations.create(operation, plan, arrival);
-    boolean mayAnswerLong = plan.readBytes() > 0 && !plan.beginsShort();
-    if (mayAnswerLong && !mutation.reserve()) {
+    if (mayAnswerLong(plan) && arrival.reply().ofFollower() == null && !mutation.reserve()) {
       return;
     }
     calls.submit(mutation, arrival);
   }
 
-  /** Handles a mutation that its caller may not do; returns false if the log has to decide. */
+  private static boolean mayAnswerLong(ProposalPlan plan) {
+    return plan.readBytes() > 0 && !plan.beginsShort();
+  }
+
+  /**
+   * Handles a mutation that its caller may not do; returns false if the leader or the log has to
+   * decide.
+   */
   private boolean isDenied(Operation operation, Request request, Arrival arrival) {
     List<Need> needs = Needs.of(request);
     Denied denied = Authorizer.judge(state.get().policy(), request.caller(), needs);
@@ -123,6 +150,9 @@ public final class Writes {
     if (arrival.reply().proof() instanceof Proof.Nothing) {
       calls.refuse(operation, Recheck.errorOf(denied, hasSession), arrival.reply());
     } else if (!leadership.isHere()) {
+      if (calls.routing().mayForward(arrival.reply())) {
+        return false;
+      }
       calls.refuse(operation, leadership.refusalWithoutLeader(), arrival.reply());
     } else if (hasSession && request.caller() instanceof Caller.Known) {
       return false; // The session may have the answer to an earlier attempt.

@@ -3,7 +3,7 @@ package dev.palisade.kv.server.service;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.NodeReadings;
-import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.forward.Operators;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.read.RangeReader;
@@ -20,6 +20,8 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.forward.OperatorAnswer;
+import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.ComparedStates;
@@ -33,15 +35,12 @@ import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
-import dev.palisade.raft.Eviction;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Shares;
-import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Effect.RoleName;
-import dev.palisade.raft.core.Event.MembershipRequested;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.spi.StateComparison;
@@ -50,11 +49,10 @@ import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** The status of this node in any role, and the actions of operators. */
 public final class NodeService extends NodeGrpc.NodeImplBase {
@@ -78,7 +76,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   private final Semaphore recomputing = new Semaphore(1);
   private final String version;
   private final ServerFigures figures;
-  private final Connections connections;
+  private final Operators operators;
   private final Evictions evictions;
   private final long startedNanos = System.nanoTime();
 
@@ -88,7 +86,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
       ClientLoop clients,
       LongReads longReads,
       ServerFigures figures,
-      Connections connections,
+      Operators operators,
       Evictions evictions) {}
 
   public NodeService(
@@ -105,7 +103,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     clients = helpers.clients();
     longReads = helpers.longReads();
     figures = helpers.figures();
-    connections = helpers.connections();
+    operators = helpers.operators();
     evictions = helpers.evictions();
     String implementation = NodeService.class.getPackage().getImplementationVersion();
     version = implementation == null ? "development" : implementation;
@@ -178,103 +176,35 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   @Override
   public void transferLeadership(
       TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> caller) {
-    LoopObserver<TransferLeadershipResponse> observer = new LoopObserver<>(caller, clients);
-    if (request.getTo() < 0) {
-      observer.onError(
-          ErrorStatus.of(
-              WireErrors.invalid(
-                  "invalid node id %d; expected 1 to %d, or 0 for the voter that has most of the log"
-                      .formatted(Integer.toUnsignedLong(request.getTo()), Integer.MAX_VALUE))));
-      return;
-    }
-    Status status = replica.status();
-    if (status.role() != RoleName.LEADER) {
-      observer.onError(ErrorStatus.of(leadership.refusal(System.nanoTime())));
-      return;
-    }
-    Optional<NodeId> to =
-        request.getTo() == 0 ? replica.furthestVoter() : Optional.of(new NodeId(request.getTo()));
-    if (to.isEmpty()) {
-      observer.onError(
-          ErrorStatus.of(WireErrors.invalid("there is no other voter to hand over to")));
-      return;
-    }
-    Membership membership = replica.membership();
-    if (!membership.isVoter(to.get())) {
-      observer.onError(
-          ErrorStatus.of(
-              WireErrors.invalid(
-                  "%s is not a voter; the voters are %s"
-                      .formatted(to.get(), membership.voters()))));
-      return;
-    }
-    replica.transfer(
-        to.get(),
-        (done, detail) -> {
-          if (done) {
-            observer.answer(
-                TransferLeadershipResponse.newBuilder()
-                    .setLeader(to.get().value())
-                    .setTerm(replica.status().term())
-                    .build());
-          } else {
-            // A node that was asked to take over may still do so.
-            observer.onError(
-                ErrorStatus.of(
-                    WireErrors.overloaded("leadership has not moved so far: " + detail).toBuilder()
-                        .setOutcome(dev.palisade.proto.kv.Error.Outcome.UNKNOWN)
-                        .build()));
-          }
-        });
+    operate(OperatorRequest.newBuilder().setTransfer(request), caller, OperatorAnswer::getTransfer);
   }
 
   @Override
   public void changeMembership(
       ChangeMembershipRequest request, StreamObserver<ChangeMembershipResponse> caller) {
-    LoopObserver<ChangeMembershipResponse> observer = new LoopObserver<>(caller, clients);
-    if (replica.status().role() != RoleName.LEADER) {
-      observer.onError(ErrorStatus.of(leadership.refusal(System.nanoTime())));
-      return;
-    }
-    Eviction eviction =
-        MembershipChange.evictionOf(
-            request, node -> connections.takeAnnounced(node, AccessGuard.shown()));
-    MembershipRequested change;
-    try {
-      change = MembershipChange.of(replica.membership(), request);
-    } catch (MembershipChange.InvalidRequest invalid) {
-      String why = String.valueOf(invalid.getMessage());
-      observer.onError(ErrorStatus.of(WireErrors.invalid(why)));
-      return;
-    } catch (IllegalArgumentException impossible) {
-      String why = String.valueOf(impossible.getMessage());
-      observer.onError(ErrorStatus.of(WireErrors.changeRefused(why)));
-      return;
-    }
-    BiConsumer<Effect.Outcome, String> ended =
-        (outcome, detail) -> {
-          switch (outcome) {
-            case DONE -> observer.answer(changed());
-            case REFUSED -> observer.onError(ErrorStatus.of(WireErrors.changeRefused(detail)));
-            case UNKNOWN -> observer.onError(ErrorStatus.of(WireErrors.changeUnknown(detail)));
+    operate(OperatorRequest.newBuilder().setChange(request), caller, OperatorAnswer::getChange);
+  }
+
+  /** Has the leader take the action, whichever node that is. */
+  private <T> void operate(
+      OperatorRequest.Builder request,
+      StreamObserver<T> caller,
+      Function<OperatorAnswer, T> response) {
+    LoopObserver<T> observer = new LoopObserver<>(caller, clients);
+    operators.run(
+        request.build(),
+        AccessGuard.shown(),
+        UnaryCalls.remainingMillis(),
+        answer -> {
+          if (answer.hasError()) {
+            observer.onError(ErrorStatus.of(answer.getError()));
+          } else {
+            observer.answer(response.apply(answer));
           }
-        };
-    if (eviction == null) {
-      replica.change(change, ended);
-    } else {
-      evictions.decide(change, eviction, ended);
-    }
+        });
   }
 
-  private ChangeMembershipResponse changed() {
-    Membership now = replica.membership();
-    return ChangeMembershipResponse.newBuilder()
-        .addAllMembers(members(now))
-        .addAllRetired(now.retired().stream().map(NodeId::value).toList())
-        .build();
-  }
-
-  private static List<Member> members(Membership membership) {
+  static List<Member> members(Membership membership) {
     List<Member> members = new ArrayList<>();
     for (NodeId member : membership.members()) {
       Member.Builder wire =

@@ -61,7 +61,7 @@ public final class UnaryCalls {
   }
 
   /** The caller's deadline; 0 if it gave none, which means the default. */
-  private static int remainingMillis() {
+  static int remainingMillis() {
     Deadline deadline = Context.current().getDeadline();
     if (deadline == null) {
       return 0;

@@ -5,6 +5,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.MembershipEntry;
+import dev.palisade.raft.Origin;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * 48     payload, then zeros up to a multiple of 8
  * </pre>
  *
- * Payloads are views of the records, never copies. Static and thread-safe.
+ * In a command with an {@link Origin}, its run and its number (8 bytes each) come before the
+ * payload. Payloads are views of the records, never copies. Static and thread-safe.
  */
 public final class EntryCodec {
   /** The longest payload: 8 MiB. */
@@ -31,7 +33,11 @@ public final class EntryCodec {
 
   static final int HEADER_BYTES = 48;
 
-  private static final int KINDS = EntryKind.values().length;
+  /** What an {@link Origin} adds to a payload. */
+  public static final int ORIGIN_BYTES = 16;
+
+  /** The highest code of a kind. On disk: never renumber. */
+  private static final int COMMAND_WITH_ORIGIN = 5;
 
   private static final int INDEX_AT = 16;
   private static final int TERM_AT = 24;
@@ -55,7 +61,20 @@ public final class EntryCodec {
    */
   public static ByteBuffer encode(
       EntryId id, EntryKind kind, long hlc, long chain, ByteBuffer payload) {
-    int payloadBytes = payload.remaining();
+    return encode(new Entry(id, kind, hlc, payload), chain);
+  }
+
+  /** The same for a whole entry, which may be a command with an origin. */
+  public static ByteBuffer encode(Entry entry, long chain) {
+    EntryId id = entry.id();
+    long hlc = entry.hlc();
+    ByteBuffer payload = entry.payload();
+    Origin origin = entry.origin();
+    if (origin != null && entry.kind() != EntryKind.COMMAND) {
+      throw new IllegalArgumentException("entry " + id + " has an origin, but is no command");
+    }
+    int originBytes = origin == null ? 0 : ORIGIN_BYTES;
+    int payloadBytes = originBytes + payload.remaining();
     if (payloadBytes > MAX_PAYLOAD_BYTES) {
       throw new IllegalArgumentException(
           "payload of %,d bytes of entry %s exceeds %,d"
@@ -70,8 +89,13 @@ public final class EntryCodec {
     record.putLong(TERM_AT, id.term());
     record.putLong(HLC_AT, hlc);
     record.putLong(CHAIN_AT, chain);
-    record.put(HEADER_BYTES, payload, payload.position(), payloadBytes);
-    RecordFormat.seal(record, RecordFormat.ENTRY, kind.code(), HEADER_BYTES + payloadBytes);
+    if (origin != null) {
+      record.putLong(HEADER_BYTES, origin.run());
+      record.putLong(HEADER_BYTES + Long.BYTES, origin.number());
+    }
+    record.put(HEADER_BYTES + originBytes, payload, payload.position(), payload.remaining());
+    int code = origin == null ? entry.kind().code() : COMMAND_WITH_ORIGIN;
+    RecordFormat.seal(record, RecordFormat.ENTRY, code, HEADER_BYTES + payloadBytes);
     return record.asReadOnlyBuffer();
   }
 
@@ -125,11 +149,18 @@ public final class EntryCodec {
   /** The entry of an intact record. */
   private static Entry entry(ByteBuffer record, int at) {
     ByteBuffer payload = payload(record, at);
+    int code = RecordFormat.kind(record, at);
+    Origin origin = null;
+    if (code == COMMAND_WITH_ORIGIN) {
+      origin = new Origin(payload.getLong(0), payload.getLong(Long.BYTES));
+      payload = payload.slice(ORIGIN_BYTES, payload.remaining() - ORIGIN_BYTES);
+    }
     return new Entry(
         new EntryId(index(record, at), term(record, at)),
-        EntryKind.ofCode(RecordFormat.kind(record, at)),
+        origin == null ? EntryKind.ofCode(code) : EntryKind.COMMAND,
         hlc(record, at),
-        payload.isReadOnly() ? payload : payload.asReadOnlyBuffer());
+        payload.isReadOnly() ? payload : payload.asReadOnlyBuffer(),
+        origin);
   }
 
   /**
@@ -224,8 +255,11 @@ public final class EntryCodec {
       return "an entry of " + length + " bytes";
     }
     byte kind = RecordFormat.kind(bytes, at);
-    if (kind < 0 || kind >= KINDS) {
+    if (kind < 0 || kind > COMMAND_WITH_ORIGIN) {
       return "unknown entry kind " + kind;
+    }
+    if (kind == COMMAND_WITH_ORIGIN && length < HEADER_BYTES + ORIGIN_BYTES) {
+      return "a command with an origin of " + length + " bytes";
     }
     if (index(bytes, at) < 1 || term(bytes, at) < 1 || hlc(bytes, at) < 0) {
       return "entry %d@%d with timestamp %d"

@@ -1,0 +1,165 @@
+package dev.palisade.kv.edge.write;
+
+import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.forward.ForwardedOperation;
+import dev.palisade.kv.edge.forward.Forwarder;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireOutcomes;
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.proto.forward.ForwardedCall;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.replica.AwaitedEntry;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A mutation at a follower. The leader appends its command with this node's mark, or sends a
+ * refusal. This node takes the result from its own state machine, so it answers only what it has
+ * applied, and no answer crosses the network. If the leader changes, the log shows whether the
+ * command is in it; only if it is not does the mutation go to the next leader.
+ */
+final class ForwardedMutation extends ForwardedOperation {
+  private static final long NO_COMPACTION = -1;
+
+  private final Mutations mutations;
+  private final long readBytes;
+  private final Request.@Nullable Once once;
+
+  /** The compacted revision when a compaction arrived; its steps are entries without a mark. */
+  private final long compactedBefore;
+
+  /** Room for a long answer, until it is known. */
+  private final AtomicLong reservedBytes = new AtomicLong();
+
+  ForwardedMutation(
+      Operation operation,
+      ProposalPlan plan,
+      Arrival arrival,
+      Calls calls,
+      Forwarder forwarder,
+      Mutations mutations) {
+    super(operation, plan.countedBytes(), arrival, calls, forwarder);
+    this.mutations = mutations;
+    readBytes = plan.readBytes();
+    once = plan.request().once();
+    compactedBefore = operation.hasCompact() ? mutations.compactedRevision() : NO_COMPACTION;
+  }
+
+  /** Reserves room for the longest answer; if there is none, ends this operation. */
+  boolean reserve() {
+    if (!mutations.reserve(connection(), readBytes)) {
+      end(WireErrors.answersWait());
+      return false;
+    }
+    reservedBytes.addAndGet(readBytes);
+    if (hasEnded()) {
+      unreserve(); // Its deadline has passed meanwhile.
+    }
+    return true;
+  }
+
+  private void unreserve() {
+    mutations.unreserve(connection(), reservedBytes.getAndSet(0));
+  }
+
+  @Override
+  protected void releaseRoom() {
+    unreserve();
+    super.releaseRoom();
+  }
+
+  @Override
+  protected void departs(Trip trip, ForwardedCall.Builder call) {
+    call.setAllowsLongAnswer(readBytes == 0 || reservedBytes.get() > 0);
+    mutations.await(trip.origin(), trip.term(), new InLog(trip));
+  }
+
+  /** It may be in the log, so it must not be sent again before the log has shown that. */
+  @Override
+  protected void leaderLost(Trip trip) {}
+
+  @Override
+  protected void answered(Result refusal) {
+    end(refusal.getError());
+  }
+
+  @Override
+  protected boolean mayHaveChangedState(Error error) {
+    return compactedBefore != NO_COMPACTION && compactedBefore != mutations.compactedRevision();
+  }
+
+  @Override
+  protected Error late() {
+    return withdraw()
+        ? WireErrors.deadline(
+            "the deadline passed before the leader could be reached", Error.Outcome.REFUSED)
+        : WireErrors.deadline(
+            "the deadline passed after the operation was sent to the leader: it may or may not be"
+                + " applied",
+            Error.Outcome.UNKNOWN);
+  }
+
+  @Override
+  protected Error withoutQuorum(Error refusal) {
+    return withdraw() ? refusal : inDoubt(refusal);
+  }
+
+  /** The error for a mutation that may be in the log of a cluster without a leader. */
+  static Error inDoubt(Error noQuorum) {
+    return WireErrors.noQuorum(
+        noQuorum.getMessage() + "; the operation may or may not be applied", Error.Outcome.UNKNOWN);
+  }
+
+  /** Looks for the command of one attempt. */
+  private final class InLog implements AwaitedEntry<Outcome> {
+    private final Trip trip;
+
+    InLog(Trip trip) {
+      this.trip = trip;
+    }
+
+    @Override
+    public void applied(Outcome outcome) {
+      if (!trip.finish()) {
+        return;
+      }
+      if (outcome instanceof Outcome.AnswerNotShort) {
+        if (!hasEnded() && reserve()) {
+          forwardAgain();
+        }
+        return;
+      }
+      times().applied(nowNanos());
+      if (claim()) {
+        Result.Builder result = Result.newBuilder();
+        WireOutcomes.write(outcome, result);
+        if (result.hasError() && mutations.hidesAnswer(result.getError(), once)) {
+          result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
+        }
+        trip.confirm();
+        acknowledge(result);
+      }
+      mutations.answerLockWaiters();
+    }
+
+    @Override
+    public void lost() {
+      trip.notRun();
+    }
+
+    @Override
+    public void untraceable() {
+      if (trip.finish()) {
+        end(
+            WireErrors.noQuorum(
+                "this node is stopping or fell behind, and cannot see the outcome: the operation"
+                    + " may or may not be applied",
+                Error.Outcome.UNKNOWN));
+      }
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package dev.palisade.kv.server;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.protobuf.ByteString;
+import dev.palisade.proto.kv.ChangeMembershipRequest;
+import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.Member;
+import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.PutResponse;
+import dev.palisade.proto.kv.TransferLeadershipRequest;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnPut;
+import dev.palisade.proto.kv.TxnRequest;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plain gRPC clients of real nodes need not know who leads. */
+@Tag("slow")
+class AnyNodeTest {
+  private static final long PATIENCE_SECONDS = 60;
+
+  @TempDir Path directory;
+
+  @Test
+  void aFollowerServesTheLargestWriteAndTheActionsOfOperators() throws Exception {
+    try (ServerCluster cluster = start()) {
+      NodeId follower = cluster.follower();
+      ByteString value = ByteString.copyFrom(new byte[1_040_000]);
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (int i = 0; i < 4; i++) {
+        TxnPut.Builder put = TxnPut.newBuilder().setKey(copyFromUtf8("k" + i)).setValue(value);
+        txn.addSuccess(TxnOperation.newBuilder().setPut(put));
+      }
+      KvGrpc.KvBlockingStub kv =
+          cluster.kv(follower).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+
+      assertThat(kv.txn(txn.build()).getRevision()).isEqualTo(2);
+      GetRequest get = GetRequest.newBuilder().setKey(copyFromUtf8("k3")).build();
+      assertThat(kv.get(get).getKv().getValue()).isEqualTo(value);
+
+      NodeId leader = cluster.leader();
+      NodeId third = new NodeId(6 - leader.value() - follower.value());
+      TransferLeadershipRequest transfer =
+          TransferLeadershipRequest.newBuilder().setTo(third.value()).build();
+      assertThat(cluster.node(follower).transferLeadership(transfer).getLeader())
+          .isEqualTo(third.value());
+      assertThat(kv.put(put("after")).getRevision()).isEqualTo(3);
+      ChangeMembershipRequest remove =
+          ChangeMembershipRequest.newBuilder().addRemove(leader.value()).build();
+      assertThat(cluster.node(follower).changeMembership(remove).getMembersList())
+          .extracting(Member::getNode)
+          .containsExactlyInAnyOrder(follower.value(), third.value());
+      assertThat(cluster.halts).isEmpty();
+    }
+  }
+
+  @Test
+  void writesThroughAFollowerTakeEffectOnceThoughTheLeaderCrashes() throws Exception {
+    try (ServerCluster cluster = start()) {
+      NodeId leader = cluster.leader();
+      KvGrpc.KvFutureStub kv =
+          KvGrpc.newFutureStub(cluster.channel(cluster.follower()))
+              .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      List<ListenableFuture<PutResponse>> puts = new ArrayList<>();
+      for (int i = 0; i < 200; i++) {
+        puts.add(kv.put(put("k" + i)));
+        if (i == 100) {
+          puts.getFirst().get();
+          cluster.crash(leader);
+        }
+      }
+
+      List<Long> revisions = new ArrayList<>();
+      for (ListenableFuture<PutResponse> put : puts) {
+        revisions.add(put.get().getRevision());
+      }
+      assertThat(revisions).doesNotHaveDuplicates().allMatch(revision -> revision <= 201);
+      assertThat(kv.put(put("last")).get().getRevision()).isEqualTo(202);
+    }
+  }
+
+  private ServerCluster start() throws IOException {
+    ServerCluster cluster = ServerCluster.of(directory);
+    Awaitility.await("all nodes know the feature level that forwards")
+        .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+        .until(
+            () ->
+                cluster.running().stream()
+                    .map(id -> cluster.server(id).node().replica().membership())
+                    .allMatch(members -> members.featureLevel() >= FeatureLevel.ANY_NODE));
+    return cluster;
+  }
+
+  private static PutRequest put(String key) {
+    return PutRequest.newBuilder().setKey(copyFromUtf8(key)).build();
+  }
+}
