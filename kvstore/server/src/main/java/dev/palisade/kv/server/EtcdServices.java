@@ -3,6 +3,8 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.kv.EtcdKv;
 import dev.palisade.kv.etcd.lease.EtcdLeases;
+import dev.palisade.kv.etcd.lock.EtcdElections;
+import dev.palisade.kv.etcd.lock.EtcdLocks;
 import dev.palisade.kv.etcd.watch.EtcdWatches;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.EtcdAccess;
@@ -21,6 +23,8 @@ record EtcdServices(EtcdNode node, AccessGuard access, Passwords passwords) {
     services.add(new EtcdKv(node));
     services.add(new EtcdLeases(node));
     services.add(new EtcdWatches(node));
+    services.add(new EtcdLocks(node));
+    services.add(new EtcdElections(node));
 
     return new EtcdPort.Served(services, callers, operations.probes(node));
   }

@@ -1,0 +1,200 @@
+package dev.palisade.kv.etcd.lock;
+
+import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdCaller;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.WatchEvent;
+import dev.palisade.proto.kv.WatchStart;
+import dev.palisade.raft.FeatureLevel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call that waits for changes of keys as long as its client stays. It outlasts changes of leader,
+ * compactions and overload, so each of its operations must be safe to repeat. Only for the thread
+ * that serves clients.
+ *
+ * @param <R> its answers
+ */
+final class WaitingCall<R> {
+  private static final long PAUSE_MILLIS = 200;
+
+  private final EtcdNode node;
+  private final EtcdCaller caller = EtcdCaller.current();
+  private final ServerCallStreamObserver<R> client;
+  private final EtcdCall<R> call;
+  private @Nullable KeyWatch watch;
+  private Runnable whenAbandoned = () -> {};
+  private boolean isOver;
+
+  /** Create it before the method of the service returns. */
+  WaitingCall(EtcdNode node, StreamObserver<R> observer) {
+    this.node = node;
+    client = (ServerCallStreamObserver<R>) observer;
+    call = new EtcdCall<>(node, observer);
+    call.whenOver(this::abandon);
+  }
+
+  EtcdCaller caller() {
+    return caller;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Runs this if the call fails or its client goes. It replaces the one before. */
+  void whenAbandoned(Runnable action) {
+    whenAbandoned = action;
+  }
+
+  /**
+   * Runs an operation until it has a result, or an error that ends the call. {@code then} gets the
+   * result even if the client has gone meanwhile.
+   */
+  void run(Operation operation, Consumer<Result> then) {
+    stopWatching();
+    if (isOver) {
+      return;
+    }
+    attempt(
+        operation,
+        result -> {
+          if (!result.hasError()) {
+            then.accept(result);
+          } else if (outlasts(result.getError())) {
+            afterPause(() -> run(operation, then));
+          } else {
+            fail(result.getError());
+          }
+        });
+  }
+
+  /** Runs an operation once, also if the call is over. It begins after the current task. */
+  void attempt(Operation operation, Consumer<Result> then) {
+    Operation.Builder carrying = KeyQueue.withTokens(operation, caller);
+    node.clients().execute(() -> node.runDetached(caller, carrying, then));
+  }
+
+  /**
+   * Watches these keys until the next {@link #run} or {@code watch}.
+   *
+   * @param readAgain runs if changes may have been missed
+   */
+  void watch(
+      List<WatchStart.Builder> keys,
+      long afterRevision,
+      Consumer<WatchEvent> changed,
+      Runnable readAgain) {
+    stopWatching();
+    if (!isOver) {
+      KeyWatch next = new KeyWatch(node, caller, new Changes(changed, readAgain));
+      watch = next;
+      next.start(keys, afterRevision);
+    }
+  }
+
+  void afterPause(Runnable action) {
+    var _ = node.clients().schedule(action, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Sends one of many answers. */
+  void send(R answer) {
+    if (!isOver) {
+      client.onNext(answer);
+    }
+  }
+
+  /** Ends the call with this answer. */
+  void answer(R answer) {
+    isOver = true;
+    stopWatching();
+    call.answer(answer);
+  }
+
+  void fail(StatusRuntimeException error) {
+    abandon();
+    call.fail(error);
+  }
+
+  private void fail(Error error) {
+    abandon();
+    LockErrors.fail(call, error);
+  }
+
+  /** Whether the same operation can succeed at this node a moment later. */
+  static boolean isTemporary(Error error) {
+    return switch (error.getCode()) {
+      case NOT_LEADER, NO_QUORUM, DEADLINE, SESSION_EXPIRED -> true;
+      case OVERLOADED -> !error.getOverloaded().getDiskFull() && !error.getOverloaded().getFinal();
+      case NODE_FAILED -> false;
+      default -> error.getOutcome() == Error.Outcome.UNKNOWN;
+    };
+  }
+
+  private boolean outlasts(Error error) {
+    if (!isTemporary(error)) {
+      return false;
+    }
+    // Nobody waits for an upgrade of the cluster.
+    return node.leadership().isKnown()
+        ? node.state().get().featureLevel() >= FeatureLevel.ANY_NODE
+        : !caller.needsLeader();
+  }
+
+  private void abandon() {
+    if (!isOver) {
+      isOver = true;
+      stopWatching();
+      whenAbandoned.run();
+    }
+  }
+
+  private void stopWatching() {
+    if (watch != null) {
+      watch.close();
+      watch = null;
+    }
+  }
+
+  private final class Changes implements KeyWatch.Listener {
+    private final Consumer<WatchEvent> changed;
+    private final Runnable readAgain;
+
+    Changes(Consumer<WatchEvent> changed, Runnable readAgain) {
+      this.changed = changed;
+      this.readAgain = readAgain;
+    }
+
+    @Override
+    public boolean isReady() {
+      return client.isReady();
+    }
+
+    @Override
+    public void changed(WatchEvent event) {
+      changed.accept(event);
+    }
+
+    /** At the limit of watches the call fails: reading again and again would be polling. */
+    @Override
+    public void ended(Error why) {
+      if (why.getCode() == ErrorCode.COMPACTED) {
+        readAgain.run();
+      } else if (why.getCode() != ErrorCode.OVERLOADED && outlasts(why)) {
+        afterPause(readAgain);
+      } else {
+        fail(why);
+      }
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package dev.palisade.kv.server;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.palisade.proto.etcd.CampaignRequest;
+import dev.palisade.proto.etcd.CampaignResponse;
+import dev.palisade.proto.etcd.ElectionGrpc;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.KeyValue;
+import dev.palisade.proto.etcd.LeaderKey;
+import dev.palisade.proto.etcd.LeaderRequest;
+import dev.palisade.proto.etcd.LeaderResponse;
+import dev.palisade.proto.etcd.LeaseGrantRequest;
+import dev.palisade.proto.etcd.LeaseGrpc;
+import dev.palisade.proto.etcd.LeaseRevokeRequest;
+import dev.palisade.proto.etcd.LockGrpc;
+import dev.palisade.proto.etcd.LockRequest;
+import dev.palisade.proto.etcd.LockResponse;
+import dev.palisade.proto.etcd.ProclaimRequest;
+import dev.palisade.proto.etcd.PutRequest;
+import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.ResignRequest;
+import dev.palisade.proto.etcd.UnlockRequest;
+import io.grpc.Channel;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The services Lock and Election. The tests share a node, but no names and no leases. */
+@Execution(ExecutionMode.SAME_THREAD)
+class EtcdLocksTest {
+  private static EtcdCluster cluster;
+
+  private Channel channel = cluster.channel();
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    cluster = EtcdCluster.ofOne(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aLockGoesToTheOldestKeyWhoeverPutIt() throws Exception {
+    put("turn/own");
+    var second = lock("turn", grant(0x1f));
+    awaitKeys("turn", "turn/own", "turn/1f");
+    var third = lock("turn", grant(-0x1a));
+    awaitKeys("turn", "turn/own", "turn/1f", "turn/-1a");
+
+    long released = unlock("turn/own");
+    LockResponse held = second.next();
+    assertThat(held.getKey().toStringUtf8()).isEqualTo("turn/1f");
+    assertThat(held.getHeader().getRevision()).isEqualTo(released);
+    assertThat(lock("turn", 0x1f).next()).as("its holder asks again").isEqualTo(held);
+
+    long revoked = revoke(0x1f);
+    assertThat(third.next().getHeader().getRevision()).isEqualTo(revoked);
+  }
+
+  @Test
+  void aWaiterThatGoesLeavesTheQueueAndTheNextOneStillWaitsForTheHolder() throws Exception {
+    lock("gone", grant(0x21)).next();
+    var leaving = lock("gone", grant(0x22));
+    awaitKeys("gone", "gone/21", "gone/22");
+    var staying = lock("gone", grant(0x23));
+    awaitKeys("gone", "gone/21", "gone/22", "gone/23");
+
+    leaving.close();
+    awaitKeys("gone", "gone/21", "gone/23");
+    long released = unlock("gone/21");
+
+    assertThat(staying.next().getHeader().getRevision()).isEqualTo(released);
+  }
+
+  @Test
+  void aCallerWhoseLeaseHasEndedNeverGetsTheLock() throws Exception {
+    lock("ended", grant(0x31)).next();
+    var waiting = lock("ended", grant(0x32));
+    awaitKeys("ended", "ended/31", "ended/32");
+
+    revoke(0x32);
+
+    assertThat(show(waiting.end())).isEqualTo("UNKNOWN mutex: session is expired");
+    assertThat(show(lock("ended", 0x32).end()))
+        .isEqualTo("UNKNOWN etcdserver: requested lease not found");
+  }
+
+  @Test
+  void aCallerWithoutALeaseGetsOne() throws Exception {
+    String key = lock("free", 0).next().getKey().toStringUtf8();
+
+    assertThat(keysOf("free"))
+        .singleElement()
+        .matches(pair -> pair.getLease() != 0)
+        .matches(pair -> key.equals("free/" + Long.toHexString(pair.getLease())));
+  }
+
+  @Test
+  void anObserverSeesEachValueOfEachLeader() throws Exception {
+    ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel);
+    LeaderRequest name = LeaderRequest.newBuilder().setName(copyFromUtf8("chief")).build();
+    assertThatThrownBy(() -> election.leader(name)).hasMessage("UNKNOWN: election: no leader");
+    try (EtcdAnswers<LeaderRequest, LeaderResponse> seen = new EtcdAnswers<>()) {
+      ElectionGrpc.newStub(channel).observe(name, seen);
+
+      LeaderKey first = campaign("chief", grant(0x41), "a").next().getLeader();
+      assertThat(seen.next().getKv().getCreateRevision()).isEqualTo(first.getRev());
+      var second = campaign("chief", grant(0x42), "b");
+      awaitKeys("chief", "chief/41", "chief/42");
+      election.proclaim(proclaim(first, "a2"));
+      assertThat(valueOf(seen.next())).isEqualTo("a2");
+      assertThat(campaign("chief", 0x41, "a3").next().getLeader()).isEqualTo(first);
+      assertThat(valueOf(seen.next())).isEqualTo("a3");
+
+      election.resign(ResignRequest.newBuilder().setLeader(first).build());
+
+      assertThat(second.next().getLeader().getKey().toStringUtf8()).isEqualTo("chief/42");
+      assertThat(valueOf(seen.next())).isEqualTo("b");
+      assertThat(valueOf(election.leader(name))).isEqualTo("b");
+      assertThatThrownBy(() -> election.proclaim(proclaim(first, "late")))
+          .hasMessage("UNKNOWN: election: not leader");
+    }
+  }
+
+  @Test
+  void aRequestWithoutItsKeyIsRefused() {
+    ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel);
+
+    assertThatThrownBy(() -> unlock("")).hasMessage("UNKNOWN: etcdserver: key is not provided");
+    assertThatThrownBy(() -> election.resign(ResignRequest.getDefaultInstance()))
+        .hasMessage("UNKNOWN: \"leader\" field must be provided");
+    assertThatThrownBy(() -> election.proclaim(proclaim(LeaderKey.getDefaultInstance(), "")))
+        .hasMessage("UNKNOWN: etcdserver: key is not provided");
+  }
+
+  private EtcdAnswers<LockRequest, LockResponse> lock(String name, long lease) {
+    EtcdAnswers<LockRequest, LockResponse> answers = new EtcdAnswers<>();
+    LockGrpc.newStub(channel)
+        .lock(
+            LockRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease).build(), answers);
+    return answers;
+  }
+
+  private long unlock(String key) {
+    return LockGrpc.newBlockingStub(channel)
+        .unlock(UnlockRequest.newBuilder().setKey(copyFromUtf8(key)).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  private EtcdAnswers<CampaignRequest, CampaignResponse> campaign(
+      String name, long lease, String value) {
+    EtcdAnswers<CampaignRequest, CampaignResponse> answers = new EtcdAnswers<>();
+    CampaignRequest.Builder request =
+        CampaignRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease);
+    ElectionGrpc.newStub(channel).campaign(request.setValue(copyFromUtf8(value)).build(), answers);
+    return answers;
+  }
+
+  private static ProclaimRequest proclaim(LeaderKey leader, String value) {
+    return ProclaimRequest.newBuilder().setLeader(leader).setValue(copyFromUtf8(value)).build();
+  }
+
+  private long grant(long id) {
+    return LeaseGrpc.newBlockingStub(channel)
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(600).build())
+        .getID();
+  }
+
+  private long revoke(long id) {
+    return LeaseGrpc.newBlockingStub(channel)
+        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  private long put(String key) {
+    return KVGrpc.newBlockingStub(channel)
+        .put(PutRequest.newBuilder().setKey(copyFromUtf8(key)).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  private List<KeyValue> keysOf(String name) {
+    RangeRequest.Builder range =
+        RangeRequest.newBuilder()
+            .setKey(copyFromUtf8(name + "/"))
+            .setRangeEnd(copyFromUtf8(name + "0"))
+            .setSortTarget(RangeRequest.SortTarget.CREATE);
+    return KVGrpc.newBlockingStub(channel).range(range.build()).getKvsList();
+  }
+
+  private void awaitKeys(String name, String... keys) {
+    Awaitility.await("the queue of " + name)
+        .atMost(Duration.ofSeconds(60))
+        .pollInterval(Duration.ofMillis(10))
+        .untilAsserted(
+            () ->
+                assertThat(keysOf(name))
+                    .extracting(pair -> pair.getKey().toStringUtf8())
+                    .containsExactly(keys));
+  }
+
+  private static String valueOf(LeaderResponse answer) {
+    return answer.getKv().getValue().toStringUtf8();
+  }
+
+  private static String show(Status status) {
+    return status.getCode() + " " + status.getDescription();
+  }
+}
