@@ -114,7 +114,7 @@ public final class KvRequests {
         call,
         () -> {
           RequestChecks.check(request);
-          if (FenceRequests.operatesOnFence(request)) {
+          if (FenceTransaction.operatesOnFence(request)) {
             fences.txn(call, request, then);
           } else {
             storedTxn(call, request, then);
