@@ -26,9 +26,10 @@ public final class EtcdCall<R> {
   private final EtcdNode node;
   private final @Nullable Deadline deadline = Context.current().getDeadline();
   private final ServerCallStreamObserver<R> client;
-  private EtcdCaller caller = EtcdCaller.current();
+  private final EtcdCaller caller = EtcdCaller.current();
   private WaitingRoom.@Nullable Ticket running;
   private Runnable whenOver = () -> {};
+  private boolean outlastsElections;
   private boolean isRepeatable;
   private boolean hasEnded;
   private boolean isOver;
@@ -63,7 +64,7 @@ public final class EtcdCall<R> {
    * caller needs a leader and there is none, the call ends at once.
    */
   public void attempt(Operation.Builder operation, Consumer<Result> then) {
-    if (caller.needsLeader() && !node.leadership().isKnown()) {
+    if (caller.needsLeader() && !outlastsElections && !node.leadership().isKnown()) {
       fail(EtcdErrors.noLeader());
     } else {
       send(operation.build(), then);
@@ -72,7 +73,7 @@ public final class EtcdCall<R> {
 
   /** From now on its operations wait for an election, even if the caller needs a leader. */
   public void outlastElections() {
-    caller = new EtcdCaller(caller.connection(), caller.proof(), false, caller.fences());
+    outlastsElections = true;
   }
 
   /** Ends the call with this answer. */
@@ -141,6 +142,9 @@ public final class EtcdCall<R> {
     isRepeatable = ReadKinds.isRepeatable(operation);
     WaitingRoom.Ticket ticket = node.room().ticket(caller, operation, remainingNanos());
     running = ticket;
+    if (outlastsElections) {
+      ticket.outlastElection();
+    }
     ticket.run(
         result -> {
           if (isDenial(result) && ReadKinds.isStale(operation)) {

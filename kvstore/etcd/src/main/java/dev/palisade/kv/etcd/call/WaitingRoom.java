@@ -32,7 +32,10 @@ final class WaitingRoom {
   static final long DEFAULT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** As in etcd. After that, a client that repeats its call may reach a node with a leader. */
-  static final long MOST_NANOS_WITHOUT_LEADER = TimeUnit.SECONDS.toNanos(7);
+  private static final long MOST_NANOS_WITHOUT_LEADER = TimeUnit.SECONDS.toNanos(7);
+
+  /** How long etcd keeps a stream open that needs a leader and has none. */
+  private static final long NANOS_FOR_AN_ELECTION = TimeUnit.SECONDS.toNanos(3);
 
   static final int MOST_OPERATIONS = 8_192;
 
@@ -104,6 +107,7 @@ final class WaitingRoom {
     private final EtcdCaller caller;
     private final Operation operation;
     private final long timeoutNanos;
+    private long graceNanos;
     private Consumer<Result> then = _ -> {};
     private @Nullable Sending sending;
 
@@ -117,6 +121,11 @@ final class WaitingRoom {
       this.caller = caller;
       this.operation = operation;
       this.timeoutNanos = timeoutNanos;
+    }
+
+    /** Lets it wait for an election, even if its caller needs a leader. */
+    void outlastElection() {
+      graceNanos = NANOS_FOR_AN_ELECTION;
     }
 
     /** Runs it. If its wait ends without room, the result is the last refusal. */
@@ -167,7 +176,7 @@ final class WaitingRoom {
 
     private boolean waitsForLeader() {
       return ageNanos() < MOST_NANOS_WITHOUT_LEADER
-          && (!caller.needsLeader() || node.knowsLeader());
+          && (!caller.needsLeader() || node.knowsLeader() || ageNanos() < graceNanos);
     }
 
     private void end(Result result) {

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ final class LargeRanges {
 
   /** After this long, an unread answer must make way for one that needs its room. */
   private static final long SECONDS_TO_READ = 15;
+
+  /** The pieces of a client that reads no other answers either find no room. */
+  private static final long SECONDS_TO_GROW = 60;
 
   private final EtcdNode node;
   private final long mostBytes;
@@ -68,7 +72,7 @@ final class LargeRanges {
     private final SerializedAnswer serialized = new SerializedAnswer();
     private long bytes;
     private boolean hasBegun;
-    private boolean isOver;
+    private @Nullable Future<?> timer;
 
     /** Read, but not yet within the budget. */
     private @Nullable RangeResponse pending;
@@ -82,6 +86,7 @@ final class LargeRanges {
       RangeResponse piece = pending;
       if (!hasBegun) {
         hasBegun = true;
+        after(SECONDS_TO_GROW, this::endSlowTurn);
         pieces.begin();
       } else if (piece != null && heldBytes + piece.getSerializedSize() <= mostBytes) {
         pending = null;
@@ -118,7 +123,7 @@ final class LargeRanges {
         pieces.next();
         return;
       }
-      var _ = node.clients().schedule(this::becomeOverdue, SECONDS_TO_READ, TimeUnit.SECONDS);
+      after(SECONDS_TO_READ, this::becomeOverdue);
       turns.remove(this);
       try {
         call.answer(serialized);
@@ -132,11 +137,27 @@ final class LargeRanges {
       over();
     }
 
-    private void becomeOverdue() {
-      if (!isOver) {
-        overdue.add(this);
-        LargeRanges.this.advance();
+    private void after(long seconds, Runnable work) {
+      stopTimer();
+      timer = node.clients().schedule(work, seconds, TimeUnit.SECONDS);
+    }
+
+    private void stopTimer() {
+      if (timer != null) {
+        timer.cancel(false);
       }
+    }
+
+    private void endSlowTurn() {
+      giveUp(
+          Status.UNAVAILABLE,
+          "this range could not be read within %d s; read it in pages with a limit"
+              .formatted(SECONDS_TO_GROW));
+    }
+
+    private void becomeOverdue() {
+      overdue.add(this);
+      LargeRanges.this.advance();
     }
 
     private void disconnect() {
@@ -148,7 +169,7 @@ final class LargeRanges {
     }
 
     void over() {
-      isOver = true;
+      stopTimer();
       pending = null;
       serialized.close();
       heldBytes -= bytes;

@@ -145,6 +145,37 @@ class WaitingRoomTest {
   }
 
   @Test
+  void theOperationOfAStreamThatNeedsALeaderWaitsForOneElection() {
+    edge.places = 0;
+    edge.refusal = NO_LEADER;
+    EtcdCaller needsLeader = new EtcdCaller(caller.connection(), caller.proof(), true);
+    WaitingRoom.Ticket ticket =
+        room.ticket(needsLeader, put(1, 1), WaitingRoom.DEFAULT_TIMEOUT_NANOS);
+    ticket.outlastElection();
+    ticket.run(result -> results.put(1L, result));
+
+    edge.pass(2_900);
+    assertThat(results).isEmpty();
+    edge.pass(200);
+
+    assertThat(results.get(1L).getError()).isEqualTo(NO_LEADER);
+  }
+
+  @Test
+  void anOperationWaitsForTheFeatureLevelOfANewCluster() {
+    edge.places = 0;
+    edge.refusal = WireErrors.levelTooLow(1, 4);
+    run(caller, put(1, 1));
+    edge.pass(200);
+
+    edge.places = 1;
+    edge.pass(50);
+    edge.finishOne();
+
+    assertThat(results.get(1L).hasError()).isFalse();
+  }
+
+  @Test
   void aStaleReadDoesNotWaitBehindReadsThatNeedALeader() {
     edge.places = 0;
     edge.refusal = NO_LEADER;
