@@ -118,6 +118,24 @@ class EtcdLeasesTest {
     assertThat(List.copyOf(stream.answers)).isEqualTo(expected);
   }
 
+  @Test
+  void aStreamOutlastsTheLossOfTheLeader(@TempDir Path directory) throws Exception {
+    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
+      ManagedChannel follower = three.channel();
+      long id = LeaseGrpc.newBlockingStub(follower).leaseGrant(request(0, 600)).getID();
+      Renewals stream = new Renewals(follower);
+      stream.renew(id);
+      assertThat(stream.answers.poll(60, TimeUnit.SECONDS)).isEqualTo(id + " for 600");
+
+      three.nodes().stop(three.nodes().leader());
+      stream.renew(id);
+      stream.requests.onCompleted();
+
+      assertThat(stream.end.get(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.OK);
+      assertThat(stream.answers).containsExactly(id + " for 600");
+    }
+  }
+
   private static LeaseGrantRequest request(long id, long seconds) {
     return LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
   }
