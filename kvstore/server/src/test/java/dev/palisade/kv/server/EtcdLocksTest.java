@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.proto.etcd.CampaignRequest;
 import dev.palisade.proto.etcd.CampaignResponse;
+import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.ElectionGrpc;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.KeyValue;
@@ -23,6 +24,7 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.ResignRequest;
 import dev.palisade.proto.etcd.UnlockRequest;
+import dev.palisade.raft.NodeId;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -146,6 +149,43 @@ class EtcdLocksTest {
         .hasMessage("UNKNOWN: \"leader\" field must be provided");
     assertThatThrownBy(() -> election.proclaim(proclaim(LeaderKey.getDefaultInstance(), "")))
         .hasMessage("UNKNOWN: etcdserver: key is not provided");
+  }
+
+  @Test
+  @Tag("slow")
+  void aWaiterOutlastsACompactionAndATimeWithoutALeader(@TempDir Path directory) throws Exception {
+    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
+      NodeId serving = three.nodes().follower();
+      List<NodeId> others =
+          three.nodes().running().stream().filter(id -> !id.equals(serving)).toList();
+      channel = three.channel(serving);
+      lock("long", grant(1)).next();
+      var waiting = lock("long", grant(2));
+      awaitKeys("long", "long/1", "long/2");
+      put("other");
+      KVGrpc.newBlockingStub(channel)
+          .compact(CompactionRequest.newBuilder().setRevision(put("other")).build());
+      awaitWatches(three, serving, 2);
+
+      for (NodeId each : others) {
+        three.nodes().stop(each);
+      }
+      awaitWatches(three, serving, 0);
+      three.nodes().start(others.getFirst());
+      awaitWatches(three, serving, 2);
+      long released = unlock("long/1");
+
+      assertThat(waiting.next().getHeader().getRevision()).isEqualTo(released);
+    }
+  }
+
+  private static void awaitWatches(EtcdCluster cluster, NodeId id, long watches) {
+    Awaitility.await(watches + " watches")
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () ->
+                cluster.nodes().server(id).figures().readings().edge().watching().open()
+                    == watches);
   }
 
   private EtcdAnswers<LockRequest, LockResponse> lock(String name, long lease) {
