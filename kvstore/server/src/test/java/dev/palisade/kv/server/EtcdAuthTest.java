@@ -43,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The calls that manage users and roles. {@code EtcdPasswordsTest} has those that hash. */
 class EtcdAuthTest {
-  private static final String INVALID_CHANGE = "INVALID_ARGUMENT etcdserver: invalid auth management";
+  private static final String INVALID_CHANGE =
+      "INVALID_ARGUMENT etcdserver: invalid auth management";
 
   private final EtcdCluster cluster;
   private final EtcdUsers users;
@@ -64,7 +65,8 @@ class EtcdAuthTest {
   }
 
   private String enable() {
-    return outcomeOf(() -> auth(cluster.channel()).authEnable(AuthEnableRequest.getDefaultInstance()));
+    return outcomeOf(
+        () -> auth(cluster.channel()).authEnable(AuthEnableRequest.getDefaultInstance()));
   }
 
   private void enforce() {
@@ -74,40 +76,67 @@ class EtcdAuthTest {
   }
 
   private List<String> rolesOf(String user, String by) {
-    return auth(as(by, cluster.channel())).userGet(AuthUserGetRequest.newBuilder().setName(user).build()).getRolesList();
+    return auth(as(by, cluster.channel()))
+        .userGet(AuthUserGetRequest.newBuilder().setName(user).build())
+        .getRolesList();
   }
 
   private List<Permission> permissionsOf(String role, String by) {
-    return auth(as(by, cluster.channel())).roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build()).getPermList();
+    return auth(as(by, cluster.channel()))
+        .roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
+        .getPermList();
   }
 
   private String addRole(String name) {
-    return outcomeOf(() -> users.root().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build()));
+    return outcomeOf(
+        () -> users.root().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build()));
   }
 
   private String deleteRole(String name) {
-    return outcomeOf(() -> users.root().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name).build()));
+    return outcomeOf(
+        () -> users.root().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name).build()));
   }
 
   private String deleteUser(String name) {
-    return outcomeOf(() -> users.root().userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build()));
+    return outcomeOf(
+        () -> users.root().userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build()));
   }
 
   private String revokeRole(String user, String role) {
-    return outcomeOf(() -> users.root().userRevokeRole(AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build()));
+    return outcomeOf(
+        () ->
+            users
+                .root()
+                .userRevokeRole(
+                    AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build()));
   }
 
   private String revokeKey(String role, String key) {
-    return outcomeOf(() -> users.root().roleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder().setRole(role).setKey(copyFromUtf8(key)).build()));
+    return outcomeOf(
+        () ->
+            users
+                .root()
+                .roleRevokePermission(
+                    AuthRoleRevokePermissionRequest.newBuilder()
+                        .setRole(role)
+                        .setKey(copyFromUtf8(key))
+                        .build()));
   }
 
   @Test
   void anybodyTurnsRolesOnOnceRootCanUndoIt() {
     AuthenticateRequest login = AuthenticateRequest.newBuilder().setName("root").build();
     AuthStatusRequest status = AuthStatusRequest.getDefaultInstance();
-    assertThat(outcomeOf(() -> users.root().authenticate(login))).isEqualTo(failed("authentication is not enabled"));
+    assertThat(outcomeOf(() -> users.root().authenticate(login)))
+        .isEqualTo(failed("authentication is not enabled"));
     assertThat(enable()).isEqualTo(failed("root user does not exist"));
-    users.root().userAdd(AuthUserAddRequest.newBuilder().setName("root").setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
+    users
+        .root()
+        .userAdd(
+            AuthUserAddRequest.newBuilder()
+                .setName("root")
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build());
     assertThat(enable()).isEqualTo(failed("root user does not have root role"));
     users.grantRole("root", "root");
     assertThat(enable()).as("root has only a certificate").contains("you could not undo it");
@@ -134,8 +163,10 @@ class EtcdAuthTest {
     Permission one = permission(READ, "a", "");
     users.add("ann", one);
 
-    assertThat(users.root().userList(AuthUserListRequest.getDefaultInstance()).getUsersList()).containsExactly("ann", "root");
-    assertThat(users.root().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList()).containsExactly("ann", "root");
+    assertThat(users.root().userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
+        .containsExactly("ann", "root");
+    assertThat(users.root().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList())
+        .containsExactly("ann", "root");
     assertThat(permissionsOf("root", "root")).containsExactly(permission(READWRITE, "", "\0"));
     assertThat(outcomeOf(() -> users.add("ann"))).isEqualTo(failed("user name already exists"));
     assertThat(outcomeOf(() -> users.add(""))).isEqualTo(NO_NAME);
@@ -143,10 +174,13 @@ class EtcdAuthTest {
     assertThat(outcomeOf(() -> users.add("node/1"))).contains("belongs to a node");
     assertThat(addRole("ann")).isEqualTo(failed("role name already exists"));
     assertThat(addRole("")).isEqualTo("INVALID_ARGUMENT etcdserver: role name is empty");
-    assertThat(outcomeOf(() -> users.grantRole("bob", "ann"))).isEqualTo(failed("user name not found"));
-    assertThat(outcomeOf(() -> users.grantRole("ann", "x"))).isEqualTo(failed("role name not found"));
+    assertThat(outcomeOf(() -> users.grantRole("bob", "ann")))
+        .isEqualTo(failed("user name not found"));
+    assertThat(outcomeOf(() -> users.grantRole("ann", "x")))
+        .isEqualTo(failed("role name not found"));
     assertThat(outcomeOf(() -> users.grant("x", one))).isEqualTo(failed("role name not found"));
-    assertThat(outcomeOf(() -> users.grant("ann", permission(READ, "b", "a")))).isEqualTo(INVALID_CHANGE);
+    assertThat(outcomeOf(() -> users.grant("ann", permission(READ, "b", "a"))))
+        .isEqualTo(INVALID_CHANGE);
     assertThat(revokeKey("ann", "b")).isEqualTo(failed("permission is not granted to the role"));
     assertThat(revokeKey("ann", "a")).isEqualTo(OK);
     assertThat(permissionsOf("ann", "root")).isEmpty();
@@ -176,18 +210,38 @@ class EtcdAuthTest {
             () -> permissionsOf("root", "ann"),
             () -> ann.userList(AuthUserListRequest.getDefaultInstance()),
             () -> ann.authDisable(AuthDisableRequest.getDefaultInstance()),
-            () -> ann.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(own).build()),
-            () -> ann.userChangePassword(AuthUserChangePasswordRequest.newBuilder().setName("ann").setPassword("p").build()));
+            () ->
+                ann.roleGrantPermission(
+                    AuthRoleGrantPermissionRequest.newBuilder()
+                        .setName("ann")
+                        .setPerm(own)
+                        .build()),
+            () ->
+                ann.userChangePassword(
+                    AuthUserChangePasswordRequest.newBuilder()
+                        .setName("ann")
+                        .setPassword("p")
+                        .build()));
     assertThat(forbidden.stream().map(EtcdUsers::outcomeOf)).containsOnly(DENIED);
   }
 
   @Test
   void concurrentGrantsToOneRoleAllStay() throws Exception {
     addRole("app");
-    List<Permission> all = IntStream.range(10, 22).mapToObj(i -> permission(READ, "k" + i, "")).toList();
+    List<Permission> all =
+        IntStream.range(10, 22).mapToObj(i -> permission(READ, "k" + i, "")).toList();
 
     var stub = AuthGrpc.newFutureStub(cluster.channel());
-    for (Future<?> grant : all.stream().map(each -> stub.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName("app").setPerm(each).build())).toList()) {
+    for (Future<?> grant :
+        all.stream()
+            .map(
+                each ->
+                    stub.roleGrantPermission(
+                        AuthRoleGrantPermissionRequest.newBuilder()
+                            .setName("app")
+                            .setPerm(each)
+                            .build()))
+            .toList()) {
       grant.get(1, TimeUnit.MINUTES);
     }
 

@@ -43,7 +43,8 @@ record EtcdUsers(EtcdCluster cluster) {
   static Channel withHeader(String name, String value, Channel channel) {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
-    return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   static AuthGrpc.AuthBlockingStub auth(Channel channel) {
@@ -61,7 +62,11 @@ record EtcdUsers(EtcdCluster cluster) {
   }
 
   static Permission permission(Permission.Type type, String key, String rangeEnd) {
-    return Permission.newBuilder().setPermType(type).setKey(copyFromUtf8(key)).setRangeEnd(copyFromUtf8(rangeEnd)).build();
+    return Permission.newBuilder()
+        .setPermType(type)
+        .setKey(copyFromUtf8(key))
+        .setRangeEnd(copyFromUtf8(rangeEnd))
+        .build();
   }
 
   AuthGrpc.AuthBlockingStub root() {
@@ -71,12 +76,18 @@ record EtcdUsers(EtcdCluster cluster) {
   /** The native service at the leader, as root. */
   AccessGrpc.AccessBlockingStub access() {
     Channel leader = cluster.nodes().channel(cluster.nodes().leader());
-    return AccessGrpc.newBlockingStub(withHeader("authorization", "Bearer root", leader)).withDeadlineAfter(1, TimeUnit.MINUTES);
+    return AccessGrpc.newBlockingStub(withHeader("authorization", "Bearer root", leader))
+        .withDeadlineAfter(1, TimeUnit.MINUTES);
   }
 
   /** Adds a user, with a role of the same name if it has permissions. */
   void add(String name, Permission... permissions) {
-    root().userAdd(AuthUserAddRequest.newBuilder().setName(name).setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
+    root()
+        .userAdd(
+            AuthUserAddRequest.newBuilder()
+                .setName(name)
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build());
     giveToken(name);
     if (permissions.length > 0) {
       root().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
@@ -88,7 +99,9 @@ record EtcdUsers(EtcdCluster cluster) {
   }
 
   void grant(String role, Permission permission) {
-    root().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build());
+    root()
+        .roleGrantPermission(
+            AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build());
   }
 
   void grantRole(String user, String role) {
@@ -97,9 +110,16 @@ record EtcdUsers(EtcdCluster cluster) {
 
   void giveToken(String name) {
     try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      AccessCredential.Builder token = AccessCredential.newBuilder().setTokenDigest(HexFormat.of().formatHex(digest));
-      access().change(ChangeAccessRequest.newBuilder().setAddCredential(PrincipalCredential.newBuilder().setPrincipal(name).setCredential(token)).build());
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+      AccessCredential.Builder token =
+          AccessCredential.newBuilder().setTokenDigest(HexFormat.of().formatHex(digest));
+      access()
+          .change(
+              ChangeAccessRequest.newBuilder()
+                  .setAddCredential(
+                      PrincipalCredential.newBuilder().setPrincipal(name).setCredential(token))
+                  .build());
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError(e);
     }

@@ -16,9 +16,9 @@ record Listing(ListAccessResponse all) {
     call.run(
         Operation.newBuilder().setListAccess(ListAccessRequest.getDefaultInstance()),
         result -> {
-call.release();
-then.accept(new Listing(result.getListAccess()));
-});
+          call.release();
+          then.accept(new Listing(result.getListAccess()));
+        });
   }
 
   boolean isEnforced() {

@@ -25,7 +25,8 @@ final class Permissions {
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
   private static final ByteString FENCES = ByteString.copyFromUtf8(FenceKeys.PREFIX);
-  private static final ByteString AFTER_FENCES = ByteString.copyFromUtf8(FenceKeys.PREFIX.replaceFirst("/$", "0"));
+  private static final ByteString AFTER_FENCES =
+      ByteString.copyFromUtf8(FenceKeys.PREFIX.replaceFirst("/$", "0"));
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
