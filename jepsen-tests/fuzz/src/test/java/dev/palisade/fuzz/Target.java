@@ -3,6 +3,9 @@ package dev.palisade.fuzz;
 import com.sun.management.ThreadMXBean;
 import dev.palisade.checker.format.HistoryFormat;
 import dev.palisade.kv.edge.wire.OperationDecoder;
+import dev.palisade.kv.etcd.gateway.HttpDecoder;
+import dev.palisade.kv.etcd.gateway.JsonDecoder;
+import dev.palisade.kv.etcd.kv.TxnDecoder;
 import dev.palisade.kv.rocks.BackupDecoder;
 import dev.palisade.kv.rocks.ManifestDecoder;
 import dev.palisade.kv.server.SettingsDecoder;
@@ -23,6 +26,12 @@ enum Target {
   LOG(new LogDecoder()),
   /** What a client sends, up to the state machine. */
   OPERATION(new OperationDecoder()),
+  /** A connection of HTTP/1 or HTTP/2 to the etcd port. */
+  ETCD_HTTP(new HttpDecoder()),
+  /** A request of etcd's API in JSON. */
+  ETCD_JSON(new JsonDecoder()),
+  /** A transaction of etcd's API, through its translation, up to its answer. */
+  ETCD_TXN(new TxnDecoder()),
   /** The payload of a log entry with a command. */
   REQUEST(new RequestDecoder()),
   /** An answer that a session keeps. */

@@ -39,9 +39,17 @@ import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
+import dev.palisade.raft.Entry;
+import dev.palisade.raft.EntryId;
+import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the operations of a client and runs them, as a server does without a network. An
@@ -58,10 +66,10 @@ public final class OperationDecoder implements Decoder {
     } catch (InvalidProtocolBufferException refused) {
       return false;
     }
-    KvStateMachine machine = PREPARED.copy();
+    KvStateMachine machine = atNewestLevel();
     boolean isAccepted = false;
     for (Operation operation : batch.getOperationsList()) {
-      isAccepted |= isAnswered(operation, machine);
+      isAccepted |= resultOf(operation, machine) != null;
     }
     Decoder.check(
         Arrays.equals(machine.stateHash(), machine.recomputeHash()),
@@ -69,21 +77,35 @@ public final class OperationDecoder implements Decoder {
     return isAccepted;
   }
 
-  private static boolean isAnswered(Operation operation, KvStateMachine machine) {
+  /** Runs one operation on the prepared state; null if it is refused before. */
+  public static @Nullable Result resultOf(Operation operation) {
+    return resultOf(operation, atNewestLevel());
+  }
+
+  private static KvStateMachine atNewestLevel() {
+    KvStateMachine machine = PREPARED.copy();
+    Membership one = Membership.ofVoters(List.of(new NodeId(1)));
+    ByteBuffer payload = MembershipCodec.encode(one.atFeatureLevel(FeatureLevel.newest()));
+    EntryId next = new EntryId(machine.applied().index() + 1, 1);
+    machine.apply(List.of(new Entry(next, EntryKind.MEMBERSHIP, machine.lastHlc(), payload)));
+    return machine;
+  }
+
+  private static @Nullable Result resultOf(Operation operation, KvStateMachine machine) {
     Request request;
     WireQueries.Lookup lookup;
     try {
       request = WireCommands.request(operation);
       lookup = request == null ? WireQueries.lookup(operation) : null;
     } catch (IllegalArgumentException refused) {
-      return false;
+      return null;
     }
     Result.Builder result = Result.newBuilder();
     if (request != null) {
       Limits.Breach breach = Limits.check(request);
       if (breach != null) {
         Decoder.check(!WireErrors.of(breach).getMessage().isEmpty(), "a refusal says why");
-        return false;
+        return null;
       }
       Decoder.check(
           machine.denialOf(Caller.STRANGER, Needs.of(request)) == null,
@@ -91,16 +113,16 @@ public final class OperationDecoder implements Decoder {
       WireOutcomes.write(applied(request, machine), result);
     } else if (lookup != null) {
       if (Limits.check(lookup.guards()) != null || Limits.check(lookup.query()) != null) {
-        return false;
+        return null;
       }
       WireOutcomes.write(machine.read(lookup.query()), lookup.stale(), machine.revision(), result);
     } else {
-      return false;
+      return null;
     }
     Decoder.check(
         result.getOutcomeCase() != Result.OutcomeCase.OUTCOME_NOT_SET,
         "an operation gets an answer: " + operation);
-    return true;
+    return result.build();
   }
 
   private static Outcome applied(Request request, KvStateMachine machine) {
