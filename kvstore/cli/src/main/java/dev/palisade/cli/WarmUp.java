@@ -71,7 +71,7 @@ public final class WarmUp {
   }
 
   private static void run(Path folder) throws IOException {
-    List<Integer> ports = FreePorts.choose(2 * NODES, ThreadLocalRandom.current());
+    List<Integer> ports = FreePorts.choose(3 * NODES, ThreadLocalRandom.current());
     List<String> members = new ArrayList<>();
     List<String> clients = new ArrayList<>();
     for (int node = 0; node < NODES; node++) {
@@ -82,7 +82,8 @@ public final class WarmUp {
     Deque<AutoCloseable> running = new ArrayDeque<>();
     try {
       for (int node = 1; node <= NODES; node++) {
-        start(node, folder.resolve("node-" + node), String.join(";", members), running);
+        int etcdPort = ports.get(2 * NODES + node - 1);
+        start(node, folder.resolve("node-" + node), String.join(";", members), etcdPort, running);
       }
       commands(folder, "--endpoints=" + String.join(",", clients));
     } finally {
@@ -95,7 +96,8 @@ public final class WarmUp {
   /**
    * Starts a node as {@code palisade server} does, and records what must be closed, the last first.
    */
-  private static void start(int id, Path data, String members, Deque<AutoCloseable> running)
+  private static void start(
+      int id, Path data, String members, int etcdPort, Deque<AutoCloseable> running)
       throws IOException {
     Files.createDirectories(data);
     ServerConfig config =
@@ -107,6 +109,8 @@ public final class WarmUp {
                 "1",
                 "data",
                 data.toString(),
+                "listen-etcd",
+                "127.0.0.1:" + etcdPort,
                 "members",
                 members),
             Map.of(),

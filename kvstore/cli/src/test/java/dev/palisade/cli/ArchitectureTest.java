@@ -58,6 +58,7 @@ class ArchitectureTest {
   private static final String CLI = "dev.palisade.cli..";
   private static final String PROTO_RAFT = "dev.palisade.proto.raft";
   private static final String PROTO_KV = "dev.palisade.proto.kv";
+  private static final String PROTO_FORWARD = "dev.palisade.proto.forward";
   private static final String PROTO_ETCD = "dev.palisade.proto.etcd..";
 
   /** The packages of jepsen-tests/commands. */
@@ -161,7 +162,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule edgeImportsTheReplicaTheStateAndProto =
-      room(EDGE, RAFT, CORE, CLOCK, REPLICA, ACCESS, STATE, PROTO_KV);
+      room(EDGE, RAFT, CORE, CLOCK, REPLICA, ACCESS, STATE, PROTO_KV, PROTO_FORWARD);
 
   @ArchTest
   static final ArchRule theRoomsOfTheEdgeAreLayers =
@@ -169,6 +170,7 @@ class ArchitectureTest {
           "dev.palisade.kv.edge",
           "watch",
           "write",
+          "forward",
           "read",
           "lock",
           "lease",
@@ -182,7 +184,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule etcdsApiImportsTheEdgeAndBothContracts =
-      room(ETCD, RAFT, CORE, REPLICA, ACCESS, STATE, EDGE, PROTO_KV, PROTO_ETCD);
+      room(ETCD, RAFT, CORE, REPLICA, ACCESS, STATE, EDGE, PROTO_KV, PROTO_FORWARD, PROTO_ETCD);
 
   @ArchTest
   static final ArchRule theRoomsOfEtcdsApiAreLayers =
@@ -224,6 +226,7 @@ class ArchitectureTest {
           CONSOLE,
           FLIGHT,
           TRACE,
+          PROTO_FORWARD,
           ETCD,
           PROTO_ETCD);
 
@@ -277,6 +280,7 @@ class ArchitectureTest {
           EDGE,
           ENGINE,
           PROTO_KV,
+          PROTO_FORWARD,
           "dev.palisade.checker.causal",
           "dev.palisade.client");
 

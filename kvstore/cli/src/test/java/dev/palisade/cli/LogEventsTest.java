@@ -21,6 +21,7 @@ class LogEventsTest {
       List.of(
           "raft/tls/src/main",
           "raft/node/src/main",
+          "kvstore/etcd/src/main",
           "kvstore/rocks/src/main",
           "kvstore/server/src/main",
           "kvstore/cli/src/main");

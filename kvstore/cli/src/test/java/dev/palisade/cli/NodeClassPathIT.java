@@ -49,11 +49,13 @@ class NodeClassPathIT {
           "palisade-client",
           "palisade-kvstore-command",
           "palisade-kvstore-edge",
+          "palisade-kvstore-etcd",
           "palisade-kvstore-rocks",
           "palisade-kvstore-server",
           "palisade-kvstore-state",
           "palisade-processes",
           "palisade-proto",
+          "palisade-proto-etcd",
           "palisade-raft-core",
           "palisade-raft-node",
           "palisade-tls");

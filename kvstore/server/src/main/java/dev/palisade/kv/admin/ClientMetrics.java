@@ -47,6 +47,7 @@ final class ClientMetrics {
   void add(NodeReadings node, Exposition into) {
     methods.forEach((kind, labels) -> calls(node.operations(), kind, labels, into));
     refusals(node.operations(), into);
+    forwarded(node.forwarded(), into);
     EdgeFigures edge = node.edge();
     watchStreams(edge.watching(), into);
     into.gauge(
@@ -144,6 +145,17 @@ final class ClientMetrics {
         HANDLED_HELP,
         watching.started() - watching.open(),
         with(labels, "grpc_code", "OK"));
+  }
+
+  private static void forwarded(ForwardedCalls calls, Exposition into) {
+    into.counter(
+        "palisade_forwarded_calls_total",
+        "Calls that this node has sent to a leader; each attempt counts.",
+        calls.sent());
+    into.counter(
+        "palisade_calls_of_followers_total",
+        "Calls that this node has taken from followers.",
+        calls.taken());
   }
 
   private static void refusals(OperationCounts counts, Exposition into) {

@@ -29,4 +29,5 @@ public record NodeReadings(
     EventCounts events,
     List<LoopFigures> clientLoops,
     ClientTraffic traffic,
+    ForwardedCalls forwarded,
     Optional<HealthCheck> certificate) {}

@@ -110,6 +110,7 @@ class SeriesWatchTest {
         events,
         sample.clientLoops(),
         sample.traffic(),
+        sample.forwarded(),
         Optional.empty());
   }
 

@@ -18,10 +18,14 @@ import dev.palisade.proto.etcd.HashKVResponse;
 import dev.palisade.proto.etcd.HashRequest;
 import dev.palisade.proto.etcd.HashResponse;
 import dev.palisade.proto.etcd.MaintenanceGrpc;
+import dev.palisade.proto.etcd.MoveLeaderRequest;
+import dev.palisade.proto.etcd.MoveLeaderResponse;
 import dev.palisade.proto.etcd.SnapshotRequest;
 import dev.palisade.proto.etcd.SnapshotResponse;
 import dev.palisade.proto.etcd.StatusRequest;
 import dev.palisade.proto.etcd.StatusResponse;
+import dev.palisade.proto.forward.OperatorRequest;
+import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.Status;
@@ -29,7 +33,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** etcd's service Maintenance. Each call is about the node that gets it. */
+/** etcd's service Maintenance. All calls but MoveLeader are about the node that gets them. */
 public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
   private final EtcdNode node;
   private final Replica<?> replica;
@@ -147,6 +151,29 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
   @Override
   public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
     storage.backup().accept(observer);
+  }
+
+  @Override
+  public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
+    LeaderAction<MoveLeaderResponse> action = new LeaderAction<>(node, replica, observer);
+    action.withMembers(
+        members -> {
+          NodeId target = LeaderAction.memberOf(members, request.getTargetID());
+          if (target == null || !members.isVoter(target)) {
+            action.refuse(Status.FAILED_PRECONDITION, "bad leader transferee");
+          } else if (target.equals(replica.status().leader())) {
+            action.answer(moved());
+          } else {
+            action.run(
+                OperatorRequest.newBuilder()
+                    .setTransfer(TransferLeadershipRequest.newBuilder().setTo(target.value())),
+                _ -> moved());
+          }
+        });
+  }
+
+  private MoveLeaderResponse moved() {
+    return MoveLeaderResponse.newBuilder().setHeader(node.header()).build();
   }
 
   @Override

@@ -9,14 +9,22 @@ import dev.palisade.proto.etcd.MemberAddRequest;
 import dev.palisade.proto.etcd.MemberAddResponse;
 import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.etcd.MemberListResponse;
+import dev.palisade.proto.etcd.MemberPromoteRequest;
+import dev.palisade.proto.etcd.MemberPromoteResponse;
+import dev.palisade.proto.etcd.MemberRemoveRequest;
+import dev.palisade.proto.etcd.MemberRemoveResponse;
 import dev.palisade.proto.etcd.MemberUpdateRequest;
 import dev.palisade.proto.etcd.MemberUpdateResponse;
+import dev.palisade.proto.forward.OperatorAnswer;
+import dev.palisade.proto.forward.OperatorRequest;
+import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -58,6 +66,52 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
   }
 
   @Override
+  public void memberRemove(
+      MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
+    LeaderAction<MemberRemoveResponse> action = new LeaderAction<>(node, replica, observer);
+    action.withMembers(
+        members -> {
+          NodeId member = LeaderAction.memberOf(members, request.getID());
+          if (member == null) {
+            action.refuse(Status.NOT_FOUND, "member not found");
+            return;
+          }
+          action.run(
+              OperatorRequest.newBuilder()
+                  .setChange(ChangeMembershipRequest.newBuilder().addRemove(member.value())),
+              done ->
+                  MemberRemoveResponse.newBuilder()
+                      .setHeader(node.header())
+                      .addAllMembers(membersAfter(done))
+                      .build());
+        });
+  }
+
+  @Override
+  public void memberPromote(
+      MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> observer) {
+    LeaderAction<MemberPromoteResponse> action = new LeaderAction<>(node, replica, observer);
+    action.withMembers(
+        members -> {
+          NodeId member = LeaderAction.memberOf(members, request.getID());
+          if (member == null) {
+            action.refuse(Status.NOT_FOUND, "member not found");
+          } else if (members.isVoter(member)) {
+            action.refuse(Status.FAILED_PRECONDITION, "can only promote a learner member");
+          } else {
+            action.run(
+                OperatorRequest.newBuilder()
+                    .setChange(ChangeMembershipRequest.newBuilder().addPromote(member.value())),
+                done ->
+                    MemberPromoteResponse.newBuilder()
+                        .setHeader(node.header())
+                        .addAllMembers(membersAfter(done))
+                        .build());
+          }
+        });
+  }
+
+  @Override
   public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
     observer.onError(
         EtcdErrors.own(
@@ -77,23 +131,34 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
 
   private List<Member> members() {
     Membership membership = replica.membership();
-    return membership.members().stream().map(id -> member(id, membership)).toList();
+    List<Member> members = new ArrayList<>();
+    for (NodeId id : membership.members()) {
+      MemberAddress address = membership.addresses().get(id);
+      members.add(
+          member(id, address == null ? "" : address.peer())
+              .setIsLearner(!membership.isVoter(id))
+              .build());
+    }
+    return members;
   }
 
-  private Member member(NodeId id, Membership membership) {
-    Member.Builder member =
-        Member.newBuilder()
-            .setID(id.value())
-            .setName(id.toString())
-            .setIsLearner(!membership.isVoter(id));
-    MemberAddress address = membership.addresses().get(id);
-    if (address != null) {
-      member.addPeerURLs(scheme + "://" + address.peer());
+  /** As the leader has them; this node may not have the change yet. */
+  private List<Member> membersAfter(OperatorAnswer change) {
+    return change.getChange().getMembersList().stream()
+        .map(
+            each ->
+                member(new NodeId(each.getNode()), each.getPeerEndpoint())
+                    .setIsLearner(!each.getVoter())
+                    .build())
+        .toList();
+  }
+
+  private Member.Builder member(NodeId id, String peerEndpoint) {
+    Member.Builder member = Member.newBuilder().setID(id.value()).setName(id.toString());
+    if (!peerEndpoint.isEmpty()) {
+      member.addPeerURLs(scheme + "://" + peerEndpoint);
     }
     String url = urls.apply(id);
-    if (!url.isEmpty()) {
-      member.addClientURLs(url);
-    }
-    return member.build();
+    return url.isEmpty() ? member : member.addClientURLs(url);
   }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -21,6 +22,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -138,9 +140,12 @@ final class Http1Connection extends ChannelDuplexHandler {
     channel.fireChannelInactive();
   }
 
-  /** A reset, or a broken record of TLS. */
+  /** A reset or a broken record of TLS is the client's affair; Netty logs everything else. */
   @Override
   public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+    if (!(cause instanceof IOException || cause instanceof DecoderException)) {
+      channel.fireExceptionCaught(cause);
+    }
     var unused = channel.close();
   }
 

@@ -2,6 +2,7 @@ package dev.palisade.kv.server.observe;
 
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
+import dev.palisade.kv.admin.ForwardedCalls;
 import dev.palisade.kv.admin.Headroom;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.LimitUse;
@@ -123,6 +124,7 @@ public final class ServerFigures {
         events,
         loops.stream().map(LoopProbe::figures).toList(),
         traffic.get(),
+        new ForwardedCalls(edge.forwardedCalls(), edge.callsOfFollowers()),
         certificate);
   }
 
