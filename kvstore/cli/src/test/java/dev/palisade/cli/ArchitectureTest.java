@@ -369,15 +369,20 @@ class ArchitectureTest {
     return Stream.of(
             "Bounds",
             "Command",
+            "Condition",
             "FenceHistory",
             "LeaseView",
             "Limits",
+            "LockKeys",
             "LockShare",
             "Outcome",
             "OutcomeCodec",
             "Query",
             "Request",
-            "Store")
+            "Step",
+            "StepResult",
+            "Store",
+            "WholeRange")
         .anyMatch(each -> name.equals(each) || name.startsWith(each + "$"));
   }
 
