@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * them. Safe for many threads.
  */
 final class KeptLeases implements AutoCloseable {
-  private static final long CLOSE_MILLIS = 250;
+  /**
+   * A release may be the first call on its connection, which must then find the leader. If it is
+   * dropped, the lock stays taken until the lease runs out.
+   */
+  private static final long CLOSE_MILLIS = 3_000;
+
   private static final long PAUSE_MILLIS = 100;
 
   private final Calls calls;

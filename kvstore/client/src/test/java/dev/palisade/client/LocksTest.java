@@ -12,6 +12,7 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OverloadedDetail;
+import dev.palisade.proto.kv.Result;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.Optional;
@@ -298,6 +299,21 @@ final class LocksTest {
     other.locks().acquire("job", BRIEF).onLost(reason::set);
     other.close();
     until("the holder is told", () -> reason.get() == LossReason.CLIENT_CLOSED);
+    assertThat(store.leases()).isZero();
+  }
+
+  @Test
+  void aClosingClientRepeatsAReleaseThatABusyStoreRefuses() {
+    PalisadeClient other = connect();
+    other.locks().acquire("job", AcquireOptions.ttl(Duration.ofMinutes(1)));
+    Error.Builder busy = Error.newBuilder().setCode(ErrorCode.OVERLOADED);
+    busy.getOverloadedBuilder().setRetryAfterMillis(300);
+    node.follow(
+        operation ->
+            operation.hasRevokeLease() && node.received(REVOKE_LEASE).size() == 1
+                ? Result.newBuilder().setId(operation.getId()).setError(busy).build()
+                : store.apply(operation));
+    other.close();
     assertThat(store.leases()).isZero();
   }
 
