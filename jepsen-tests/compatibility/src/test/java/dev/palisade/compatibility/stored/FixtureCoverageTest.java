@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
  */
 class FixtureCoverageTest {
   /**
-   * Outcome 16, a compacted revision, answers only reads: no entry has it. The leader refuses an
-   * unknown caller (reason 0) before it writes an entry, unless the credential is revoked just
+   * Outcome 16, a compacted revision, answers only reads before feature level 4. The leader refuses
+   * an unknown caller (reason 0) before it writes an entry, unless the credential is revoked just
    * between the two, which the recorder cannot arrange; the generated log "callers" has such
    * entries. Command 62, the end of idle sessions, and outcome 63, lack of room, need a limit that
    * is reached, which would make the fixtures large; the generated logs have both.
@@ -61,6 +61,9 @@ class FixtureCoverageTest {
       expected.addAll(ROWS_OF_LEVEL_3);
     }
     expected.removeAll(NOT_IN_A_REAL_RUN);
+    if (expected.contains("command 70")) {
+      expected.add("outcome 16"); // A whole transaction can name a compacted revision.
+    }
     assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
   }
 

@@ -172,7 +172,10 @@ final class Internals {
     List<String> kinds = new ArrayList<>();
     Arrays.stream(EntryKind.values()).forEach(kind -> kinds.add("entry kind " + kind.code()));
     for (int code = 0; code < CODES; code++) {
-      if (decodes(bytes -> RequestCodec.decode(ByteBuffer.wrap(bytes)), 1, 0, code)) {
+      Consumer<byte[]> requests = bytes -> RequestCodec.decode(ByteBuffer.wrap(bytes));
+      // A change of roles with a version has eight bytes, and then the code of another command.
+      if (decodes(requests, 1, 0, code)
+          || decodes(requests, 1, 0, code, 0, 0, 0, 0, 0, 0, 0, 0, 46)) {
         kinds.add("command " + code);
       }
       if (decodes(OutcomeCodec::decode, 1, code)) {

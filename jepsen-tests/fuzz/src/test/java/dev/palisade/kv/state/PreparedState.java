@@ -7,14 +7,23 @@ import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.format.MembershipCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -67,6 +76,34 @@ public final class PreparedState {
     apply(new Command.Compact(3));
     apply(new Command.CheckpointLeases(1, List.of(new Command.Remaining(lease, 0, 50_000))));
     apply(new Command.Release(new Guard("nothing", 9)));
+    applyLevel4(guard);
+  }
+
+  private void applyLevel4(Guard guard) {
+    Membership one =
+        Membership.ofVoters(List.of(new NodeId(1))).atFeatureLevel(FeatureLevel.ANY_NODE);
+    EntryId id = new EntryId(machine.applied().index() + 1, 1);
+    machine.apply(List.of(new Entry(id, EntryKind.MEMBERSHIP, HLC, MembershipCodec.encode(one))));
+    apply(new Command.GrantLeaseAs(-1, 60_000));
+    apply(new Command.GrantLeaseAs(-1, 1));
+    apply(new Command.ChangeAccessIf(machine.accessVersion(), new Command.DropRole("r"), ""));
+    apply(new Command.ProtectByLock(bytes("held/"), new LockKeys(bytes("mutex"))));
+    apply(new Command.Put(bytes("held/1"), bytes("x"), List.of(), false, 0));
+    Step.Choice nested =
+        new Step.Choice(
+            List.of(
+                new Condition.Number(
+                    range("a", "z"), Command.Compare.Operator.LESS, Condition.Field.LEASE, 1),
+                new Condition.Value(range("a", "b"), Command.Compare.Operator.EQUAL, bytes("2"))),
+            List.of(
+                new Step.Range(WholeRange.of(range("a", "z")), new Query.At.Watchable(5)),
+                new Step.Put(bytes("a"), null, -1L, true),
+                new Step.Get(bytes("a"))),
+            List.of());
+    List<Step> steps = List.of(nested, new Step.Delete(range("jobs/", "jobs0"), true));
+    apply(
+        new Command.WholeTxn(
+            new Step.Choice(List.of(new Condition.Token(guard)), steps, List.of()), List.of()));
   }
 
   private Outcome apply(Command command) {

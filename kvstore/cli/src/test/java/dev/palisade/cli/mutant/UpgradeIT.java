@@ -45,7 +45,7 @@ class UpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final String REFUSAL =
-      "the cluster runs at feature level 3, but this program knows only levels up to 1: run the"
+      "the cluster runs at feature level 4, but this program knows only levels up to 1: run the"
           + " version that this node ran before, or a newer one";
 
   /** This program, if it knew only the oldest level. */
@@ -58,7 +58,7 @@ class UpgradeIT {
           List.of(
               new Mutant.Edit(
                   "dev/palisade/raft/FeatureLevel.java",
-                  "  private static final int NEWEST = 3;",
+                  "  private static final int NEWEST = 4;",
                   "  private static final int NEWEST = 1;")));
 
   @TempDir private Path folder = Path.of("");
