@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.Txn;
+import dev.palisade.client.WriteOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -242,6 +246,32 @@ class KeyCommandsIT {
     assertThat(ok("fence", "list").out()).contains("PROTECTED PREFIX", "guarded/");
     ok("fence", "unprotect", "guarded/", "--fence", "f2:" + token);
     ok("put", "guarded/1", "y");
+  }
+
+  @Test
+  void aPrefixOfALockOfKeysTakesOnlyTheWritesOfItsHolder() {
+    assertThat(run("fence", "protect", "held/").exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("fence", "protect", "held/", "f", "--lock-key", "m").exitCode())
+        .isEqualTo(ExitCode.USAGE);
+    ok("fence", "protect", "held/", "--lock-key", "mutex");
+
+    Run refused = run("put", "held/1", "x");
+    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).build()) {
+      long lease = client.leases().grantUnrenewed(-7, Duration.ofMinutes(1));
+      Txn lock = client.txn().thenPut("mutex/7", "", WriteOptions.none().attachedTo(lease));
+      long created = lock.commit().revision();
+      Txn write = client.txn().whole().thenPut("held/1", "y");
+      write.ifNumber(Bytes.of("mutex/7"), Txn.Field.CREATE_REVISION, Txn.Operator.EQUAL, created);
+      assertThat(write.commit().succeeded()).isTrue();
+      assertThat(client.leases().revoke(-7)).isTrue();
+    }
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FENCED);
+    assertThat(refused.err()).contains("hold the lock 'mutex'");
+    assertThat(ok("fence", "list").out()).containsPattern("held/ +\\(lock key mutex\\)");
+    assertThat(ok("fence", "list", "-o", "json").out()).contains("\"lock_key\": \"mutex\"");
+    ok("fence", "unprotect", "held/");
+    ok("put", "held/1", "z");
   }
 
   @Test

@@ -44,6 +44,10 @@ public record FenceList(
     return new FenceList(allFences, allProtections, next.more, next.revision, stale || next.stale);
   }
 
-  /** Every write below the prefix must carry a live token of the fence. */
+  /**
+   * Every write below the prefix must carry a live token of the fence.
+   *
+   * @param fence empty if a lock of keys protects the prefix; see {@link Fences#lockProtections}
+   */
   public record Protection(Bytes prefix, String fence) {}
 }

@@ -7,6 +7,7 @@ import dev.palisade.proto.kv.DeleteFenceRequest;
 import dev.palisade.proto.kv.FenceHistoryRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ListFencesRequest;
+import dev.palisade.proto.kv.ListFencesResponse;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.ReleaseRequest;
@@ -14,6 +15,7 @@ import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.UnprotectRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The requests about fences. */
 final class FenceRequests {
@@ -111,11 +113,25 @@ final class FenceRequests {
   }
 
   static Request<Long> protect(Bytes prefix, String fence) {
-    ProtectRequest protect =
+    return protect(
         ProtectRequest.newBuilder()
             .setPrefix(prefix.content())
             .setFence(Utf8.checked("fence name", fence))
-            .build();
+            .build());
+  }
+
+  static Request<Long> protectByLock(Bytes prefix, Bytes lockKey) {
+    if (lockKey.content().isEmpty()) {
+      throw new IllegalArgumentException("the key of the lock is empty; give 1 to 4,096 bytes");
+    }
+    return protect(
+        ProtectRequest.newBuilder()
+            .setPrefix(prefix.content())
+            .setLockKey(lockKey.content())
+            .build());
+  }
+
+  private static Request<Long> protect(ProtectRequest protect) {
     return new Request<>(
         Result.OutcomeCase.PROTECT, Call.Kind.MUTATION, Optional.empty(), protect) {
       @Override
@@ -168,6 +184,11 @@ final class FenceRequests {
   }
 
   static Request<FenceList> page(FenceList after, int limit, ReadOptions options) {
+    return page(after, limit, options, WireResults::fences);
+  }
+
+  static <T> Request<T> page(
+      FenceList after, int limit, ReadOptions options, Function<ListFencesResponse, T> convert) {
     ListFencesRequest.Builder page =
         ListFencesRequest.newBuilder()
             .setConsistency(KvRequests.consistencyOf(options))
@@ -188,8 +209,8 @@ final class FenceRequests {
       }
 
       @Override
-      FenceList read(Result result) {
-        return WireResults.fences(result.getListFences());
+      T read(Result result) {
+        return convert.apply(result.getListFences());
       }
     };
   }

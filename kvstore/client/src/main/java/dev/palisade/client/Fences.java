@@ -1,6 +1,9 @@
 package dev.palisade.client;
 
 import dev.palisade.proto.kv.GrantRequest;
+import dev.palisade.proto.kv.ListFencesResponse;
+import dev.palisade.proto.kv.Protection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -155,7 +158,44 @@ public final class Fences {
     return calls.start(FenceRequests.protect(prefix, fence));
   }
 
-  /** Removes a protection whose fence has no live token. Returns the revision. */
+  /**
+   * Protects a prefix by a lock that clients build from keys, as those of etcd do. Its keys are
+   * {@code lockKey}, and those below it and a slash; the one that was created first is the
+   * holder's. Every write below the prefix must then be in a {@linkplain Txn#whole whole}
+   * transaction that compares the create or mod revision of that key. Returns the revision.
+   */
+  public long protectByLock(Bytes prefix, Bytes lockKey) {
+    return calls.await(FenceRequests.protectByLock(prefix, lockKey));
+  }
+
+  public long protectByLock(String prefix, String lockKey) {
+    return protectByLock(Bytes.of(prefix), Bytes.of(lockKey));
+  }
+
+  public CompletableFuture<Long> protectByLockAsync(Bytes prefix, Bytes lockKey) {
+    return calls.start(FenceRequests.protectByLock(prefix, lockKey));
+  }
+
+  /** The prefixes that locks of keys protect. Like {@link #list}, this reads several pages. */
+  public List<LockProtection> lockProtections(ReadOptions options) {
+    List<LockProtection> all = new ArrayList<>();
+    for (FenceList after = FenceList.START; after.more(); ) {
+      ListFencesResponse page =
+          calls.await(FenceRequests.page(after, LONGEST_PAGE, options, response -> response));
+      for (Protection each : page.getProtectionsList()) {
+        if (!each.getLockKey().isEmpty()) {
+          all.add(new LockProtection(Bytes.of(each.getPrefix()), Bytes.of(each.getLockKey())));
+        }
+      }
+      after = WireResults.fences(page);
+    }
+    return all;
+  }
+
+  /**
+   * Removes a protection by a lock of keys, or one whose fence has no live token. Returns the
+   * revision.
+   */
   public long unprotect(Bytes prefix) {
     return calls.await(FenceRequests.unprotect(prefix, List.of()));
   }

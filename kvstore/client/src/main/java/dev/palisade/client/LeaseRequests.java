@@ -34,20 +34,30 @@ final class LeaseRequests {
   }
 
   static Request<Granted> grant(Platform platform, Duration ttl) {
-    return grant(platform, ttl, Optional.empty());
+    return grant(platform, 0, ttl, Optional.empty());
+  }
+
+  static Request<Granted> grantAs(Platform platform, long lease, Duration ttl) {
+    if (lease == 0) {
+      throw new IllegalArgumentException("the id of a lease must not be 0");
+    }
+    return grant(platform, lease, ttl, Optional.empty());
   }
 
   /**
    * @param atMost the call ends after this long
    */
   static Request<Granted> grant(Platform platform, Duration ttl, Duration atMost) {
-    return grant(platform, ttl, Optional.of(atMost));
+    return grant(platform, 0, ttl, Optional.of(atMost));
   }
 
   private static Request<Granted> grant(
-      Platform platform, Duration ttl, Optional<Duration> timeout) {
+      Platform platform, long lease, Duration ttl, Optional<Duration> timeout) {
     GrantLeaseRequest grant =
-        GrantLeaseRequest.newBuilder().setTtlMillis(requireTtl(ttl).toMillis()).build();
+        GrantLeaseRequest.newBuilder()
+            .setLease(lease)
+            .setTtlMillis(requireTtl(ttl).toMillis())
+            .build();
     return new Request<>(Result.OutcomeCase.GRANT_LEASE, Call.Kind.MUTATION, timeout, grant) {
       private @Nullable ClockReading firstSent;
 

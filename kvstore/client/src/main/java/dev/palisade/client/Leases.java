@@ -51,6 +51,16 @@ public final class Leases {
     return calls.await(LeaseRequests.grant(kept.platform(), ttl)).lease();
   }
 
+  /**
+   * As {@link #grantUnrenewed(Duration)}, with an id that you choose: any but 0. Needs feature
+   * level 4. Returns the id; a server of version 0.1.0 gives another one.
+   *
+   * @throws InvalidRequestException if a lease has this id
+   */
+  public long grantUnrenewed(long lease, Duration ttl) {
+    return calls.await(LeaseRequests.grantAs(kept.platform(), lease, ttl)).lease();
+  }
+
   public CompletableFuture<Long> grantUnrenewedAsync(Duration ttl) {
     return calls
         .start(LeaseRequests.grant(kept.platform(), ttl))
@@ -84,7 +94,10 @@ public final class Leases {
     return calls.start(LeaseRequests.revoke(lease, Call.Kind.MUTATION));
   }
 
-  /** All leases, by id. Reads them in pages, so it may miss changes that happen meanwhile. */
+  /**
+   * All leases, by id, the negative ones last. Reads them in pages, so it may miss changes that
+   * happen meanwhile.
+   */
   public List<LeaseState> list() {
     List<LeaseState> all = new ArrayList<>();
     LeaseList page = page(0);

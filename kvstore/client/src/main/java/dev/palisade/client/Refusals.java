@@ -22,7 +22,8 @@ final class Refusals {
             message,
             Bytes.of(error.getUnguarded().getKey()),
             Bytes.of(error.getUnguarded().getPrefix()),
-            error.getUnguarded().getFence());
+            error.getUnguarded().getFence(),
+            Bytes.of(error.getUnguarded().getLockKey()));
       case INVALID:
         return new InvalidRequestException(message);
       case TOO_LARGE:

@@ -224,6 +224,17 @@ public final class Txn {
     return withFence(held.token());
   }
 
+  /**
+   * Makes this a whole transaction, which needs feature level 4: a value may have 1.5 MiB, ranges
+   * are refused rather than shortened, no condition on the value of an absent key is true, and a
+   * condition can show that the client holds a {@linkplain Fences#protectByLock(Bytes, Bytes) lock
+   * of keys}.
+   */
+  public Txn whole() {
+    request.setWhole(true);
+    return this;
+  }
+
   /** Replaces the client's timeout for this call. */
   public Txn withTimeout(Duration timeout) {
     this.timeout = Optional.of(Timeouts.requirePositive(timeout));

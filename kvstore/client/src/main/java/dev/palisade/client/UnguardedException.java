@@ -1,18 +1,25 @@
 package dev.palisade.client;
 
-/** A write below a protected prefix has no token of its fence. */
+import java.util.Optional;
+
+/**
+ * A write below a protected prefix has no token of its fence, or is not from the holder of its
+ * lock.
+ */
 public final class UnguardedException extends RefusedException {
   private static final long serialVersionUID = 1L;
 
   private final transient Bytes key;
   private final transient Bytes prefix;
   private final String fence;
+  private final transient Bytes lockKey;
 
-  UnguardedException(String message, Bytes key, Bytes prefix, String fence) {
+  UnguardedException(String message, Bytes key, Bytes prefix, String fence, Bytes lockKey) {
     super(message);
     this.key = key;
     this.prefix = prefix;
     this.fence = fence;
+    this.lockKey = lockKey;
   }
 
   /** The key that was written. */
@@ -28,5 +35,10 @@ public final class UnguardedException extends RefusedException {
   /** The fence whose token the write must carry. */
   public String fence() {
     return fence;
+  }
+
+  /** The key of the lock that the writer must hold; empty if a fence protects the prefix. */
+  public Optional<Bytes> lockKey() {
+    return Optional.ofNullable(lockKey).filter(key -> !key.content().isEmpty());
   }
 }

@@ -6,13 +6,16 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
+import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceCheck;
 import dev.palisade.client.FenceHistory;
 import dev.palisade.client.FenceList;
 import dev.palisade.client.FenceState;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.PalisadeClient;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -169,14 +172,32 @@ public final class FenceCommand implements Runnable {
   @Command(
       name = "protect",
       mixinStandardHelpOptions = true,
-      description = "Require a live token of a fence for every write below a prefix.")
+      description =
+          "Require a live token of a fence, or an etcd lock, for every write below a prefix.")
   int protect(
       @Parameters(index = "0", paramLabel = "PREFIX", description = "Prefix of the keys.")
           String prefix,
-      @Parameters(index = "1", paramLabel = "FENCE", description = "Name of the fence.")
-          String fence,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "FENCE",
+              description = "Name of the fence.")
+          @Nullable String fence,
+      @Option(
+              names = "--lock-key",
+              paramLabel = "KEY",
+              description =
+                  "Instead of a fence: the name of an etcd lock or election. A write must compare the create revision of its holder's key.")
+          @Nullable String lockKey,
       @Mixin BytesOptions bytes) {
-    return change(client -> client.fences().protect(bytes.parse(prefix), fence));
+    if (fence != null && lockKey == null) {
+      return change(client -> client.fences().protect(bytes.parse(prefix), fence));
+    }
+    if (fence != null || lockKey == null || lockKey.isEmpty()) {
+      throw new CommandFailed(ExitCode.USAGE, "give either a FENCE or --lock-key KEY");
+    }
+    return change(
+        client -> client.fences().protectByLock(bytes.parse(prefix), bytes.parse(lockKey)));
   }
 
   @Command(
@@ -246,11 +267,19 @@ public final class FenceCommand implements Runnable {
       description = "Show all fences and protected prefixes.")
   int list(@Mixin ReadFlags reads, @Mixin BytesOptions bytes) {
     FenceList list;
+    Map<Bytes, Bytes> lockKeys = new HashMap<>();
     try (PalisadeClient client = Connection.open(options)) {
       list = client.fences().list(reads.readOptions());
+      if (list.protections().stream().anyMatch(each -> each.fence().isEmpty())) {
+        client
+            .fences()
+            .lockProtections(reads.readOptions())
+            .forEach(each -> lockKeys.put(each.prefix(), each.lockKey()));
+      }
     }
     options.show(
-        () -> FencePrinter.json(list, bytes), () -> FencePrinter.text(list, options, bytes));
+        () -> FencePrinter.json(list, lockKeys, bytes),
+        () -> FencePrinter.text(list, lockKeys, options, bytes));
     return ExitCode.OK;
   }
 

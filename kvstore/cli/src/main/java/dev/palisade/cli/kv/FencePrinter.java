@@ -6,10 +6,13 @@ import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.RawText;
 import dev.palisade.cli.output.Table;
+import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceList;
 import dev.palisade.client.FenceState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Fences and protections as tables and as JSON. */
 final class FencePrinter {
@@ -39,34 +42,35 @@ final class FencePrinter {
         .put("released", fence.released());
   }
 
-  static String text(FenceList list, GlobalOptions options, BytesOptions bytes) {
-    if (list.fences().isEmpty()) {
-      return "no fences\n";
-    }
+  /** The list, with the key of the lock for each prefix that a lock protects. */
+  static String text(
+      FenceList list, Map<Bytes, Bytes> lockKeys, GlobalOptions options, BytesOptions bytes) {
     StringBuilder text = new StringBuilder();
-    text.append(options.fit(table(list.fences())));
+    text.append(list.fences().isEmpty() ? "no fences\n" : options.fit(table(list.fences())));
     if (!list.protections().isEmpty()) {
       Table protections = new Table("PROTECTED PREFIX", "FENCE");
       for (FenceList.Protection protection : list.protections()) {
-        protections.row(bytes.show(protection.prefix()), shown(protection.fence()));
+        Bytes lockKey = lockKeys.get(protection.prefix());
+        protections.row(
+            bytes.show(protection.prefix()),
+            lockKey == null ? shown(protection.fence()) : "(lock key " + bytes.show(lockKey) + ")");
       }
       text.append('\n').append(options.fit(protections));
     }
     return text.toString();
   }
 
-  static Json json(FenceList list, BytesOptions bytes) {
+  static Json json(FenceList list, Map<Bytes, Bytes> lockKeys, BytesOptions bytes) {
+    List<Json> protections = new ArrayList<>();
+    for (FenceList.Protection protection : list.protections()) {
+      Json json =
+          bytes.put(Json.object(), "prefix", protection.prefix()).put("fence", protection.fence());
+      Bytes lockKey = lockKeys.get(protection.prefix());
+      protections.add(lockKey == null ? json : bytes.put(json, "lock_key", lockKey));
+    }
     return Json.object()
         .put("fences", list.fences().stream().map(FencePrinter::json).toList())
-        .put(
-            "protections",
-            list.protections().stream()
-                .map(
-                    protection ->
-                        bytes
-                            .put(Json.object(), "prefix", protection.prefix())
-                            .put("fence", protection.fence()))
-                .toList())
+        .put("protections", protections)
         .put("revision", list.revision())
         .put("stale", list.stale());
   }

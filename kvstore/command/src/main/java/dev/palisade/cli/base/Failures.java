@@ -55,10 +55,23 @@ public final class Failures {
     };
   }
 
+  private static CommandFailed notHolder(UnguardedException refusal) {
+    return new CommandFailed(
+        ExitCode.FENCED,
+        "refused: " + refusal.getMessage(),
+        Optional.of(
+            Json.object()
+                .put("reason", "unguarded")
+                .put("lock_key", refusal.lockKey().orElseThrow().toString())
+                .put("prefix", refusal.prefix().toString())));
+  }
+
   private static CommandFailed ofClient(PalisadeException thrown) {
     return switch (thrown) {
       case FencedException fenced ->
           new CommandFailed(ExitCode.FENCED, sentence(fenced), Optional.of(evidence(fenced)));
+      case UnguardedException unguarded when unguarded.lockKey().isPresent() ->
+          notHolder(unguarded);
       case UnguardedException unguarded ->
           new CommandFailed(
               ExitCode.FENCED,

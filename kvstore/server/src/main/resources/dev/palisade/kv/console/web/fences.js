@@ -137,5 +137,5 @@ function Protections() {
       all.slice(0, 50).map((each) => h("tr", { key: each.prefix },
         h("td", null, h("a", { class: "mono", href: address("keys", { prefix: bytes(each.prefix) }) },
           text(each.prefix))),
-        h("td", null, each.fence)))));
+        h("td", null, each.fence || `(lock key ${text(each.lockKey)})`)))));
 }
