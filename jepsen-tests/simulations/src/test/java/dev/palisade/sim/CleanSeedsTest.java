@@ -34,7 +34,17 @@ class CleanSeedsTest {
 
   @ParameterizedTest
   @EnumSource(
-      names = {"CALM", "NETWORK", "DISK", "CLOCKS", "WATCHES", "LEASES", "HOLDERS", "APPLICATIONS"})
+      names = {
+        "CALM",
+        "NETWORK",
+        "DISK",
+        "CLOCKS",
+        "WATCHES",
+        "LEASES",
+        "HOLDERS",
+        "APPLICATIONS",
+        "TRANSACTIONS"
+      })
   void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
     Campaign campaign = new Campaign(profile);
     int first = profile == Profile.LEASES ? 4 : 1; // Only some runs have a holder that is late.

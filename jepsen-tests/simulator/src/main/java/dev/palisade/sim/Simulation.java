@@ -76,7 +76,8 @@ public final class Simulation {
     this.plan = plan;
     Settings settings = Settings.of(rng, drift, offset);
     boolean grows = Plan.growsFromOne(seed, profile);
-    boolean isWatched = profile == Profile.WATCHES;
+    boolean isWhole = profile == Profile.TRANSACTIONS;
+    boolean isWatched = isWhole || profile == Profile.WATCHES;
     boolean isLong = profile == Profile.ENDURANCE;
     if (profile == Profile.GRAY) {
       settings = settings.withDetectors(DetectorSettings.DEFAULT);
@@ -100,7 +101,7 @@ public final class Simulation {
       watchers.add(new SimWatcher(world, i, counts));
     }
     watchers.forEach(SimWatcher::start);
-    if (profile == Profile.LEASES) {
+    if (isWhole || profile == Profile.LEASES) {
       for (int i = 1; i <= OWNERS; i++) {
         owners.add(new SimLockUser(world, i, counts));
       }
@@ -112,6 +113,10 @@ public final class Simulation {
       holders.add(new SimLeaseKeeper(world, i, load, counts));
     }
     holders.forEach(SimLeaseKeeper::start);
+    if (isWhole) {
+      clients.forEach(SimClient::useWholeOperations);
+      owners.forEach(SimLockUser::chooseLeaseIds);
+    }
     applications = profile == Profile.APPLICATIONS ? new Applications(world, counts) : null;
     if (profile == Profile.GRAY) {
       new GrayFaults(world, plan.chaosNanos()).begin();

@@ -495,7 +495,10 @@ public final class NaiveModel {
           new Query.Answer.Ranged(keys.range(range, revision), revision);
       case Query.Whole(var range, _) ->
           new Query.Answer.Ranged(keys.range(range, revision), revision);
-      case Query.Txn _, Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
+      case Query.Txn(var root) ->
+          new Query.Answer.Transacted(
+              new NaiveWholeTxn(root, List.of(), keys, fences, revision).run(hlc));
+      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalArgumentException("not a read of keys: " + query);
     };
   }

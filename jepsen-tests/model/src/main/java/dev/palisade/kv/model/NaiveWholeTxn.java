@@ -35,6 +35,7 @@ final class NaiveWholeTxn {
   final List<Guard> ended = new ArrayList<>();
 
   private final Node root;
+  private boolean hasChanged;
 
   /**
    * A step on the path.
@@ -181,11 +182,13 @@ final class NaiveWholeTxn {
         byte[] value = put.value() != null ? put.value() : requireNonNull(old).value();
         long lease = put.lease() != null ? put.lease() : requireNonNull(old).lease();
         keys.run(new TxnOp.Put(put.key(), value, false, lease), before + 1, hlc);
+        hasChanged = true;
         yield new StepResult.Put(put.returnPrevious() ? old : null, revision());
       }
       case Step.Delete(var range, var returnPrevious) -> {
         var done =
             (TxnResult.Delete) keys.run(new TxnOp.Delete(range, returnPrevious), before + 1, hlc);
+        hasChanged |= done.deleted() > 0;
         yield new StepResult.Delete(done.deleted(), done.previous(), revision());
       }
       case Step.Get(var key) -> new StepResult.Get(keys.get(key, revision()), revision());
@@ -207,7 +210,7 @@ final class NaiveWholeTxn {
   }
 
   private long revision() {
-    return keys.hasChangedAt(before + 1) ? before + 1 : before;
+    return hasChanged ? before + 1 : before;
   }
 
   private long revisionOf(At at) {

@@ -192,6 +192,19 @@ final class OperationGenerator {
     };
   }
 
+  String key() {
+    return rng.pick(KEYS);
+  }
+
+  String guardedKey() {
+    return rng.pick(GUARDED);
+  }
+
+  /** As this client last saw it; 0 if it has not seen the key. */
+  long modRevisionOf(String key) {
+    return modRevisions.getOrDefault(key, 0L);
+  }
+
   private List<String> anyKeys() {
     return rng.chance(0.7) ? KEYS : GUARDED;
   }
@@ -207,7 +220,7 @@ final class OperationGenerator {
   }
 
   /** A token that this client was granted earlier, or one that it made up. */
-  private Guard guard() {
+  Guard guard() {
     if (rng.chance(0.2)) {
       return new Guard(EXTERNAL, rng.between(1, 20 + made));
     }
@@ -244,12 +257,12 @@ final class OperationGenerator {
   }
 
   /** Usually a revision that the client has seen; sometimes one that may not exist yet. */
-  private long revision() {
+  long revision() {
     long least = Math.max(1, revisionSeen - 30);
     return rng.between(least, revisionSeen + (rng.chance(0.1) ? 10 : 1));
   }
 
-  private RangeQuery rangeQuery() {
+  RangeQuery rangeQuery() {
     return new RangeQuery(
         range(),
         rng.chance(0.7) ? 100 : 1 + rng.below(3),
@@ -263,7 +276,7 @@ final class OperationGenerator {
   }
 
   /** A range of plain keys, protected keys or both; never the one with the large value. */
-  private KeyRange range() {
+  KeyRange range() {
     return switch (rng.below(5)) {
       case 0 -> new KeyRange(bytes("b"), bytes("d"));
       case 1 -> new KeyRange(bytes("d"), bytes("p/b"));
@@ -283,7 +296,7 @@ final class OperationGenerator {
     return new Query.At.Hlc(Math.max(1, last + rng.between(-spread, spread)));
   }
 
-  private String value() {
+  String value() {
     return name + "-" + ++made;
   }
 
@@ -295,7 +308,7 @@ final class OperationGenerator {
     return new ClientOperation.Write(new Command.Put(bytes("z"), stored, List.of(), false), value);
   }
 
-  private static byte[] bytes(String text) {
+  static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

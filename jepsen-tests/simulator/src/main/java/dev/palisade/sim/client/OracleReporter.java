@@ -32,7 +32,8 @@ final class OracleReporter {
   }
 
   private String answered(SimCall call, Result result) {
-    if (result.hasGet() || result.hasRange()) {
+    boolean isWrite = call.operation() instanceof ClientOperation.Write;
+    if (result.hasGet() || result.hasRange() || (result.hasTxn() && !isWrite)) {
       return read(call, queryOf(call), WireAnswers.of(result));
     }
     if (!(call.operation() instanceof ClientOperation.Write(_, var value))) {
@@ -91,8 +92,11 @@ final class OracleReporter {
         sawNewest(call, query, revision);
         yield result.pairs().size() + " pairs at revision " + revision;
       }
+      case Query.Answer.Transacted(var root) -> {
+        sawNewest(call, query, root.revision());
+        yield root.results().size() + " results at revision " + root.revision();
+      }
       case Query.Answer.Refused _,
-          Query.Answer.Transacted _,
           Query.Answer.FenceChecked _,
           Query.Answer.FencesListed _,
           Query.Answer.FenceRemembered _ ->

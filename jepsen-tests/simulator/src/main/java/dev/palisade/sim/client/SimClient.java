@@ -2,6 +2,7 @@ package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.ClientEngine;
 import dev.palisade.client.engine.EngineSettings;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.client.SimCall.Ending;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
@@ -9,6 +10,7 @@ import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The production client, used by a simulated user. The user runs one operation or a few at a time,
@@ -32,6 +34,7 @@ public final class SimClient {
   private SimStreams streams;
   private ClientEngine engine;
   private long session = NO_SESSION;
+  private @Nullable WholeOperations whole;
   private boolean stopping;
   private boolean puttingLast;
   private boolean hasPutLast;
@@ -54,6 +57,11 @@ public final class SimClient {
     this.sessionTtlMillis = rng.pick(List.of(0L, 1_000L, 3_000L, 60_000L, 60_000L, 60_000L));
     this.streams = new SimStreams(world, rng, counts);
     this.engine = newEngine();
+  }
+
+  /** Makes half of its operations those of feature level 4, once the cluster has that. */
+  public void useWholeOperations() {
+    whole = new WholeOperations(rng, name, generator);
   }
 
   /** Starts, with this many concurrent operations. */
@@ -108,7 +116,9 @@ public final class SimClient {
     if (rng.chance(CLOSE_CHANCE)) {
       replaceEngine();
     }
-    begin(generator.next());
+    WholeOperations newer =
+        world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE ? whole : null;
+    begin(newer != null && rng.chance(0.5) ? newer.next() : generator.next());
   }
 
   private void replaceEngine() {

@@ -16,6 +16,7 @@ import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.ReleaseRequest;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.oracle.LeaseOracle;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.World;
@@ -45,6 +46,7 @@ public final class SimLockUser {
   private final LeaseOracle holders;
   private final ClientEngine engine;
   private final TokenWatcher watcher;
+  private boolean choosesIds;
   private boolean stopping;
   private int busy;
   private long written;
@@ -92,6 +94,17 @@ public final class SimLockUser {
 
   private static String nameOf(LockMode mode) {
     return "own/" + mode.name().charAt(0);
+  }
+
+  /** Lets it choose the ids of half of its leases, once the cluster has feature level 4. */
+  public void chooseLeaseIds() {
+    choosesIds = true;
+  }
+
+  /** Any number, so also negative or above all later ids of the store; 0 lets the store choose. */
+  private long nextLeaseId() {
+    boolean may = choosesIds && world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE;
+    return may && rng.chance(0.5) ? rng.next() : 0;
   }
 
   /** Takes a lease soon. */
@@ -146,6 +159,7 @@ public final class SimLockUser {
   }
 
   private void takeLease() {
+    long chosen = nextLeaseId();
     if (stopping) {
       return;
     }
@@ -154,7 +168,8 @@ public final class SimLockUser {
     send(
         Call.Kind.MUTATION,
         operation -> {
-          GrantLeaseRequest.Builder grant = GrantLeaseRequest.newBuilder().setTtlMillis(ttlMillis);
+          GrantLeaseRequest.Builder grant =
+              GrantLeaseRequest.newBuilder().setLease(chosen).setTtlMillis(ttlMillis);
           operation.setGrantLease(grant);
         },
         result -> {

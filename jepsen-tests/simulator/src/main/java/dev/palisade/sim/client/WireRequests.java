@@ -143,7 +143,9 @@ final class WireRequests {
                   .setConsistency(consistency)
                   .setAtRevision(revision(at))
                   .setAtHlc(query.asOfHlc()));
-      case Query.Txn _, Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
+      case Query.Txn(var root) ->
+          operation.setTxn(WireWholeRequests.txn(root).setWhole(true).setRead(consistency));
+      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalStateException("simulated clients do not send this query: " + query);
     }
   }

@@ -37,6 +37,8 @@ public enum Profile {
   STORM(EnumSet.noneOf(Family.class)),
   /** Restarts and short outages, while clients come and go, and pass small limits many times. */
   ORDINARY_LIFE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
+  /** Links, processes and disks, while clients use whole transactions and choose lease ids. */
+  TRANSACTIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** All faults, in a mix that differs from seed to seed. */
   EVERYTHING(EnumSet.allOf(Family.class));
 

@@ -7,6 +7,7 @@ import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -78,6 +79,11 @@ public final class AppliedLog {
   /** The last configuration that was applied; null if none was. */
   public @Nullable Membership membership() {
     return membership;
+  }
+
+  /** That of the last configuration that was applied. */
+  public int featureLevel() {
+    return membership == null ? FeatureLevel.OLDEST : membership.featureLevel();
   }
 
   /** The highest index that any replica has applied. */
@@ -215,7 +221,7 @@ public final class AppliedLog {
     }
     ByteBuffer payload = entry.payload().duplicate();
     Request request = RequestCodec.decode(payload);
-    int level = membership == null ? FeatureLevel.OLDEST : membership.featureLevel();
+    int level = featureLevel();
     if (request.command().featureLevel() > level) {
       throw new Violation(
           Oracle.FEATURE_LEVEL,
@@ -269,6 +275,13 @@ public final class AppliedLog {
   private void tookEffect(long index, Command command, Outcome outcome) {
     switch (command) {
       case Command.Put put -> wrote(index, nameOf(put.value()));
+      case Command.WholeTxn txn when outcome instanceof Outcome.WholeTxnDone done -> {
+        for (Step step : StepsThatRan.of(txn, done).steps()) {
+          if (step instanceof Step.Put(_, var value, _, _) && value != null) {
+            wrote(index, nameOf(value));
+          }
+        }
+      }
       case Command.Txn txn -> {
         boolean succeeded = outcome instanceof Outcome.TxnDone done && done.succeeded();
         for (TxnOp op : succeeded ? txn.success() : txn.failure()) {
@@ -342,6 +355,8 @@ public final class AppliedLog {
               outcomes.isRight(revisionSeen(query.at(), revision), query, answer)
                   ? null
                   : "it returned " + result.pairs().size() + " pairs";
+          case Query.Answer.Transacted(var root) ->
+              outcomes.isRight(root.revision(), query, answer) ? null : "it returned " + root;
           case Query.Answer.Refused(Outcome.RevisionCompacted(var compacted)) ->
               compacted <= outcomes.compactedRevision() && isBefore(query, compacted)
                   ? null
@@ -351,7 +366,6 @@ public final class AppliedLog {
               query.at() instanceof Query.At.Revision ? null : "it was invalid";
           case Query.Answer.Refused(var reason) -> "it was refused: " + reason;
           case Query.Answer.FenceChecked _,
-              Query.Answer.Transacted _,
               Query.Answer.FencesListed _,
               Query.Answer.FenceRemembered _ ->
               null;

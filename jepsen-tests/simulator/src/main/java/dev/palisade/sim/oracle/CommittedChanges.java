@@ -5,11 +5,13 @@ import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,12 @@ public final class CommittedChanges {
           delete(delete.range(), changes);
         }
       }
+    } else if (command instanceof Command.WholeTxn txn
+        && outcome instanceof Outcome.WholeTxnDone done) {
+      StepsThatRan ran = StepsThatRan.of(txn, done);
+      hlc = done.hlc();
+      tokens = ran.tokens();
+      ran.steps().forEach(step -> run(step, changes));
     }
     if (!changes.isEmpty()) {
       revisions.put(revision, new Revision(hlc, tokens, List.copyOf(changes)));
@@ -97,6 +105,20 @@ public final class CommittedChanges {
 
   public static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  private void run(Step step, List<Change> changes) {
+    if (step instanceof Step.Put(var key, var value, var lease, _)) {
+      put(
+          key,
+          value != null
+              ? value
+              : Objects.requireNonNull(live.get(text(key))).getBytes(StandardCharsets.ISO_8859_1),
+          lease != null ? lease : leases.getOrDefault(text(key), 0L),
+          changes);
+    } else if (step instanceof Step.Delete delete) {
+      delete(delete.range(), changes);
+    }
   }
 
   private void put(byte[] key, byte[] value, long lease, List<Change> changes) {

@@ -98,7 +98,9 @@ final class Outcomes {
   }
 
   private static boolean isFencing(Outcome outcome) {
-    return outcome instanceof Fenced || outcome instanceof Unguarded;
+    return outcome instanceof Fenced
+        || outcome instanceof Unguarded
+        || outcome instanceof Outcome.NotHolder;
   }
 
   /** The revision in the outcome; 0 for none. */
@@ -107,6 +109,7 @@ final class Outcomes {
       case Outcome.PutDone done -> done.revision();
       case Outcome.DeleteDone done -> done.revision();
       case Outcome.TxnDone done -> done.revision();
+      case Outcome.WholeTxnDone done -> done.root().revision();
       case Outcome.Released done -> done.revision();
       case Outcome.ExternalDeclared done -> done.revision();
       case Outcome.Protected done -> done.revision();
