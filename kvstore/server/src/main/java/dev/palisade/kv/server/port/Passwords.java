@@ -20,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -109,8 +107,8 @@ public final class Passwords implements AutoCloseable {
         () -> {
           byte[] salt = new byte[NOBODY.salt().length];
           new SecureRandom().nextBytes(salt);
-          var like = new Credential.Password(0, NOBODY.iterations(), salt, NOBODY.hash());
-          then.accept(new Credential.Password(0, like.iterations(), salt, hash(password, like)));
+          byte[] hash = Pbkdf2.hash(password, salt, NOBODY.iterations());
+          then.accept(new Credential.Password(0, NOBODY.iterations(), salt, hash));
         };
     check(new PasswordQueue.Check(network, "", password, _ -> then.accept(null), hashing));
   }
@@ -179,16 +177,7 @@ public final class Passwords implements AutoCloseable {
   }
 
   private static byte[] hash(String password, Credential.Password like) {
-    PBEKeySpec spec =
-        new PBEKeySpec(
-            password.toCharArray(), like.salt(), like.iterations(), 8 * like.hash().length);
-    try {
-      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(spec).getEncoded();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no PBKDF2 with HMAC-SHA512", e);
-    } finally {
-      spec.clearPassword();
-    }
+    return Pbkdf2.hash(password, like.salt(), like.iterations());
   }
 
   private String digest(String name, String password) {
