@@ -56,6 +56,15 @@ class CleanSeedsTest {
     }
   }
 
+  /** The first seed has roles and a restore; the next ones have all faults. */
+  @Test
+  void nothingBreaksWhileClientsStayOnOneNode() throws InterruptedException {
+    Campaign campaign = new Campaign(Profile.FORWARDING);
+    campaign.run(9, 9 + SEEDS / 20, JOBS, () -> false);
+    assertClean(campaign, Profile.FORWARDING);
+    assertThat(campaign.totals().operations()).isPositive();
+  }
+
   /** Such a run is long, because a new leader does not hand over for a minute. */
   @Test
   void nothingBreaksWhileNodesFailPartially() throws InterruptedException {

@@ -4,6 +4,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.Plan;
+import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.life.IdleAnswers;
 import dev.palisade.sim.life.Leftovers;
 import dev.palisade.sim.life.Life;
@@ -34,10 +35,13 @@ final class LifeRun {
   private final World world;
   private final FaultInjector faults;
 
-  LifeRun(long seed, Plan plan, @Nullable Consumer<String> listener) {
+  LifeRun(long seed, Profile profile, Plan plan, @Nullable Consumer<String> listener) {
     this.plan = plan;
     life = new Life(seed, plan, listener);
     world = life.world();
+    if (profile == Profile.FORWARDING) {
+      world.pinClients();
+    }
     faults = new FaultInjector(world, plan, (_, _) -> {});
   }
 

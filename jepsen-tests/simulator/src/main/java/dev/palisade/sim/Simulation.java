@@ -68,7 +68,8 @@ public final class Simulation {
   /** Only with {@link Profile#APPLICATIONS}. */
   private final @Nullable Applications applications;
 
-  private Simulation(long seed, Profile profile, Plan plan, @Nullable Consumer<String> listener) {
+  private Simulation(long seed, Profile asked, Plan plan, @Nullable Consumer<String> listener) {
+    Profile profile = asked.baseOf(seed);
     Rng rng = Rng.of(seed, "settings " + profile);
     boolean clocks = profile.families().contains(Family.CLOCK) && rng.chance(0.6);
     long drift = clocks ? 500 : 0;
@@ -87,6 +88,9 @@ public final class Simulation {
     }
     settings = grows ? settings.grownFromOne() : isLong ? settings.forLongRuns() : settings;
     world = new World(seed, settings, listener);
+    if (asked == Profile.FORWARDING) {
+      world.pinClients();
+    }
     world.reactions(new Reactions(true, profile == Profile.SPARES ? 2 * SECOND : 0));
     chaos =
         new FaultInjector(
@@ -138,8 +142,8 @@ public final class Simulation {
     if (profile == Profile.STORM) {
       return StormReport.of(seed, listener);
     }
-    if (profile == Profile.ORDINARY_LIFE) {
-      return new LifeRun(seed, plan, listener).run();
+    if (profile.baseOf(seed) == Profile.ORDINARY_LIFE) {
+      return new LifeRun(seed, profile, plan, listener).run();
     }
     return new Simulation(seed, profile, plan, listener).run();
   }
@@ -187,6 +191,7 @@ public final class Simulation {
     world.scheduler().runUntil(plan.chaosNanos());
     chaos.end();
     recover();
+    world.stopPinning(); // A drill breaks one node, and its clients must get past it.
     new DrillRun(world, counts).run(plan.drill());
     if (plan.drill() != Drill.NONE) {
       chaos.end();

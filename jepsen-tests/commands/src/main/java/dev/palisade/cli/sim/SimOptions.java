@@ -26,7 +26,8 @@ final class SimOptions {
               + " leases and locks), holders (they keep leases on machines that pause and sleep),"
               + " transactions (they nest transactions, sort ranges and choose lease ids),"
               + " applications (they use the Java client's locks and elections on such machines),"
-              + " ordinary-life (they come, idle and vanish, and pass small limits many times) or"
+              + " ordinary-life (they come, idle and vanish, and pass small limits many times),"
+              + " forwarding (they stay on one node, whichever leads) or"
               + " endurance (they keep thousands of leases for about an hour) (default:"
               + " ${DEFAULT-VALUE}).")
   private Profile profile = Profile.EVERYTHING;

@@ -26,6 +26,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   private final SimNode node;
   private final SimStream client;
   private final Proof proof;
+  private final AnyNodeCheck check;
   private final ArrayDeque<OperationBatch> inbox = new ArrayDeque<>();
   private @Nullable ProcessEdge edge;
   private @Nullable ClientStream server;
@@ -40,6 +41,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
     this.node = node;
     this.client = client;
     this.proof = proof;
+    check = new AnyNodeCheck(node);
   }
 
   SimNode node() {
@@ -87,6 +89,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
     taking = true;
     while (!over && requested > 0 && !inbox.isEmpty()) {
       requested--;
+      check.takes(inbox.getFirst());
       stream.take(inbox.removeFirst());
       client.nodeTook();
     }
@@ -127,6 +130,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   @Override
   public void send(ResultBatch results) {
     for (Result result : results.getResultsList()) {
+      check.sends(result);
       if (result.getGet().getStale() || result.getRange().getStale()) {
         node.requireWhole();
       }

@@ -31,6 +31,7 @@ final class SimStream implements OperationStream {
   private final OrderedChannel toNode;
   private final OrderedChannel toClient;
   private final NodeEnd nodeEnd;
+  private final boolean isPinned;
 
   /** The client's open streams. */
   private final Set<SimStream> open;
@@ -46,6 +47,7 @@ final class SimStream implements OperationStream {
     this.rng = rng;
     this.counts = client.counts();
     this.open = client.open();
+    isPinned = client.isPinned();
     toNode = new OrderedChannel(world, this::breakOff);
     toClient = new OrderedChannel(world, this::breakOff);
     nodeEnd = new NodeEnd(world, node, this, client.proof());
@@ -77,7 +79,8 @@ final class SimStream implements OperationStream {
     for (Operation operation : batch.getOperationsList()) {
       counts.sent(operation);
     }
-    toNode.carry(() -> nodeEnd.received(batch));
+    OperationBatch sent = isPinned ? batch.toBuilder().clearRedirect().build() : batch;
+    toNode.carry(() -> nodeEnd.received(sent));
     if (node().isRunning()) {
       resetIfNodeWasGone();
     }

@@ -11,14 +11,22 @@ import dev.palisade.sim.world.World;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of one client to all nodes. Not thread-safe. */
 public final class SimStreams implements Streams {
+  /** Of the clients of a world that pins them; the others still go to the leader. */
+  private static final double PINNED_CHANCE = 0.85;
+
   private final World world;
   private final Rng rng;
   private final OutcomeCounts counts;
   private final Proof proof;
   private final Set<SimStream> open = new LinkedHashSet<>();
+
+  /** Null if the client goes to the leader. */
+  private final @Nullable HomeNode home;
+
   private boolean closed;
 
   public SimStreams(World world, Rng rng, OutcomeCounts counts) {
@@ -31,6 +39,11 @@ public final class SimStreams implements Streams {
     this.world = world;
     this.rng = rng;
     this.counts = counts;
+    home = world.pinsClients() && rng.chance(PINNED_CHANCE) ? new HomeNode(world, rng) : null;
+  }
+
+  boolean isPinned() {
+    return home != null;
   }
 
   OutcomeCounts counts() {
@@ -48,6 +61,9 @@ public final class SimStreams implements Streams {
 
   @Override
   public OperationStream create(String endpoint) {
+    if (home != null) {
+      home.connects(nodeAt(endpoint));
+    }
     return new SimStream(world, rng, nodeAt(endpoint), this);
   }
 
@@ -76,7 +92,7 @@ public final class SimStreams implements Streams {
   private void answer(SimNode node, Question question) {
     ProcessEdge edge = node.edge();
     if (edge != null) {
-      StatusResponse status = edge.status();
+      StatusResponse status = home == null ? edge.status() : home.shown(edge.status());
       world.scheduler().after(world.network().streamDelayNanos(), () -> question.answer(status));
     }
   }

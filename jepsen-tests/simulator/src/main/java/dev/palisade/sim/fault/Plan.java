@@ -35,6 +35,9 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
 
   /** The plan of a seed. */
   public static Plan of(long seed, Profile profile) {
+    if (profile == Profile.FORWARDING) {
+      return of(seed, profile.baseOf(seed));
+    }
     Rng rng = Rng.of(seed, "plan " + profile);
     if (profile == Profile.ORDINARY_LIFE) {
       return ordinary(rng);

@@ -39,6 +39,8 @@ public enum Profile {
   ORDINARY_LIFE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Links, processes and disks, while clients use whole transactions and choose lease ids. */
   TRANSACTIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
+  /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
+  FORWARDING(EnumSet.allOf(Family.class)),
   /** All faults, in a mix that differs from seed to seed. */
   EVERYTHING(EnumSet.allOf(Family.class));
 
@@ -46,6 +48,20 @@ public enum Profile {
 
   Profile(EnumSet<Family> families) {
     this.families = families;
+  }
+
+  /** The profile whose faults and clients this seed runs: this one, unless it is a variation. */
+  public Profile baseOf(long seed) {
+    if (this != FORWARDING) {
+      return this;
+    }
+    return switch (Math.floorMod(seed, 10)) {
+      case 6 -> TRANSACTIONS;
+      case 7 -> LEASES;
+      case 8 -> APPLICATIONS;
+      case 9 -> ORDINARY_LIFE;
+      default -> EVERYTHING;
+    };
   }
 
   /** In the order of their declaration. */

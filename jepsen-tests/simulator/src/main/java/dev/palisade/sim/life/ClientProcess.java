@@ -60,6 +60,7 @@ final class ClientProcess implements Timers {
   /** Makes a call; unless the process goes first, its end is passed on in an event of its own. */
   void call(Operation request, Consumer<Ending> then) {
     if (!isGone) {
+      life.reference().called(request, principal);
       engine.add(new OneCall(request, then));
       schedule(engine::flush, 0);
     }

@@ -1,5 +1,6 @@
 package dev.palisade.sim.life;
 
+import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
@@ -18,6 +19,7 @@ import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Backup;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 
@@ -34,6 +36,9 @@ final class Reference {
   // Names never repeat, so a key or a holder stands for one call.
   private final HashSet<String> applied = new HashSet<>();
   private final HashSet<String> refused = new HashSet<>();
+
+  /** Who made each of these calls. */
+  private final HashMap<String, String> principals = new HashMap<>();
 
   private CountedRows rows = new CountedRows(new MemoryStore());
   private KvStateMachine machine;
@@ -80,6 +85,7 @@ final class Reference {
               .formatted(entry.id(), outcome, own));
     }
     Request request = RequestCodec.decode(entry.payload().duplicate());
+    requireOwnRights(entry, request);
     int opened = machine.sessions().size() - sessions;
     if (outcome instanceof Outcome.Refused refusal) {
       requireUnchanged(entry, refusal, changed, opened);
@@ -131,17 +137,40 @@ final class Reference {
     }
   }
 
+  /** A client of this principal makes this call. */
+  void called(Operation call, String principal) {
+    String name = nameOf(call);
+    if (!name.isEmpty()) {
+      principals.put(name, principal);
+    }
+  }
+
+  /** A caller whose credential is gone is in the log as a stranger. */
+  private void requireOwnRights(Entry entry, Request request) {
+    String principal = principals.get(nameOf(request.command()));
+    Caller caller = request.caller();
+    if (principal != null && !caller.equals(Caller.STRANGER) && !caller.owner().equals(principal)) {
+      throw new Violation(
+          Oracle.CALLERS_RIGHTS,
+          "entry %s is a call of %s, but has the rights of %s"
+              .formatted(entry.id(), principal, caller));
+    }
+  }
+
   /** A client was told that this call had no effect. */
   void refused(Operation call) {
-    String name =
-        switch (call.getRequestCase()) {
-          case PUT -> call.getPut().getKey().toStringUtf8();
-          case GRANT -> call.getGrant().getHolder();
-          case ACQUIRE -> call.getAcquire().getHolder();
-          default -> "";
-        };
+    String name = nameOf(call);
     refused.add(name);
     requireNotBoth(name);
+  }
+
+  private static String nameOf(Operation call) {
+    return switch (call.getRequestCase()) {
+      case PUT -> call.getPut().getKey().toStringUtf8();
+      case GRANT -> call.getGrant().getHolder();
+      case ACQUIRE -> call.getAcquire().getHolder();
+      default -> "";
+    };
   }
 
   private static String nameOf(Command command) {

@@ -22,6 +22,8 @@ public enum Oracle {
   LIVE_SESSIONS("a client keeps its session until the session expires"),
   ACKNOWLEDGED_WRITES("every acknowledged write is in the log, with the answer that was given"),
   LINEARIZABILITY("reads and writes fit one order that agrees with real time"),
+  ANY_NODE("a node redirects only a client that asks for it, and answers only what it has applied"),
+  CALLERS_RIGHTS("a client's command is in the log under its name, whichever node it called"),
   SNAPSHOT_READS(
       "all reads at one timestamp have one answer, on every replica and under every leader"),
   WATCHES("a watch shows each revision that concerns it once, complete and in order"),

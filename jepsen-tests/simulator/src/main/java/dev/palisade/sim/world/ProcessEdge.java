@@ -9,14 +9,17 @@ import dev.palisade.kv.edge.ResultStream;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.observe.CallObserver;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.edge.watch.WatchSink;
 import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.Operation.RequestCase;
@@ -83,7 +86,15 @@ public final class ProcessEdge {
   /** Starts to serve clients. */
   void serve(Replica<Outcome> served) {
     replica = served;
-    Ports ports = new Ports(node.hardware().clock(), connections, turns, new Ranges());
+    Ports ports =
+        new Ports(
+            node.hardware().clock(),
+            connections,
+            turns,
+            new Ranges(),
+            AuditTrail.NONE,
+            CallObserver.NONE,
+            new ProcessPeers(node, process, turns, () -> edge().peersReady()));
     EdgeSettings settings =
         new EdgeSettings(
             new EdgeSettings.Most(MAX_OPERATIONS, MAX_OPERATION_BYTES),
@@ -117,6 +128,12 @@ public final class ProcessEdge {
   }
 
   void turnEnded() {
+    turns.run();
+  }
+
+  /** A frame of another node arrived. Called in a turn of the process. */
+  void received(NodeId from, ForwardFrame frame) {
+    turns.add(() -> edge().received(from, frame));
     turns.run();
   }
 

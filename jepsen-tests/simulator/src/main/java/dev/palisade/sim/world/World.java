@@ -2,6 +2,7 @@ package dev.palisade.sim.world;
 
 import dev.palisade.checker.causal.Stamp;
 import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -38,6 +39,7 @@ public final class World {
   private Reactions reactions = Reactions.NONE;
   private Bounds bounds = Bounds.STANDARD;
   private long clusterId = 7;
+  private boolean pinsClients;
 
   /**
    * @param listener gets the trace as text; null for none
@@ -81,6 +83,20 @@ public final class World {
     oracles = newOracles();
     oracles.applied().continueFrom(old.applied(), shared.index());
     clusterId++;
+  }
+
+  /** Most clients that start from now on stay on one node, and ask for no redirects. */
+  public void pinClients() {
+    pinsClients = true;
+  }
+
+  /** Clients that start from now on go to the leader. */
+  public void stopPinning() {
+    pinsClients = false;
+  }
+
+  public boolean pinsClients() {
+    return pinsClients;
   }
 
   /** The limits of the state machines. */
@@ -297,6 +313,24 @@ public final class World {
           Replica<?> replica = receiver.replica();
           if (replica != null && sentIn == clusterId) {
             receiver.deliver(() -> replica.receive(from, report));
+          }
+        });
+  }
+
+  void carry(NodeId from, NodeId to, ForwardFrame frame) {
+    if (node(from).stalls().isHollow() || node(to).stalls().isHollow()) {
+      return;
+    }
+    trace.note(
+        7, frame.getSerializedSize(), () -> from + " → " + to + " " + ProcessPeers.show(frame));
+    long sentIn = clusterId;
+    network.carry(
+        from,
+        to,
+        () -> {
+          ProcessEdge receiver = node(to).edge();
+          if (receiver != null && sentIn == clusterId) {
+            node(to).deliver(() -> receiver.received(from, frame));
           }
         });
   }

@@ -60,10 +60,10 @@ class AnyNodeTest {
           .isEqualTo(third.value());
       assertThat(kv.put(put("after")).getRevision()).isEqualTo(3);
       ChangeMembershipRequest remove =
-          ChangeMembershipRequest.newBuilder().addRemove(leader.value()).build();
+          ChangeMembershipRequest.newBuilder().addRemove(third.value()).build();
       assertThat(cluster.node(follower).changeMembership(remove).getMembersList())
           .extracting(Member::getNode)
-          .containsExactlyInAnyOrder(follower.value(), third.value());
+          .containsExactlyInAnyOrder(follower.value(), leader.value());
       assertThat(cluster.halts).isEmpty();
     }
   }

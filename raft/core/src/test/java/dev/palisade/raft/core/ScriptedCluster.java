@@ -63,8 +63,7 @@ final class ScriptedCluster implements ScriptedWorld {
       case "heal" -> network.heal();
       case "propose" -> propose(command);
       case "read" -> step(node(command), new Event.ReadRequested(command.intOption("id", 1)));
-      case "follower-read" ->
-          step(node(command), new Event.FollowerReadRequested(command.intOption("id", 1), 0));
+      case "follower-read" -> followerRead(command);
       case "sync" -> {
         TestReplica replica = node(command);
         sync(replica, command.intOption("count", replica.unsyncedCount()));
@@ -102,6 +101,10 @@ final class ScriptedCluster implements ScriptedWorld {
       default -> throw new IllegalArgumentException("no such command: " + command.name());
     }
     return output.text();
+  }
+
+  private void followerRead(Command command) {
+    step(node(command), new Event.FollowerReadRequested(command.intOption("id", 1), 0));
   }
 
   private void cluster(Command command) {

@@ -3,7 +3,6 @@ package dev.palisade.raft.transport;
 import com.google.protobuf.ByteString;
 import dev.palisade.raft.NodeId;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallLinks {
   /** Called on network threads; must not block. */
   public interface Listener {
-    /** A frame of a member arrived. */
+    /** A frame of a peer arrived, or of a former one: a leader confirms its own removal. */
     void received(NodeId from, ByteString bytes);
 
     /** A link may accept frames again. */
@@ -23,12 +22,10 @@ public final class CallLinks {
   }
 
   private final Function<NodeId, @Nullable PeerLinks> links;
-  private final Predicate<NodeId> isMember;
   private volatile @Nullable Listener listener;
 
-  CallLinks(Function<NodeId, @Nullable PeerLinks> links, Predicate<NodeId> isMember) {
+  CallLinks(Function<NodeId, @Nullable PeerLinks> links) {
     this.links = links;
-    this.isMember = isMember;
   }
 
   /** Until this is called, frames that arrive are dropped. */
@@ -52,7 +49,7 @@ public final class CallLinks {
 
   void received(NodeId from, ByteString bytes) {
     Listener told = listener;
-    if (told != null && isMember.test(from)) {
+    if (told != null && links.apply(from) != null) {
       told.received(from, bytes);
     }
   }

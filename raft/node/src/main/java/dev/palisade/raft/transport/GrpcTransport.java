@@ -84,7 +84,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       new EndedPeers(this::addressOf, inbound::isOpenOf, peer -> gone.accept(peer));
   private final ConcurrentSkipListMap<NodeId, PeerLinks> peers = new ConcurrentSkipListMap<>();
 
-  private final CallLinks calls = new CallLinks(peers::get, this::isWanted);
+  private final CallLinks calls = new CallLinks(peers::get);
 
   /** The nodes with links. Guarded by this. */
   private Set<NodeId> wanted;

@@ -11,6 +11,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.edge.forward.ThreeNodes.Call;
 import dev.palisade.kv.edge.forward.ThreeNodes.Node;
+import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.AccessCredential;
@@ -18,6 +19,7 @@ import dev.palisade.proto.kv.AccessPrincipal;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AwaitRequest;
 import dev.palisade.proto.kv.ChangeAccessRequest;
+import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GrantLeaseRequest;
@@ -32,6 +34,7 @@ import dev.palisade.proto.kv.RevokeLeaseRequest;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
 import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.Hlc;
 import dev.palisade.raft.core.Message;
 import java.util.ArrayList;
@@ -223,6 +226,46 @@ class ForwardingTest {
     leader.edge.received(follower.id, cluster.frames.getFirst());
 
     assertWrittenOnce();
+  }
+
+  @Test
+  void aLeaderRunsNoCallOfAnotherTermOfAStrangerOrOutsideTheSlots() {
+    cluster.copies = _ -> 0;
+    follower.call(put(1, "a", "1"));
+    cluster.settle();
+    ForwardFrame frame = cluster.frames.getFirst();
+
+    leader.edge.received(follower.id, frame.toBuilder().setTerm(frame.getTerm() - 1).build());
+    leader.edge.received(new NodeId(9), frame);
+    for (int slot : List.of(-1, Slots.MOST)) {
+      ForwardFrame.Builder outside = frame.toBuilder();
+      outside.getCallsBuilder(0).getAttemptBuilder().setSlot(slot);
+      outside.addProbes(outside.getCalls(0).getAttempt());
+      leader.edge.received(follower.id, outside.build());
+    }
+    cluster.settle();
+
+    assertThat(leader.edge.callsOfFollowers()).isZero();
+  }
+
+  @Test
+  void aCallThatWaitedAtItsLeaderIsNotAppendedWhenThatNodeLeadsAgain() {
+    leader.applies = false;
+    Operation.Builder compact =
+        Operation.newBuilder().setCompact(CompactRequest.newBuilder().setRevision(1));
+    follower.call(compact); // It reads the state before it is proposed.
+    cluster.settle();
+    follower.isUp = false;
+    leader.replica.transfer(other.id, (_, _) -> {});
+    cluster.until(other.leadership::isHere);
+    other.replica.transfer(leader.id, (_, _) -> {});
+    cluster.until(leader.leadership::isHere);
+
+    leader.applies = true;
+    cluster.pass(100);
+
+    assertThat(leader.edge.callsOfFollowers()).isEqualTo(1);
+    assertThat(leader.state().compactedRevision()).isZero();
   }
 
   @Test
