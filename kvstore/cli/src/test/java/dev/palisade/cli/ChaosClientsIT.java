@@ -33,6 +33,16 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosClientsIT {
   private static final Set<String> REGISTER = Set.of("read", "write", "cas");
   private static final Set<String> LOCK = Set.of("acquire", "release");
+  private static final Map<String, Set<String>> OF_ETCD_CLIENTS =
+      Map.of(
+          "register",
+          REGISTER,
+          "fenced-lock",
+          LOCK,
+          "fenced-register",
+          Set.of("grant", "write", "read"),
+          "watches",
+          Set.of("write", "poll", "catch-up"));
 
   @TempDir private Path folder = Path.of("");
 
@@ -56,8 +66,12 @@ class ChaosClientsIT {
     try (EtcdSystem etcd = new EtcdSystem()) {
       assumeTrue(etcd.unavailableReason().isEmpty(), () -> etcd.unavailableReason().orElseThrow());
     }
-    Map<String, Set<String>> functions = Map.of("register", REGISTER, "fenced-lock", LOCK);
-    assertAllSucceed("etcd", functions);
+    assertAllSucceed("etcd", OF_ETCD_CLIENTS);
+  }
+
+  @Test
+  void eachFunctionOfEachWorkloadSucceedsOnTheEtcdPort() throws Exception {
+    assertAllSucceed("palisade-etcd", OF_ETCD_CLIENTS);
   }
 
   /** On a busy machine, a short run has too few operations; a longer one follows then. */

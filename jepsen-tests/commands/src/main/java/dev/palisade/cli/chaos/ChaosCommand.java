@@ -16,6 +16,7 @@ import dev.palisade.cli.storm.StormCommand;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.etcd.EtcdTarget;
+import dev.palisade.harness.etcd.PalisadeEtcdTarget;
 import dev.palisade.harness.json.JsonFields;
 import dev.palisade.harness.net.NetException;
 import dev.palisade.harness.palisade.PalisadeSystem;
@@ -129,17 +130,20 @@ public final class ChaosCommand implements Runnable {
       throws IOException {
     return switch (system) {
       case etcd -> new EtcdTarget();
-      case palisade -> {
-        List<String> server = new ArrayList<>(ServerProgram.command());
-        server.add("--until-stdin-closes");
-        long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        Map<String, String> settings =
-            workloads.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)
-                ? Map.of("max-state-bytes", Long.toString(OrdinaryLifeWorkload.STATE_BYTES))
-                : Map.of();
-        yield new PalisadeTarget(new PalisadeSystem(server, clusterId, settings));
-      }
+      case palisade -> new PalisadeTarget(servers(workloads));
+      case palisade_etcd -> new PalisadeEtcdTarget(servers(workloads));
     };
+  }
+
+  private static PalisadeSystem servers(List<Workload> workloads) throws IOException {
+    List<String> server = new ArrayList<>(ServerProgram.command());
+    server.add("--until-stdin-closes");
+    long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    Map<String, String> settings =
+        workloads.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)
+            ? Map.of("max-state-bytes", Long.toString(OrdinaryLifeWorkload.STATE_BYTES))
+            : Map.of();
+    return new PalisadeSystem(server, clusterId, settings);
   }
 
   @Command(

@@ -30,7 +30,13 @@ final class ChaosFlags {
   /** The systems that can be tested. */
   enum System {
     palisade,
-    etcd
+    etcd,
+    palisade_etcd;
+
+    @Override
+    public String toString() {
+      return name().replace('_', '-');
+    }
   }
 
   @Option(
@@ -220,7 +226,7 @@ final class ChaosFlags {
       words.addAll(List.of("--calm", seconds(Duration.ofMillis((long) (calm * 1_000)))));
     }
     if (system != System.palisade) {
-      words.addAll(List.of("--system", system.name()));
+      words.addAll(List.of("--system", system.toString()));
     }
     if (rate != 300) {
       words.addAll(List.of("--rate", Double.toString(rate)));

@@ -62,6 +62,7 @@ final class ChaosList {
     text.append("\nNetworks and systems\n");
     nets.forEach((kind, why) -> line(text, kind.word(), can(why)));
     line(text, "palisade", "available");
+    line(text, "palisade-etcd", "available");
     line(text, "etcd", can(etcd));
     return text.toString();
   }

@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Calls etcd's public v3 API through the JSON gateway of one node. Thread-safe. */
+/** Calls etcd's public v3 API through the JSON gateway of a node. Thread-safe. */
 final class EtcdGateway implements AutoCloseable {
   private final HttpClient http;
-  private final Address node;
+  private final Supplier<Address> nodes;
   private final Duration timeout;
 
   /**
@@ -29,7 +31,12 @@ final class EtcdGateway implements AutoCloseable {
    * @param timeout for each call
    */
   EtcdGateway(Address node, Duration timeout) {
-    this.node = node;
+    this(() -> node, timeout);
+  }
+
+  /** The same for a node that is chosen for each call, because the members may change. */
+  EtcdGateway(Supplier<Address> nodes, Duration timeout) {
+    this.nodes = nodes;
     this.timeout = timeout;
     this.http =
         HttpClient.newBuilder()
@@ -65,38 +72,55 @@ final class EtcdGateway implements AutoCloseable {
    * @throws EtcdException when the call was refused or its outcome is unknown
    */
   Map<?, ?> call(String path, Map<String, ?> request) throws EtcdException, InterruptedException {
+    HttpResponse<String> answer =
+        send(path, request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+    try {
+      if (answer.statusCode() == 200
+          && JsonText.parse(answer.body(), 1) instanceof Map<?, ?> fields) {
+        return fields;
+      }
+    } catch (MalformedHistoryException e) {
+      throw new EtcdException(path + ": " + e, false, e);
+    }
+    throw refused(path, answer.statusCode(), answer.body().strip());
+  }
+
+  /** Calls a method whose answer is a stream, with one message a line. The caller closes it. */
+  Stream<String> stream(String path, Map<String, ?> request)
+      throws EtcdException, InterruptedException {
+    return send(path, request, HttpResponse.BodyHandlers.ofLines()).body();
+  }
+
+  private <T> HttpResponse<T> send(
+      String path, Map<String, ?> request, HttpResponse.BodyHandler<T> body)
+      throws EtcdException, InterruptedException {
+    Address node = nodes.get();
     HttpRequest post =
         HttpRequest.newBuilder(URI.create("http://" + node + "/v3/" + path))
             .timeout(timeout)
             .POST(HttpRequest.BodyPublishers.ofString(JsonText.of(request)))
             .build();
     try {
-      HttpResponse<String> answer =
-          http.send(post, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-      if (answer.statusCode() == 200
-          && JsonText.parse(answer.body(), 1) instanceof Map<?, ?> fields) {
-        return fields;
-      }
-      throw refused(path, answer.statusCode(), answer.body().strip());
-    } catch (EtcdException e) {
-      throw e;
+      return http.send(post, body);
     } catch (ConnectException | HttpConnectTimeoutException e) {
       throw new EtcdException(path + ": " + node + " cannot be reached", true, e);
     } catch (HttpTimeoutException e) {
       throw new EtcdException(path + ": no answer within " + timeout.toMillis() + " ms", false, e);
-    } catch (IOException | MalformedHistoryException e) {
+    } catch (IOException e) {
       throw new EtcdException(path + ": " + e, false, e);
     }
   }
 
   /**
    * Only errors that etcd reports before it proposes are certain: an invalid request, an unknown
-   * lease, or too many requests.
+   * lease, a failed precondition, no leader, or too many requests.
    */
   private static EtcdException refused(String path, int status, String body) {
     boolean certain =
         status == 400
             || status == 404
+            || status == 412
+            || body.contains("etcdserver: no leader")
             || body.contains("too many requests")
             || body.contains("requested lease not found");
     return new EtcdException(path + ": status " + status + ": " + body, certain, null);
@@ -105,6 +129,18 @@ final class EtcdGateway implements AutoCloseable {
   /** Text encoded as the gateway expects bytes. */
   static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The text in a field of bytes; empty if absent. */
+  static String text(Map<?, ?> fields, String name) {
+    return fields.get(name) instanceof String encoded
+        ? new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8)
+        : "";
+  }
+
+  /** The revision in the header of an answer. */
+  static long revision(Map<?, ?> answer) {
+    return answer.get("header") instanceof Map<?, ?> header ? number(header, "revision") : 0;
   }
 
   /** A 64-bit number of an answer; 0 if absent, because etcd omits zeros. */

@@ -46,10 +46,7 @@ final class EtcdLock implements Client {
       if (!Boolean.TRUE.equals(answer.get("succeeded"))) {
         return Completion.fail(null, "held");
       }
-      long token =
-          answer.get("header") instanceof Map<?, ?> header
-              ? EtcdGateway.number(header, "revision")
-              : 0;
+      long token = EtcdGateway.revision(answer);
       held.put(lock, token);
       return new Completion(OpType.OK, token, Map.of("fence", lock, "token", token));
     } catch (EtcdException e) {

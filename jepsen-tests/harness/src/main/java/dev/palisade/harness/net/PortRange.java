@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * <p>All ranges lie below the ephemeral ports. Otherwise, while a node is down, a peer's connection
  * attempt could be assigned the node's own port and keep the node from restarting. Not thread-safe.
  */
-final class PortRange implements AutoCloseable {
+public final class PortRange implements AutoCloseable {
   private static final int FROM = 20_000;
   private static final int RANGE = 150;
   private static final int RANGES = 80;
@@ -38,7 +38,7 @@ final class PortRange implements AutoCloseable {
    * @param rng chooses where to start looking
    * @throws NetException when every range is taken
    */
-  static PortRange claim(RandomGenerator rng) {
+  public static PortRange claim(RandomGenerator rng) {
     int first = rng.nextInt(RANGES);
     for (int tried = 0; tried < RANGES; tried++) {
       try {
@@ -81,7 +81,7 @@ final class PortRange implements AutoCloseable {
   }
 
   /** Ports of the range that were free a moment ago; none is returned twice. */
-  List<Integer> choose(int count) {
+  public List<Integer> choose(int count) {
     List<ServerSocket> sockets = listen(count);
     List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
     sockets.forEach(PortRange::close);
