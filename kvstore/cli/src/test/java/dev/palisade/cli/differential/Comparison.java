@@ -39,7 +39,7 @@ final class Comparison {
     return differences;
   }
 
-  /** Runs a seed. It ends early once the stores hold different data. */
+  /** Runs a seed. It ends early once the stores hold different data, or their watches differ. */
   void run(long seed, int count) {
     SplittableRandom rng = new SplittableRandom(seed);
     differences.at(seed, 0);
@@ -53,7 +53,11 @@ final class Comparison {
       for (int number = 1; number <= count; number++) {
         differences.at(seed, number);
         if (rng.nextInt(WATCH_STEP_ONE_IN) == 0) {
+          int before = differences.count();
           watches.step(rng, requests);
+          if (differences.count() > before) {
+            return; // The streams may be out of step, and each further reply would be awaited.
+          }
           continue;
         }
         Message request = requests.next();

@@ -61,7 +61,7 @@ class ComparisonIT {
     assertThat(found.shortest(10)).isEmpty();
     assertThat(found.compared().keySet())
         .contains("Event", "TxnResponse")
-        .allMatch(kind -> !kind.contains(" ") || kind.contains("error \"etcdserver: "));
+        .anyMatch(kind -> kind.startsWith("HTTP 404, code 5, error \"etcdserver: "));
   }
 
   @Test

@@ -6,11 +6,15 @@ import com.google.protobuf.util.JsonFormat;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.proto.etcd.WatchResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -44,31 +48,37 @@ final class JsonEndpoint implements Endpoint {
     this.address = address;
   }
 
+  /** The errors of etcd have trailers, which only the JDK's older client can read. */
   @Override
   public Answer call(Message request) {
     Rpc rpc = Rpc.of(request);
     try {
-      HttpResponse<String> response =
-          http.send(post(rpc.path(), request), HttpResponse.BodyHandlers.ofString());
-      JsonNode body = JsonMapper.shared().readTree(response.body());
-      if (response.statusCode() != 200) {
+      var post = (HttpURLConnection) uri(rpc.path()).toURL().openConnection(Proxy.NO_PROXY);
+      post.setReadTimeout((int) PATIENCE.toMillis());
+      post.setRequestProperty("Content-Type", "application/json");
+      post.setDoOutput(true);
+      post.getOutputStream().write(json(request).getBytes(StandardCharsets.UTF_8));
+      int status = post.getResponseCode();
+      JsonNode body;
+      try (InputStream in = status == 200 ? post.getInputStream() : post.getErrorStream()) {
+        body = JsonMapper.shared().readTree(in.readAllBytes());
+      }
+      if (status != 200) {
         return new Answer.Failure(
             "HTTP %d, code %s, error %s, message %s"
-                .formatted(
-                    response.statusCode(),
-                    body.get("code"),
-                    body.get("error"),
-                    body.get("message")));
+                .formatted(status, body.get("code"), body.get("error"), body.get("message")));
       }
       return rpc.isStream() ? item(body, rpc.emptyResponse()) : parse(body, rpc.emptyResponse());
     } catch (IOException e) {
-      return new Answer.Failure(e.toString());
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
+      return new Answer.Failure(address + " gave no answer: " + e);
     }
   }
 
-  private HttpRequest post(String path, Message request) throws IOException {
+  private URI uri(String path) {
+    return URI.create("http://" + address + "/v3/" + path);
+  }
+
+  private static String json(Message request) throws IOException {
     int variant = request.getSerializedSize();
     String json = SPELLINGS.get(variant % SPELLINGS.size()).print(request);
     if (variant % 3 == 1) {
@@ -76,10 +86,7 @@ final class JsonEndpoint implements Endpoint {
     } else if (variant % 3 == 2) {
       json = "{\"unknown\":null," + json.substring(1);
     }
-    return HttpRequest.newBuilder(URI.create("http://" + address + "/v3/" + path))
-        .timeout(PATIENCE)
-        .POST(HttpRequest.BodyPublishers.ofString(json))
-        .build();
+    return json;
   }
 
   private static Answer item(JsonNode line, Message empty) {
@@ -108,7 +115,12 @@ final class JsonEndpoint implements Endpoint {
       @Override
       public void send(WatchRequest request) {
         try {
-          lines = http.send(post("watch", request), HttpResponse.BodyHandlers.ofLines()).body();
+          HttpRequest post =
+              HttpRequest.newBuilder(uri("watch"))
+                  .timeout(PATIENCE)
+                  .POST(HttpRequest.BodyPublishers.ofString(json(request)))
+                  .build();
+          lines = http.send(post, HttpResponse.BodyHandlers.ofLines()).body();
           Thread.startVirtualThread(() -> read(lines, receiver));
         } catch (IOException e) {
           receiver.accept(new Answer.Failure(e.toString()));

@@ -3,7 +3,9 @@ package dev.palisade.cli.differential;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Event;
+import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.LeaseLeasesResponse;
 import dev.palisade.proto.etcd.LeaseStatus;
 import dev.palisade.proto.etcd.LeaseTimeToLiveResponse;
@@ -60,6 +62,24 @@ final class KnownDifferences {
     return new Answer.Response(builder.build());
   }
 
+  /**
+   * Limit: if a transaction puts a key and then deletes it, the previous value of the deletion is
+   * that put. In etcd it is the value before the transaction.
+   */
+  static Event normalize(Event event, EtcdHistory history) {
+    KeyValue pair = event.getKv();
+    boolean followsAPut =
+        event.getType() == Event.EventType.DELETE
+            && history.events().stream()
+                .filter(other -> other.getType() == Event.EventType.PUT)
+                .map(Event::getKv)
+                .anyMatch(
+                    put ->
+                        put.getModRevision() == pair.getModRevision()
+                            && put.getKey().equals(pair.getKey()));
+    return followsAPut ? event.toBuilder().clearPrevKv().build() : event;
+  }
+
   /** Keeps the revision, and whether the other fields are set. */
   private static ResponseHeader withoutIdentity(ResponseHeader header) {
     return header.toBuilder()
@@ -73,6 +93,7 @@ final class KnownDifferences {
   static boolean avoids(Message request, EtcdHistory history) {
     return switch (request) {
       case RangeRequest range -> limitsBeforeSorting(range);
+      case CompactionRequest compaction -> compactsNothing(compaction, history);
       case WatchCreateRequest watch -> startsBelowZero(watch);
       case TxnRequest txn -> {
         List<RequestOp> all = operations(txn).toList();
@@ -88,6 +109,13 @@ final class KnownDifferences {
   private static Stream<RequestOp> operations(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
         .flatMap(each -> each.hasRequestTxn() ? operations(each.getRequestTxn()) : Stream.of(each));
+  }
+
+  /** Limit: Palisade does not remember a compaction at revision 0 or 1, which removes nothing. */
+  private static boolean compactsNothing(CompactionRequest compaction, EtcdHistory history) {
+    return history.compacted() == 0
+        && compaction.getRevision() >= 0
+        && compaction.getRevision() <= 1;
   }
 
   /** Bug, fixed later: with a sort target but no order, etcd sorts only the first keys. */

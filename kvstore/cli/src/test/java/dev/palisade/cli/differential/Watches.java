@@ -140,7 +140,10 @@ final class Watches implements AutoCloseable {
     stream
         .takeBrokenRules()
         .forEach(rule -> differences.add(watch.request(), "whole revisions in order", rule));
-    return events.stream().filter(watch::isReliable).toList();
+    return events.stream()
+        .filter(watch::isReliable)
+        .map(event -> KnownDifferences.normalize(event, history))
+        .toList();
   }
 
   private static void close(Streams both) {
