@@ -42,9 +42,11 @@ final class MeasuredCluster implements AutoCloseable {
     client = connect();
   }
 
-  /** Three nodes with default settings. */
+  /**
+   * Three nodes with a history of constant length, so that a short run measures the steady state.
+   */
   static MeasuredCluster start() throws IOException, InterruptedException {
-    return start(3, Map.of());
+    return start(3, Map.of("keep-seconds", "0"));
   }
 
   /** Starts it and waits for a leader. */
