@@ -36,6 +36,11 @@
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-harness</artifactId>
     </dependency>
+    <!-- "palisade bench compare" has a client of etcd's API. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-proto-etcd</artifactId>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

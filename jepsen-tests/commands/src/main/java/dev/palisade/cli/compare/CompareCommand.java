@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,15 @@ public final class CompareCommand implements Callable<Integer> {
       description =
           "What to compare with: etcd, zookeeper, rheakv; or none (default: ${DEFAULT-VALUE}).")
   private List<String> peers = new ArrayList<>();
+
+  @Option(
+      names = "--etcd-api",
+      description =
+          "Instead of --peers: call Palisade and etcd with one etcd client, on all nodes in turn."
+              + " Also measures work like that of Kubernetes: 'update' compares and puts a key, and"
+              + " waits for its event and previous value from one of 100 watches; 'list' reads a"
+              + " page of 500 keys, with at most 16 in flight.")
+  private boolean etcdApi;
 
   @Option(
       names = "--rounds",
@@ -113,17 +123,18 @@ public final class CompareCommand implements Callable<Integer> {
     OptionRange.check("--seconds", seconds, 1, 3_600);
     OptionRange.check("--warm-up", warmUpSeconds, 0, 3_600);
     OptionRange.check("--value-bytes", valueBytes, 1, 64 << 10);
-    OptionRange.check("--keys", keys, 1, 10_000_000);
+    OptionRange.check("--keys", keys, etcdApi ? fewestWatchedKeys() : 1, 10_000_000);
     @Nullable Path folder = out == null ? null : folder(options.environment().path(out));
     DriverPlan plan =
         new DriverPlan(
-            List.of(Operation.values()),
+            etcdApi ? List.of(Operation.values()) : List.of(Operation.put, Operation.get),
             inFlight.stream().distinct().sorted().toList(),
             seconds,
             warmUpSeconds,
             valueBytes,
             keys);
-    Comparison comparison = new Rounds(options, plan, rounds).run(chosen);
+    Rounds all = new Rounds(options, plan, rounds);
+    Comparison comparison = etcdApi ? all.runThroughEtcdApi() : all.run(chosen);
     show(comparison);
     if (folder != null) {
       write(comparison, folder);
@@ -135,6 +146,11 @@ public final class CompareCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  /** Each watch needs a key, and so does each update in flight. */
+  private int fewestWatchedKeys() {
+    return Math.max(SpreadEtcdClient.WATCHES, Collections.max(inFlight));
   }
 
   /** Created before the first measurement, so that a bad path does not waste an hour. */

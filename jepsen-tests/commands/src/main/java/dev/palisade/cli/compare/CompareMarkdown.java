@@ -98,7 +98,7 @@ final class CompareMarkdown {
   private static String ratios(Comparison comparison) {
     List<Level> levels = new ArrayList<>();
     for (Operation operation : comparison.plan().operations()) {
-      comparison.plan().inFlight().forEach(each -> levels.add(new Level(operation, each)));
+      comparison.plan().levels(operation).forEach(each -> levels.add(new Level(operation, each)));
     }
     ResultTable<Level> table =
         new ResultTable<>(levels)

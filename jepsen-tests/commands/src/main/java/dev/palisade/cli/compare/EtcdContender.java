@@ -44,8 +44,8 @@ final class EtcdContender implements ComparedSystem {
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put -> "fdatasync on a majority";
-      case get -> "linearizable (ReadIndex)";
+      case put, update -> "fdatasync on a majority";
+      case get, list -> "linearizable (ReadIndex)";
     };
   }
 
@@ -57,8 +57,13 @@ final class EtcdContender implements ComparedSystem {
 
   @Override
   public List<String> start(TemporaryFolder folder) throws IOException, InterruptedException {
+    return LoadDriver.command("etcd", startNodes(folder));
+  }
+
+  /** Returns the addresses for clients. */
+  static List<String> startNodes(TemporaryFolder folder) throws InterruptedException {
     ClusterSetup setup =
         ClusterSetup.etcd().flags(_ -> List.of("--quota-backend-bytes=" + QUOTA_BYTES));
-    return LoadDriver.command("etcd", setup.startIn(folder).endpoints());
+    return setup.startIn(folder).endpoints();
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Drives Palisade, etcd or the echo, in a separate process, like the drivers of other systems:
- * {@code LoadDriver client|unary|etcd|echo HOST:PORT,… PLAN}.
+ * {@code LoadDriver client|unary|etcd|spread|echo HOST:PORT,… PLAN}.
  */
 final class LoadDriver {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -52,6 +52,7 @@ final class LoadDriver {
       case "client" -> new ClientWorkload(endpoints, TIMEOUT);
       case "unary" -> atLeader(() -> new UnaryWorkload(endpoints, TIMEOUT));
       case "etcd" -> atLeader(() -> EtcdWorkload.ofLeader(endpoints, TIMEOUT));
+      case "spread" -> new SpreadEtcdClient(endpoints);
       case "echo" -> new EchoWorkload(endpoints.getFirst());
       default -> throw new IllegalArgumentException("no workload is called '" + kind + "'");
     };

@@ -37,8 +37,8 @@ record PalisadeContender(String title, String workload, boolean bundles) impleme
   public String guarantee(Operation operation) {
     String promise =
         switch (operation) {
-          case put -> "fdatasync on a majority";
-          case get -> "linearizable (ReadIndex)";
+          case put, update -> "fdatasync on a majority";
+          case get, list -> "linearizable (ReadIndex)";
         };
     return bundles ? promise + ", client batches" : promise;
   }

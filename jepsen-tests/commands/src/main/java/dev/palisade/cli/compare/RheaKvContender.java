@@ -39,8 +39,8 @@ record RheaKvContender(PeersModule module) implements ComparedSystem {
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put -> "log synced on a majority (RaftOptions.sync), client batches";
-      case get -> "linearizable (ReadIndex), client batches";
+      case put, update -> "log synced on a majority (RaftOptions.sync), client batches";
+      case get, list -> "linearizable (ReadIndex), client batches";
     };
   }
 

@@ -39,6 +39,20 @@ final class Rounds {
     takePart(PalisadeContender.bundled());
     takePart(PalisadeContender.unary());
     invite(peers);
+    return measure();
+  }
+
+  /** Measures Palisade and etcd with one client of etcd's API. */
+  Comparison runThroughEtcdApi() throws IOException, InterruptedException {
+    takePart(EtcdApiContender.palisade());
+    EtcdContender.unavailableReason()
+        .ifPresentOrElse(
+            why -> participants.put("etcd", Participant.notRun("etcd", why)),
+            () -> takePart(EtcdApiContender.etcd()));
+    return measure();
+  }
+
+  private Comparison measure() throws IOException, InterruptedException {
     try (TemporaryFolder folder = TemporaryFolder.create()) {
       Machine machine = Machine.here(folder.path());
       for (int round = 1; round <= rounds; round++) {

@@ -28,8 +28,8 @@ record ZooKeeperContender(PeersModule module) implements ComparedSystem {
   @Override
   public String guarantee(Operation operation) {
     return switch (operation) {
-      case put -> "fsync on a majority (forceSync)";
-      case get -> "local to one server, may be stale";
+      case put, update -> "fsync on a majority (forceSync)";
+      case get, list -> "local to one server, may be stale";
     };
   }
 

@@ -7,8 +7,8 @@
  * picture.
  *
  * <p>Imports {@code cli.rig}, {@code cli.bench}, {@code cli.driver}, {@code cli.load}, {@code
- * cli.local} and {@code cli.output}, and from the harness the class that finds programs. {@code
- * CompareIT} shows a run, {@code ResultsTest} the medians and ratios.
+ * cli.local} and {@code cli.output}, etcd's wire contract, and from the harness the class that
+ * finds programs. {@code CompareIT} shows a run, {@code ResultsTest} the medians and ratios.
  */
 @NullMarked
 package dev.palisade.cli.compare;

@@ -8,6 +8,7 @@ import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.bench.Workload;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -79,10 +80,13 @@ public final class Driver {
   private void run() throws InterruptedException, TimeoutException {
     KeyFill.run(workload, content, plan.keys(), Driver::reason);
     for (Operation operation : plan.operations()) {
-      if (plan.warmUpSeconds() > 0) {
-        loop(operation, plan.mostInFlight(), plan.warmUpSeconds());
+      if (operation == Operation.update) {
+        kubernetes().watch(plan.keys());
       }
-      for (int inFlight : plan.inFlight()) {
+      if (plan.warmUpSeconds() > 0) {
+        loop(operation, Collections.max(plan.levels(operation)), plan.warmUpSeconds());
+      }
+      for (int inFlight : plan.levels(operation)) {
         LoadResult result = loop(operation, inFlight, plan.seconds());
         out.println(Measurement.of(operation, result).json());
         out.flush();
@@ -154,10 +158,20 @@ public final class Driver {
           return switch (operation) {
             case put -> workload.put(key, content.value(number));
             case get -> workload.get(key);
+            case update -> kubernetes().update(number, content.value(number));
+            case list -> kubernetes().listPage(slot);
           };
         };
     Load load = new Load(start, Driver::reason, Load.Progress.NONE);
     return ClosedLoop.run(inFlight, TimeUnit.SECONDS.toNanos(seconds), load);
+  }
+
+  private KubernetesWork kubernetes() {
+    if (workload instanceof KubernetesWork work) {
+      return work;
+    }
+    throw new IllegalArgumentException(
+        "this driver can only put and get, not " + plan.operations());
   }
 
   /** The first line of what a failure says, without the key that it names. */

@@ -1,7 +1,6 @@
 package dev.palisade.cli.driver;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -23,6 +22,9 @@ public record DriverPlan(
     int valueBytes,
     int keys) {
   private static final int WORDS = 6;
+
+  /** A page is large, so more lists at once would only wait for each other. */
+  private static final int MOST_LISTS = 16;
 
   /** Copies the lists. */
   public DriverPlan {
@@ -65,9 +67,10 @@ public record DriverPlan(
         Integer.parseInt(words.get(5)));
   }
 
-  /** Operations at a time of the warm-up. */
-  int mostInFlight() {
-    return Collections.max(inFlight);
+  /** The numbers in flight at which an operation is measured. */
+  public List<Integer> levels(Operation operation) {
+    int most = operation == Operation.list ? MOST_LISTS : Integer.MAX_VALUE;
+    return inFlight.stream().map(level -> Math.min(level, most)).distinct().toList();
   }
 
   private static String joined(List<?> parts) {

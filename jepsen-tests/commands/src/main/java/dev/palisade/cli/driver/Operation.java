@@ -6,5 +6,11 @@ public enum Operation {
   put,
 
   /** Reads of single keys. */
-  get
+  get,
+
+  /** Writes that compare the key's revision. Each ends when a watch has delivered its event. */
+  update,
+
+  /** Reads of the pages of a list of all keys, at one revision. */
+  list
 }

@@ -47,6 +47,25 @@ class CompareIT {
   }
 
   @Test
+  void theEtcdPortIsMeasuredWithUpdatesAndListsToo() {
+    int exitCode =
+        compare(
+            "--etcd-api",
+            "--rounds=1",
+            "--in-flight=4",
+            "--seconds=1",
+            "--warm-up=0",
+            "--keys=1200");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8).lines())
+        .filteredOn(row -> row.startsWith("palisade "))
+        .map(row -> row.split(" +", -1))
+        .map(cells -> cells[1] + " with " + cells[8] + " errors")
+        .containsExactly(
+            "put with 0 errors", "get with 0 errors", "update with 0 errors", "list with 0 errors");
+  }
+
+  @Test
   void nonsenseIsRefusedBeforeAnythingIsStarted() throws Exception {
     assertThat(compare("--peers=consul")).isEqualTo(ExitCode.USAGE);
     assertThat(compare("--rounds=0")).isEqualTo(ExitCode.USAGE);

@@ -1,0 +1,214 @@
+package dev.palisade.cli.compare;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.palisade.cli.bench.BenchKeys;
+import dev.palisade.cli.driver.KubernetesWork;
+import dev.palisade.cli.rig.PlainCall;
+import dev.palisade.proto.etcd.Compare;
+import dev.palisade.proto.etcd.Event;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.KeyValue;
+import dev.palisade.proto.etcd.PutRequest;
+import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.RangeResponse;
+import dev.palisade.proto.etcd.RequestOp;
+import dev.palisade.proto.etcd.TxnRequest;
+import dev.palisade.proto.etcd.TxnResponse;
+import dev.palisade.proto.etcd.WatchCreateRequest;
+import dev.palisade.proto.etcd.WatchGrpc;
+import dev.palisade.proto.etcd.WatchRequest;
+import dev.palisade.proto.etcd.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** A client of etcd's gRPC API with one connection to each node, which it calls in turn. */
+final class SpreadEtcdClient implements KubernetesWork {
+  static final int WATCHES = 100;
+  private static final int PAGE_KEYS = 500;
+  private static final long TIMEOUT_SECONDS = 15;
+  private static final RangeRequest FIRST_PAGE =
+      RangeRequest.newBuilder()
+          .setKey(key(0))
+          .setRangeEnd(key(99_999_999))
+          .setLimit(PAGE_KEYS)
+          .build();
+
+  private final List<ManagedChannel> channels;
+  private final AtomicInteger turn = new AtomicInteger();
+  private final Map<ByteString, Long> revisions = new ConcurrentHashMap<>();
+
+  /** By key, the event for which an update waits. */
+  private final Map<ByteString, CompletableFuture<Event>> awaited = new ConcurrentHashMap<>();
+
+  private final Map<Integer, RangeRequest> nextPages = new ConcurrentHashMap<>();
+
+  SpreadEtcdClient(List<String> endpoints) {
+    channels = endpoints.stream().map(SpreadEtcdClient::connect).toList();
+  }
+
+  private static ManagedChannel connect(String endpoint) {
+    return Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
+        .directExecutor()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
+  }
+
+  @Override
+  public CompletionStage<?> put(byte[] key, byte[] value) {
+    return call(KVGrpc.getPutMethod(), putOf(UnsafeByteOperations.unsafeWrap(key), value));
+  }
+
+  @Override
+  public CompletionStage<?> get(byte[] key) {
+    return call(KVGrpc.getRangeMethod(), getOf(UnsafeByteOperations.unsafeWrap(key)));
+  }
+
+  @Override
+  public void watch(int keys) {
+    RangeRequest request = FIRST_PAGE.toBuilder().setKeysOnly(true).setLimit(10_000).build();
+    RangeResponse page;
+    do {
+      page = call(KVGrpc.getRangeMethod(), request).join();
+      page.getKvsList().forEach(this::learn);
+      request = after(request, page);
+    } while (page.getMore());
+    for (int watch = 0; watch < WATCHES; watch++) {
+      WatchCreateRequest.Builder part =
+          WatchCreateRequest.newBuilder()
+              .setKey(key(keys * watch / WATCHES))
+              .setRangeEnd(key(keys * (watch + 1) / WATCHES))
+              .setPrevKv(true);
+      Events events = new Events();
+      WatchGrpc.newStub(nextChannel())
+          .watch(events)
+          .onNext(WatchRequest.newBuilder().setCreateRequest(part).build());
+      events.created.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
+  }
+
+  @Override
+  public CompletionStage<?> update(int number, byte[] value) {
+    CompletableFuture<Event> event = new CompletableFuture<>();
+    int free = number;
+    while (awaited.putIfAbsent(key(free), event) != null) {
+      free = (free + 1) % revisions.size();
+    }
+    ByteString key = key(free);
+    Compare.Builder unchanged =
+        Compare.newBuilder()
+            .setKey(key)
+            .setTarget(Compare.CompareTarget.MOD)
+            .setModRevision(revisions.getOrDefault(key, 0L));
+    TxnRequest request =
+        TxnRequest.newBuilder()
+            .addCompare(unchanged)
+            .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, value)))
+            .addFailure(RequestOp.newBuilder().setRequestRange(getOf(key)))
+            .build();
+    return call(KVGrpc.getTxnMethod(), request)
+        .thenAccept(this::requireSuccess)
+        .thenCompose(_ -> event.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .whenComplete((_, _) -> awaited.remove(key));
+  }
+
+  private void requireSuccess(TxnResponse response) {
+    if (!response.getSucceeded()) {
+      response.getResponses(0).getResponseRange().getKvsList().forEach(this::learn);
+      throw new IllegalStateException("the key had changed");
+    }
+  }
+
+  private void learn(KeyValue pair) {
+    revisions.put(pair.getKey(), pair.getModRevision());
+  }
+
+  @Override
+  public CompletionStage<?> listPage(int slot) {
+    RangeRequest request = nextPages.getOrDefault(slot, FIRST_PAGE);
+    nextPages.remove(slot);
+    return call(KVGrpc.getRangeMethod(), request)
+        .thenAccept(page -> nextPages.put(slot, after(request, page)));
+  }
+
+  /** All pages of a list are read at the revision of the first. */
+  private static RangeRequest after(RangeRequest request, RangeResponse page) {
+    if (!page.getMore()) {
+      return FIRST_PAGE;
+    }
+    long revision =
+        request.getRevision() == 0 ? page.getHeader().getRevision() : request.getRevision();
+    ByteString next = page.getKvsList().getLast().getKey().concat(ByteString.copyFrom(new byte[1]));
+    return request.toBuilder().setKey(next).setRevision(revision).build();
+  }
+
+  private static ByteString key(int number) {
+    return UnsafeByteOperations.unsafeWrap(BenchKeys.key(number));
+  }
+
+  private static PutRequest putOf(ByteString key, byte[] value) {
+    return PutRequest.newBuilder()
+        .setKey(key)
+        .setValue(UnsafeByteOperations.unsafeWrap(value))
+        .build();
+  }
+
+  private static RangeRequest getOf(ByteString key) {
+    return RangeRequest.newBuilder().setKey(key).build();
+  }
+
+  private <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
+    return PlainCall.of(method, request, Function.<R>identity())
+        .start(
+            nextChannel(),
+            CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+  }
+
+  private ManagedChannel nextChannel() {
+    return channels.get(Math.floorMod(turn.getAndIncrement(), channels.size()));
+  }
+
+  @Override
+  public void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+
+  /** One watch. If it ends, the updates of its keys fail, because their events do not come. */
+  private final class Events implements StreamObserver<WatchResponse> {
+    private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
+
+    @Override
+    public void onNext(WatchResponse response) {
+      created.complete(response);
+      for (Event event : response.getEventsList()) {
+        learn(event.getKv());
+        CompletableFuture<Event> update = awaited.get(event.getKv().getKey());
+        if (update != null && event.hasPrevKv()) {
+          update.complete(event);
+        }
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      created.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      onError(new IllegalStateException("the store ended a watch"));
+    }
+  }
+}
