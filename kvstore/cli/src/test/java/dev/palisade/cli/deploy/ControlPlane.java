@@ -25,7 +25,7 @@ import javax.net.ssl.TrustManagerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real etcd, kube-apiserver and kube-controller-manager on the loopback address. */
+/** A real kube-apiserver on the loopback address, with etcd and controllers if it needs them. */
 final class ControlPlane {
   private static final String ETCD =
       """
@@ -60,13 +60,19 @@ final class ControlPlane {
 
   /** Skips the test if a program is missing. */
   ControlPlane(Path folder) throws IOException, InterruptedException, GeneralSecurityException {
-    Outcome.assumeInstalled(
-        "kube-apiserver",
-        "kube-controller-manager",
-        "kube-scheduler",
-        "kubectl",
-        "etcd",
-        "openssl");
+    this(folder, "kube-controller-manager", "kube-scheduler", "etcd");
+  }
+
+  /** A control plane that will only {@link #startTheApiServer}. */
+  static ControlPlane withoutEtcd(Path folder)
+      throws IOException, InterruptedException, GeneralSecurityException {
+    return new ControlPlane(folder, new String[0]);
+  }
+
+  private ControlPlane(Path folder, String... morePrograms)
+      throws IOException, InterruptedException, GeneralSecurityException {
+    Outcome.assumeInstalled("kube-apiserver", "kubectl", "openssl");
+    Outcome.assumeInstalled(morePrograms);
     this.folder = folder;
     Outcome.ofScript(
             """
@@ -94,7 +100,13 @@ final class ControlPlane {
   void start() throws IOException {
     String etcd = "http://127.0.0.1:" + ports.get(1);
     launch(ETCD.formatted(etcd, "http://127.0.0.1:" + ports.get(2)));
-    launch(API_SERVER.formatted(etcd, ports.getFirst()));
+    startTheApiServer(etcd);
+    launch(CONTROLLERS);
+  }
+
+  /** Starts it on the store at these URLs, and waits until it is ready. */
+  void startTheApiServer(String etcdServers) throws IOException {
+    launch(API_SERVER.formatted(etcdServers, ports.getFirst()));
     await()
         .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofMillis(500))
@@ -104,7 +116,6 @@ final class ControlPlane {
                 assertThat(send("GET", "/readyz", "").statusCode())
                     .as(Files.readString(folder.resolve("log")))
                     .isEqualTo(200));
-    launch(CONTROLLERS);
   }
 
   void startTheScheduler() throws IOException {
@@ -141,7 +152,7 @@ final class ControlPlane {
     assertThat(response.statusCode()).as(response.body()).isIn(200, 201, 404);
   }
 
-  private HttpResponse<String> send(String method, String path, String json)
+  HttpResponse<String> send(String method, String path, String json)
       throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(URI.create(address + path))
