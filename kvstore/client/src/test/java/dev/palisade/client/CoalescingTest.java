@@ -65,10 +65,17 @@ final class CoalescingTest {
     CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0])).get(30, TimeUnit.SECONDS);
   }
 
+  /** A client that has been idle for a moment acknowledges its answers with a keep-alive. */
+  private List<OperationBatch> batchesWithoutKeepAlives() {
+    return node.batches().stream()
+        .filter(batch -> batch.getOperationsCount() != 1 || !batch.getOperations(0).hasKeepAlive())
+        .toList();
+  }
+
   @Test
   void callsThatWaitTogetherTravelInOneBatch() throws Exception {
     awaitAll(putWhileTheLoopIsBusy(500, Bytes.of("v")));
-    assertThat(node.batches())
+    assertThat(batchesWithoutKeepAlives())
         .extracting(OperationBatch::getOperationsCount)
         .as("batches: session, first put, read, and then all together")
         .containsExactly(1, 1, 1, 500);
@@ -77,7 +84,7 @@ final class CoalescingTest {
   @Test
   void aBatchHoldsAtMost1024Operations() throws Exception {
     awaitAll(putWhileTheLoopIsBusy(2_500, Bytes.of("v")));
-    assertThat(node.batches())
+    assertThat(batchesWithoutKeepAlives())
         .extracting(OperationBatch::getOperationsCount)
         .containsExactly(1, 1, 1, 1_024, 1_024, 452);
   }
