@@ -65,6 +65,16 @@ class CleanSeedsTest {
     assertThat(campaign.totals().operations()).isPositive();
   }
 
+  /**
+   * In this run a follower loses uncommitted entries, and only its own client writes afterwards.
+   */
+  @Test
+  void aRepairedFollowerForwardsInAnIdleCluster() throws InterruptedException {
+    Campaign campaign = new Campaign(Profile.FORWARDING);
+    campaign.run(1_285, 1_286, 1, () -> false);
+    assertClean(campaign, Profile.FORWARDING);
+  }
+
   /** Such a run is long, because a new leader does not hand over for a minute. */
   @Test
   void nothingBreaksWhileNodesFailPartially() throws InterruptedException {

@@ -95,9 +95,12 @@ public final class Forwarder {
     peers.soon(work);
   }
 
-  /** Whether this node lacks data that it once had, so that its answers would be late. */
+  /**
+   * Whether this node's log lacks entries that it once had, so that its answers would be late. The
+   * state does not count: if the lost entries were never committed, only new writes take it as far.
+   */
   boolean isRepairing() {
-    return replica.isRepairing();
+    return replica.status().lostUpTo() != null;
   }
 
   long numberOf(Connection connection) {
