@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -107,8 +109,8 @@ public final class Passwords implements AutoCloseable {
         () -> {
           byte[] salt = new byte[NOBODY.salt().length];
           new SecureRandom().nextBytes(salt);
-          byte[] hash = Pbkdf2.hash(password, salt, NOBODY.iterations());
-          then.accept(new Credential.Password(0, NOBODY.iterations(), salt, hash));
+          var like = new Credential.Password(0, NOBODY.iterations(), salt, NOBODY.hash());
+          then.accept(new Credential.Password(0, like.iterations(), salt, hash(password, like)));
         };
     check(new PasswordQueue.Check(network, "", password, _ -> then.accept(null), hashing));
   }
@@ -177,7 +179,16 @@ public final class Passwords implements AutoCloseable {
   }
 
   private static byte[] hash(String password, Credential.Password like) {
-    return Pbkdf2.hash(password, like.salt(), like.iterations());
+    PBEKeySpec spec =
+        new PBEKeySpec(
+            password.toCharArray(), like.salt(), like.iterations(), 8 * like.hash().length);
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(spec).getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no PBKDF2 with HMAC-SHA512", e);
+    } finally {
+      spec.clearPassword();
+    }
   }
 
   private String digest(String name, String password) {
