@@ -14,6 +14,10 @@
   <!-- The tests of the simulator. They take minutes, and nothing waits for this module. -->
   <properties>
     <module.internal>true</module.internal>
+    <!-- No module waits for these tests, and others have deadlines. At the lowest priority (nice
+         19), they take only the time that those leave. -->
+    <jvm.priority>-XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=19 -XX:JavaPriority5_To_OSPriority=19</jvm.priority>
+    <jvm.flags.tests>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${jvm.priority}</jvm.flags.tests>
   </properties>
   <dependencies>
     <dependency>
@@ -26,12 +30,11 @@
     </dependency>
   </dependencies>
   <profiles>
-    <!-- These then compute for as long as the tests of real processes run, whose nodes have
-         deadlines. At the lowest priority (nice 19), they take only the time that those leave. -->
+    <!-- They then run for long enough to gain from the optimizing compiler. -->
     <profile>
       <id>full</id>
       <properties>
-        <jvm.flags.tests>-XX:+UseSerialGC -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=19 -XX:JavaPriority5_To_OSPriority=19</jvm.flags.tests>
+        <jvm.flags.tests>-XX:+UseSerialGC ${jvm.priority}</jvm.flags.tests>
       </properties>
     </profile>
   </profiles>

@@ -11,9 +11,11 @@ import dev.palisade.checker.model.Model;
 import dev.palisade.checker.model.Register;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large histories can be decided; {@code CheckerBenchmark} measures how fast. */
+@Tag("slow")
 class LargeHistoriesTest {
   private static final int CALLS = 100_000;
 

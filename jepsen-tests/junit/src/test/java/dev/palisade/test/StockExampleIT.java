@@ -11,9 +11,11 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The example of docs/testing-your-application.md, which shows it as it is here. */
+@Tag("slow")
 // begin
 @Palisade(nodes = 3)
 class StockExampleIT {

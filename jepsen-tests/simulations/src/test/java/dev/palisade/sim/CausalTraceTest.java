@@ -13,10 +13,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logical clocks in a trace respect happens-before, whatever the network does to messages. */
+@Tag("slow")
 class CausalTraceTest {
   private static final Pattern SENT =
       Pattern.compile(" *\\S+  (n\\d) → (n\\d) (\\w+)\\[term=(\\d+).*  L(\\d+) \\[(.*)]");

@@ -31,12 +31,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a cluster with working clients does about one partial failure. All oracles watch it. */
+@Tag("slow")
 class PartialFailuresTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 1);

@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher, run as a user would; it builds nothing here, because the build runs this test. */
 @Timeout(60)
+@Tag("slow")
 class LauncherIT {
   private static final Path SCRIPT = Repository.launcher();
 

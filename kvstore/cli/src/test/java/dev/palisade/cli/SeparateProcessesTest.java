@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs each command that works on files in a separate process, as a user does, so that it cannot
  * rely on classes or state that another command or test has loaded.
  */
+@Tag("slow")
 class SeparateProcessesTest {
   private static final Membership INITIAL = Membership.ofVoters(List.of(new NodeId(1)));
 

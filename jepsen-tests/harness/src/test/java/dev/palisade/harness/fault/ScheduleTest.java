@@ -11,8 +11,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ScheduleTest {
   private static final long MINUTE_MILLIS = 60_000;
   private static final List<Fault> ALL = Faults.all();

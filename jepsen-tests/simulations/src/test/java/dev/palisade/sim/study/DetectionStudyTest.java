@@ -6,10 +6,12 @@ import dev.palisade.sim.fault.GrayFault;
 import dev.palisade.sim.study.DetectionTrial.Result;
 import dev.palisade.sim.study.DetectionTrial.Setup;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class DetectionStudyTest {
   private static final long TEN_SECONDS = 10_000_000_000L;
 
