@@ -25,6 +25,9 @@ public final class ClientLoop implements ClientTurns {
   private final AtomicBoolean isScheduled = new AtomicBoolean();
   private final AtomicLong failures = new AtomicLong();
 
+  /** Only the thread touches it. */
+  private boolean isDraining;
+
   /**
    * @param broken gets a broken invariant, after which this node must stop
    */
@@ -57,7 +60,20 @@ public final class ClientLoop implements ClientTurns {
     run();
   }
 
+  /** A task that requests a turn gets the one under way, so tasks never nest. */
   private void drain() {
+    if (isDraining) {
+      return;
+    }
+    isDraining = true;
+    try {
+      runWaiting();
+    } finally {
+      isDraining = false;
+    }
+  }
+
+  private void runWaiting() {
     isScheduled.set(false); // This comes first, so that tasks added from now on are not lost.
     for (Runnable work = waiting.poll(); work != null; work = waiting.poll()) {
       try {
