@@ -50,13 +50,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One node of a cluster: a replica with its log on disk, its links to the peers, and a thread for
- * each of its actors. Thread-safe.
+ * each actor that may block. The algorithm runs on the thread of the links. Thread-safe.
  *
  * @param <R> the state machine's result
  */
@@ -120,7 +119,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final GrpcTransport transport;
   private final PeerAddresses addresses;
   private final Replica<R> replica;
-  private final ActorThread replicaThread;
+  private final EventLoopActor replicaTurns;
   private final ActorThread logThread;
   private final ActorThread applyThread;
   private final ActorThread snapshotThread;
@@ -139,7 +138,7 @@ public final class RaftNode<R> implements AutoCloseable {
     Transport held = new HeldTransport(transport, this::takesPart);
     wal.onDamage(damage -> parts.halt().halt("log", damage));
     addresses = new PeerAddresses(config.self(), config.peerAddresses());
-    replicaThread = new ActorThread("replica", parts.halt());
+    replicaTurns = new EventLoopActor("replica", eventLoops.next(), parts.halt());
     logThread = new ActorThread("log-writer", parts.halt());
     applyThread = new ActorThread("applier", parts.halt());
     snapshotThread = new ActorThread("snapshots", parts.halt());
@@ -162,7 +161,7 @@ public final class RaftNode<R> implements AutoCloseable {
                 held,
                 new SystemTime(),
                 new Replica.Signals(
-                    replicaThread::signal,
+                    replicaTurns::signal,
                     logThread::signal,
                     applyThread::signal,
                     snapshotThread::signal),
@@ -262,9 +261,12 @@ public final class RaftNode<R> implements AutoCloseable {
       }
     }
     return new NodeFigures(
-        Stream.of(replicaThread, logThread, applyThread, snapshotThread, monitorThread)
-            .map(ActorThread::figures)
-            .toList(),
+        List.of(
+            replicaTurns.figures(),
+            logThread.figures(),
+            applyThread.figures(),
+            snapshotThread.figures(),
+            monitorThread.figures()),
         disk.syncs(),
         wal.stagedBytes(),
         peers,
@@ -318,7 +320,7 @@ public final class RaftNode<R> implements AutoCloseable {
     transport.close();
     try {
       monitorThread.stop();
-      replicaThread.stop();
+      replicaTurns.stop();
       logThread.stop();
       applyThread.stop();
       snapshotThread.stop();
@@ -342,7 +344,7 @@ public final class RaftNode<R> implements AutoCloseable {
     snapshotThread.start(replica.snapshotter()::runOnce, replica.snapshotter()::nextDeadlineNanos);
     replica.start();
     transport.connect();
-    replicaThread.start(replica::runOnce, replica::nextDeadlineNanos);
+    replicaTurns.start(replica::runOnce, replica::nextDeadlineNanos);
     monitorThread.start(monitor::runOnce, monitor::nextDeadlineNanos);
   }
 

@@ -1,0 +1,139 @@
+package dev.palisade.raft.runtime;
+
+import dev.palisade.raft.runtime.ActorThread.Deadline;
+import dev.palisade.raft.runtime.ActorThread.Turn;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a passive actor on a network thread, so that a message is read, handled and answered without
+ * waking another thread. Its turns must not block. If a turn fails, it halts the process.
+ */
+final class EventLoopActor {
+  /** After this many turns, the thread reads its sockets before the actor continues. */
+  private static final int MOST_TURNS_IN_A_ROW = 3;
+
+  private static final long IDLE = Long.MIN_VALUE;
+
+  private final String name;
+  private final EventExecutor loop;
+  private final Halt halt;
+  private final Runnable run = this::run;
+
+  /** Whether a run is queued or under way. Set from the outset, since the start queues one. */
+  private final AtomicBoolean isDue = new AtomicBoolean(true);
+
+  /** When the current run began; {@link #IDLE} between runs. */
+  private final AtomicLong runNanos = new AtomicLong(IDLE);
+
+  private final AtomicLong busyNanos = new AtomicLong();
+
+  /** Whether a signal has come since the last turn began. */
+  private volatile boolean isSignalled;
+
+  private volatile boolean hasEnded;
+
+  // After the start, only the loop touches them.
+  private Turn turn = () -> false;
+  private Deadline deadline = Deadline.NEVER;
+  private @Nullable Future<?> timer;
+  private long timerNanos;
+
+  EventLoopActor(String name, EventExecutor loop, Halt halt) {
+    this.name = name;
+    this.loop = loop;
+    this.halt = halt;
+  }
+
+  void start(Turn turn, Deadline deadline) {
+    this.turn = turn;
+    this.deadline = deadline;
+    loop.execute(run);
+  }
+
+  /** Requests a turn, which never runs within this call. Any thread; a request is never lost. */
+  void signal() {
+    isSignalled = true;
+    if (!isDue.get() && isDue.compareAndSet(false, true)) {
+      try {
+        loop.execute(run);
+      } catch (RejectedExecutionException closed) {
+        hasEnded = true;
+      }
+    }
+  }
+
+  /** Returns after the last turn. Call it before the loop ends. */
+  void stop() throws InterruptedException {
+    hasEnded = true;
+    if (!loop.inEventLoop()) {
+      var _ = loop.submit(() -> {}).await();
+    }
+  }
+
+  /** What this actor does now, and how busy it was. Any thread. */
+  LoopFigures figures() {
+    long began = runNanos.get();
+    long running = began == IDLE ? 0 : Math.max(0, System.nanoTime() - began);
+    return new LoopFigures(name, !hasEnded && !loop.isShuttingDown(), running, busyNanos.get());
+  }
+
+  private void run() {
+    if (hasEnded) {
+      return;
+    }
+    long began = System.nanoTime();
+    runNanos.lazySet(began);
+    try {
+      if (runTurns() || !sleep()) {
+        // Netty runs a plain task before it reads again, and a scheduled one afterwards.
+        var _ = loop.schedule(run, 0, TimeUnit.NANOSECONDS);
+      }
+    } catch (Throwable e) { // The process ends here.
+      hasEnded = true;
+      halt.halt(name, e);
+    }
+    busyNanos.lazySet(busyNanos.get() + System.nanoTime() - began);
+    runNanos.lazySet(IDLE);
+  }
+
+  /** Returns whether work may be left. */
+  private boolean runTurns() throws Exception {
+    for (int turns = 0; turns < MOST_TURNS_IN_A_ROW && !hasEnded; turns++) {
+      isSignalled = false;
+      if (!turn.run()) {
+        return false;
+      }
+    }
+    return !hasEnded;
+  }
+
+  /** Returns false if a signal has come that found this run under way, and so queued none. */
+  private boolean sleep() {
+    wakeAt(deadline.nanos());
+    isDue.set(false);
+    return !(isSignalled && isDue.compareAndSet(false, true));
+  }
+
+  /** Most turns postpone the deadline. The earlier timer then stays, and costs one empty turn. */
+  private void wakeAt(long deadlineNanos) {
+    if (deadlineNanos == Long.MAX_VALUE || (timer != null && timerNanos - deadlineNanos <= 0)) {
+      return;
+    }
+    if (timer != null) {
+      timer.cancel(false);
+    }
+    timerNanos = deadlineNanos;
+    timer = loop.schedule(this::timeIsUp, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private void timeIsUp() {
+    timer = null;
+    signal();
+  }
+}
