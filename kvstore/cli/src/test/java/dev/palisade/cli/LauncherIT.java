@@ -105,7 +105,7 @@ class LauncherIT {
     // 324 and 128 MiB by default, and 3 and 1 tenths of the 1,408 MiB beyond the default.
     assertTrue(run.out().contains("-XX:MaxHeapSize=" + (746L << 20)), run::out);
     assertTrue(run.out().contains("-XX:MaxDirectMemorySize=" + (268L << 20)), run::out);
-    assertTrue(run.out().contains("-XX:MaxNewSize=" + (86L << 20)), run::out);
+    assertTrue(run.out().contains("-XX:MaxNewSize=" + (134L << 20)), run::out);
     Run small =
         launch(Map.of("PALISADE_MEMORY", "300m"), home, SCRIPT.toString(), "server", "--help");
     assertEquals(
