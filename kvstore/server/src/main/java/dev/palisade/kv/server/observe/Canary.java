@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Checks this node through the path that clients take: a write that a majority syncs and the state
  * machine applies, and a linearizable read. The write is a transaction whose condition never holds,
  * so it costs a log entry, but no revision, and no watch sees it. A follower is asked for its own
- * state instead, since clients write at the leader. The failure detectors learn whether it got an
+ * state instead, since it only forwards writes. The failure detectors learn whether it got an
  * answer. Runs at fixed times, and when somebody asks and its last result is older than a second.
  * Thread-safe.
  */
