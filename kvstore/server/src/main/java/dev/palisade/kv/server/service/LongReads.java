@@ -112,7 +112,7 @@ public final class LongReads implements RangeReader, AutoCloseable {
     }
 
     private void runAgain() {
-      run(Thread::yield);
+      run(new ReadSlices(System::nanoTime, Thread::yield));
     }
 
     /** Ends the read, unless the pause ends this attempt with {@link TakesLong}. */
