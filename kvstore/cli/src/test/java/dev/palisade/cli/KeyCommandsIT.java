@@ -256,7 +256,7 @@ class KeyCommandsIT {
     ok("fence", "protect", "held/", "--lock-key", "mutex");
 
     Run refused = run("put", "held/1", "x");
-    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).build()) {
+    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints.split(",")).build()) {
       long lease = client.leases().grantUnrenewed(-7, Duration.ofMinutes(1));
       Txn lock = client.txn().thenPut("mutex/7", "", WriteOptions.none().attachedTo(lease));
       long created = lock.commit().revision();

@@ -61,8 +61,8 @@ final class Comparison {
           continue;
         }
         Message request = requests.next();
-        if (request instanceof CompactionRequest) {
-          watches.compareEvents(); // Whether it ends a watch that lags would depend on timing.
+        if (request instanceof CompactionRequest compaction) {
+          watches.settleBefore(compaction.getRevision());
         }
         if (!send(request, history) && !holdTheSame()) {
           return;

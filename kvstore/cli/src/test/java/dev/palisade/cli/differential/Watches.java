@@ -118,6 +118,22 @@ final class Watches implements AutoCloseable {
     return expected;
   }
 
+  /**
+   * A compaction ends a watch that still reads the history, so the result would depend on timing.
+   * Only an event shows that a watch has read it; those that expect none are cancelled.
+   */
+  void settleBefore(long compaction) {
+    compareEvents();
+    for (Watch watch : List.copyOf(open)) {
+      if (watch.request().getStartRevision() != 0
+          && watch.first() < compaction
+          && history.events().stream().noneMatch(watch::expects)) {
+        open.remove(watch);
+        cancel(watch);
+      }
+    }
+  }
+
   /** Waits until all watches are up to date on both stores, and compares what they delivered. */
   void compareEvents() {
     open.forEach(this::compareEvents);
