@@ -68,6 +68,14 @@ class ChaosIT {
         .containsPattern("^0  process \\d+ invoke .*  L1 \\[[01, ]+]\n");
   }
 
+  @Test
+  void aReplacementJoinsAtTheAddressOfTheLostNode() throws Exception {
+    Process run = start("--nemesis", "replace", "--seconds", "25", "--seed", "1");
+
+    assertThat(run.waitFor(200, TimeUnit.SECONDS)).as("the run ends").isTrue();
+    assertThat(output()).as(errors()).startsWith("verified: ").contains("(replace ");
+  }
+
   private Path verifiedRun(int seconds) throws Exception {
     Process run =
         start("--nemesis", "partition,kill,pause", "--seconds", "" + seconds, "--seed", "1");

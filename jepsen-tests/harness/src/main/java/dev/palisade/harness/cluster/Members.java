@@ -139,6 +139,13 @@ public final class Members {
     }
     Map<Integer, NodePlan> wanted = new TreeMap<>();
     cluster.nodes().forEach(node -> wanted.put(cluster.plan(node).member(), cluster.plan(node)));
+    // Removals come first: a cluster refuses a new member at the address of a present one.
+    for (int member : now.get().keySet()) {
+      if (!wanted.containsKey(member)) {
+        system.remove(leader.get(), member);
+        return;
+      }
+    }
     for (NodePlan plan : wanted.values()) {
       Boolean votes = now.get().get(plan.member());
       if (votes == null) {
@@ -148,12 +155,6 @@ public final class Members {
       }
       if (!votes) {
         system.promote(leader.get(), plan.member());
-        return;
-      }
-    }
-    for (int member : now.get().keySet()) {
-      if (!wanted.containsKey(member)) {
-        system.remove(leader.get(), member);
         return;
       }
     }
