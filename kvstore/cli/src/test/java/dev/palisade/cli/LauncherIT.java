@@ -96,6 +96,14 @@ class LauncherIT {
   }
 
   @Test
+  void aServerAcceptsAHeapBelowItsInitialOne() throws Exception {
+    Path home = Path.of(System.getProperty("java.home"));
+    Map<String, String> small = Map.of("PALISADE_JVM", "-Xmx200m");
+    Run run = launch(small, home, SCRIPT.toString(), "server", "--help");
+    assertEquals(ExitCode.OK, run.exitCode(), run::out);
+  }
+
+  @Test
   void theMemoryOfAServerFollowsFromOneSetting() throws Exception {
     Path home = Path.of(System.getProperty("java.home"));
     Map<String, String> twoGiB =

@@ -70,7 +70,11 @@ public final class ServerProgram {
     List<String> command = new ArrayList<>();
     command.add(JavaProgram.java());
     command.addAll(jvmOptions(options));
-    command.addAll(furtherJvmOptions());
+    List<String> further = furtherJvmOptions();
+    if (further.stream().anyMatch(flag -> flag.matches("(-Xmx|-XX:MaxHeapSize=).*"))) {
+      command.add("-Xms64m"); // The JVM would refuse a maximum heap below our initial one.
+    }
+    command.addAll(further);
     command.addAll(from);
     command.addAll(List.of(main));
     return command;
