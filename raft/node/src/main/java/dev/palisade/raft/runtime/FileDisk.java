@@ -43,6 +43,12 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private static final int CHUNK_BYTES = 1 << 20;
 
+  /**
+   * Linux caches a file in pages as large as the writes that made it, and each sync of a short
+   * record goes through the whole page.
+   */
+  private static final int PAGE_BYTES = 8 << 10;
+
   /** The pause between two pieces of the spare file; with it, 64 MiB take more than a second. */
   private static final long PAUSE_NANOS = 20_000_000;
 
@@ -208,14 +214,16 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   private static void writeZeros(Path file, long bytes, Between between) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
+    ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       long at = 0;
       while (at < bytes) {
-        zeros.clear().limit((int) Math.min(CHUNK_BYTES, bytes - at));
+        zeros.clear().limit((int) Math.min(PAGE_BYTES, bytes - at));
         at += channel.write(zeros, at);
-        between.pieces(channel);
+        if (at % CHUNK_BYTES == 0) {
+          between.pieces(channel);
+        }
       }
       channel.force(true);
     }
