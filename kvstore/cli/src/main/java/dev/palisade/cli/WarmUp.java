@@ -86,6 +86,7 @@ public final class WarmUp {
         start(node, folder.resolve("node-" + node), String.join(";", members), etcdPort, running);
       }
       commands(folder, "--endpoints=" + String.join(",", clients));
+      EtcdWarmUp.run(ports.subList(2 * NODES, 3 * NODES));
     } finally {
       for (AutoCloseable each : running) {
         close(each);
