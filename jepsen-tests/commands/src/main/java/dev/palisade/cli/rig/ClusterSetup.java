@@ -33,10 +33,12 @@ import java.util.function.UnaryOperator;
  * default settings, and they connect to each other directly. Starts one cluster.
  */
 public final class ClusterSetup {
+  private static final int STANDARD_NODES = 3;
+
   private final SystemUnderTest system;
   private final Runnable closeSystem;
   private final UnaryOperator<PalisadeClientBuilder> asClient;
-  private int nodes = 3;
+  private int nodes = STANDARD_NODES;
   private boolean isProxied;
   private boolean isLight;
   private Set<Preload> preloads = Set.of();
@@ -75,7 +77,7 @@ public final class ClusterSetup {
   private static ClusterSetup palisade(
       Map<String, String> settings, long clusterId, UnaryOperator<PalisadeClientBuilder> asClient)
       throws IOException {
-    List<String> server = new ArrayList<>(ServerProgram.command());
+    List<String> server = new ArrayList<>(ServerProgram.command(STANDARD_NODES));
     server.add("--until-stdin-closes");
     PalisadeSystem system = new PalisadeSystem(server, clusterId, settings, asClient);
     return new ClusterSetup(system, system::close, asClient);

@@ -73,7 +73,11 @@ final class NodeLaunch {
     // Ctrl-C and closing a terminal signal every process in the terminal's group, but nodes must
     // only be stopped by their process id. Signals ignored here stay ignored after exec.
     command.addAll(List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$@\"", "palisade-node"));
-    command.addAll(ServerProgram.command());
+    // A tied cluster serves a test or a demo, and many of them may run at once.
+    command.addAll(
+        lifetime == Lifetime.TIED
+            ? ServerProgram.command()
+            : ServerProgram.command(cluster.nodes().size()));
     Path settings = folder.resolve(SETTINGS).toAbsolutePath();
     if (Files.exists(settings)) {
       command.add("--config=" + settings);

@@ -27,10 +27,19 @@ public final class ServerProgram {
 
   private ServerProgram() {}
 
-  /** The command line of {@code palisade server}, without its settings. */
+  /** The command line of {@code palisade server}, without its settings, with 640 MiB. */
   public static List<String> command() throws IOException {
     return command(
         SERVER_OPTIONS, fromHome(ServerProgram::product), "dev.palisade.cli.Palisade", "server");
+  }
+
+  /** The same with {@code PALISADE_MEMORY}, or with the share of one of so many nodes. */
+  public static List<String> command(int nodes) throws IOException {
+    List<String> command = command();
+    // After the standard options, and before the user's own.
+    command.addAll(
+        1 + jvmOptions(SERVER_OPTIONS).size(), ServerMemory.flags(nodes, System.getenv(), ""));
+    return command;
   }
 
   /** The command line for a main class, with the JVM options of a node. */
@@ -119,12 +128,15 @@ public final class ServerProgram {
   }
 
   private static List<String> jvmOptions(String file) throws IOException {
+    return resource(file).lines().filter(line -> line.startsWith("-")).toList();
+  }
+
+  static String resource(String file) throws IOException {
     try (InputStream in = ServerProgram.class.getResourceAsStream(file)) {
       if (in == null) {
         throw new IOException(file + " is missing next to " + ServerProgram.class.getName());
       }
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return text.lines().filter(line -> line.startsWith("-")).toList();
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 }

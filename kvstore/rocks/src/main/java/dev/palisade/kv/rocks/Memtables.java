@@ -18,10 +18,10 @@ import org.rocksdb.RocksDBException;
  */
 final class Memtables {
   /**
-   * The size of one table. With small values, this is about 30,000 puts, of which the file needs
-   * only the newest version of each key.
+   * The size of one table, which the launcher sets. With small values, 12 MiB are about 30,000
+   * puts, of which the file needs only the newest version of each key.
    */
-  static final int TABLE_BYTES = 12 << 20;
+  static final int TABLE_BYTES = Integer.getInteger("palisade.memtable.mib", 12) << 20;
 
   /** How many full tables may wait to be written; beyond that, changes wait. */
   private static final int MOST_FULL = 1;
@@ -30,7 +30,7 @@ final class Memtables {
    * A snapshot that nobody has read while this much was written to files is given up. It could wait
    * for its turn for a long time, and many of them would keep as many tables in memory.
    */
-  static final long MOST_IDLE_BYTES = 32L << 20;
+  static final long MOST_IDLE_BYTES = 8L * TABLE_BYTES / 3;
 
   /** What {@link #get} returns for a key that was deleted. */
   static final byte[] DELETED = {};

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class Keyspace {
-  /** The heap for the cache of newest versions, without their values. */
-  private static final int HEADS_BYTES = 12 << 20;
+  /** The heap for the cache of newest versions, without their values. It changes no result. */
+  private static final int HEADS_BYTES = Integer.getInteger("palisade.version.cache.mib", 12) << 20;
 
   private final Store store;
   private final StateHash hash;
