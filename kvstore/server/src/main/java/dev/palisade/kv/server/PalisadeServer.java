@@ -62,8 +62,6 @@ import dev.palisade.raft.transport.PeerSecurity;
 import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -84,7 +82,6 @@ public final class PalisadeServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   private static final int MAX_CONNECTIONS = 1_000;
-  private static final int CLIENT_THREADS = 1;
   private static final long DRAIN_POLL_MILLIS = 10;
   private static final long HAND_OVER_MILLIS = 2_000;
   private static final long DRAIN_MILLIS = 1_000;
@@ -103,11 +100,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final TimeSource time = new SystemTime();
   private final EdgeTimer timer = new EdgeTimer("clients-timer", this::halted);
   private final EdgeTimer canaryTimer = new EdgeTimer("canary", this::halted);
-  private final EventLoopGroup eventLoops =
-      new MultiThreadIoEventLoopGroup(
-          CLIENT_THREADS,
-          Thread.ofPlatform().daemon().name("clients-", 0).factory(),
-          NioIoHandler.newFactory());
+  private final EventLoopGroup eventLoops = EventLoops.single("clients-0");
   private final Connections connections = new Connections(time);
   private final ClientLoop clients = new ClientLoop(eventLoops.next(), e -> halted("clients", e));
   private final LongReads longReads = new LongReads(e -> halted("reader", e));

@@ -1,11 +1,15 @@
 package dev.palisade.raft.runtime;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends network threads. */
+/** Starts and ends network threads. */
 public final class EventLoops {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
 
@@ -15,6 +19,17 @@ public final class EventLoops {
   private static final long PATIENCE_SECONDS = 10;
 
   private EventLoops() {}
+
+  /** One thread, of Netty's own kind: only such a thread reuses its buffers without a lookup. */
+  public static EventLoopGroup single(String name) {
+    ThreadFactory threads =
+        work -> {
+          Thread thread = new FastThreadLocalThread(work, name);
+          thread.setDaemon(true);
+          return thread;
+        };
+    return new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+  }
 
   /**
    * Ends the loops and waits until they have ended. Then the ports of closed servers are free:

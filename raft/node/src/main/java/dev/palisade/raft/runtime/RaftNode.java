@@ -36,8 +36,6 @@ import dev.palisade.raft.transport.PeerListener;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -62,10 +60,11 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode<R> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
-  private static final int NETWORK_THREADS = 1;
-
   /** A peer has one stream on a connection, or a few requests about a snapshot. */
   private static final int MOST_CALLS_OF_A_CONNECTION = 16;
+
+  /** As large as gRPC would let it grow. To size it, gRPC would ping after every tenth message. */
+  private static final int WINDOW_BYTES = 8 << 20;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -111,11 +110,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final NodeConfig config;
   private final FileDisk disk;
   private final Wal wal;
-  private final EventLoopGroup eventLoops =
-      new MultiThreadIoEventLoopGroup(
-          NETWORK_THREADS,
-          Thread.ofPlatform().daemon().name("peers-", 0).factory(),
-          NioIoHandler.newFactory());
+  private final EventLoopGroup eventLoops = EventLoops.single("peers-0");
   private final GrpcTransport transport;
   private final PeerAddresses addresses;
   private final Replica<R> replica;
@@ -363,6 +358,7 @@ public final class RaftNode<R> implements AutoCloseable {
         .bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
         .directExecutor()
+        .flowControlWindow(WINDOW_BYTES)
         .maxInboundMessageSize(GrpcTransport.MAX_FRAME_BYTES)
         .maxConcurrentCallsPerConnection(MOST_CALLS_OF_A_CONNECTION)
         .addService(transport.service(new Inbound()))
