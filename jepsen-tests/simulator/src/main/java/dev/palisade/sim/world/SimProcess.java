@@ -93,8 +93,7 @@ final class SimProcess implements ReplicaListener {
   private ReplicaParts<Outcome> parts(long seed) {
     Settings settings = world.settings();
     return new ReplicaParts<>(
-        new CoreConfig(
-            node.id(), CoreConfig.Timeouts.DEFAULT, settings.limits(), Replica.NO_OP_STORED_BYTES),
+        new CoreConfig(node.id(), world.timeouts(), settings.limits(), Replica.NO_OP_STORED_BYTES),
         world.membership(),
         wal,
         state,

@@ -69,6 +69,11 @@ public final class World {
         2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
   }
 
+  /** Even seeds have the default pace. Odd ones have none, and so more messages that can race. */
+  CoreConfig.Timeouts timeouts() {
+    return seed % 2 == 0 ? CoreConfig.Timeouts.DEFAULT : CoreConfig.Timeouts.DEFAULT.paced(0);
+  }
+
   /** The id of the cluster that runs on the machines now. */
   public long clusterId() {
     return clusterId;

@@ -119,6 +119,7 @@ public final class Edge {
         new Maintenance(
             replica, state, leadership, sessions, refusedReads, history, time.monotonicNanos());
     leasesAndLocks = new LeaseAndLockRounds(replica, state, leadership, leases, lockWaiters, time);
+    replica.applier().watchedWhile(() -> watches.isInUse() || !lockWaiters.isEmpty());
   }
 
   /** A client opened a stream; requests its first batch. */
@@ -183,6 +184,16 @@ public final class Edge {
     watches.tick();
     leasesAndLocks.tick(now);
     answering.turns().run();
+  }
+
+  /**
+   * Whether the next {@link #tick} can wait this long: no call is in flight, no entry was applied
+   * since the last question, and no lease or wait ends meanwhile. Only the thread that ticks asks.
+   */
+  public boolean mayRest(long nanos) {
+    return maintenance.isQuiet()
+        && admission.operations() + renewals.operations() == 0
+        && !leasesAndLocks.isDueBy(time.monotonicNanos() + nanos);
   }
 
   private void resume() {

@@ -34,6 +34,7 @@ final class Maintenance {
   private final RefusedReads refusedReads;
   private final HistoryCompaction history;
   private long nextSessionRoundNanos;
+  private long seenIndex;
 
   // Written by the applying thread.
   private volatile long silentSessions;
@@ -58,6 +59,13 @@ final class Maintenance {
   /** How many silent sessions this node has proposed to expire. */
   long silentSessions() {
     return silentSessions;
+  }
+
+  /** Whether there is a leader, and no entry was applied since the last question. */
+  boolean isQuiet() {
+    long before = seenIndex;
+    seenIndex = replica.applier().appliedIndex();
+    return seenIndex == before && leadership.isKnown();
   }
 
   void tick(long nowNanos) {

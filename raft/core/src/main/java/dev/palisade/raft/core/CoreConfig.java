@@ -22,9 +22,22 @@ public record CoreConfig(NodeId self, Timeouts timeouts, Limits limits, int noOp
    *     base) for a leader; a leader steps down after base without a quorum
    * @param heartbeatNanos between a leader's heartbeats; well below {@code electionNanos}
    * @param diskNanos how long a write may stay pending before a leader steps down
+   * @param paceNanos how long a replica collects work for which nobody waits; see {@link Pace}
    */
-  public record Timeouts(long electionNanos, long heartbeatNanos, long diskNanos) {
+  public record Timeouts(long electionNanos, long heartbeatNanos, long diskNanos, long paceNanos) {
+    private static final long DEFAULT_PACE_NANOS = 4_000_000;
+
     public static final Timeouts DEFAULT = new Timeouts(300_000_000L, 60_000_000L, 2_000_000_000L);
+
+    /** With the default pace. */
+    public Timeouts(long electionNanos, long heartbeatNanos, long diskNanos) {
+      this(electionNanos, heartbeatNanos, diskNanos, DEFAULT_PACE_NANOS);
+    }
+
+    /** The same with another pace; with 0, nothing is held back. */
+    public Timeouts paced(long nanos) {
+      return new Timeouts(electionNanos, heartbeatNanos, diskNanos, nanos);
+    }
 
     public Timeouts {
       if (heartbeatNanos <= 0 || heartbeatNanos >= electionNanos || diskNanos <= 0) {

@@ -17,8 +17,16 @@ public sealed interface Event {
    * Commands to replicate in this order, at least one.
    *
    * @param storedBytes the size of each one's record in the log
+   * @param isForwarded a follower waits until it has applied one of them
    */
-  record Proposed(int[] storedBytes) implements Event {}
+  record Proposed(int[] storedBytes, boolean isForwarded) implements Event {
+    public Proposed(int[] storedBytes) {
+      this(storedBytes, false);
+    }
+  }
+
+  /** No client waits at this replica for new entries any more, or one does, as at the start. */
+  record PatienceChanged(boolean isPatient) implements Event {}
 
   /**
    * Linearizable reads are waiting; one number stands for all of them.

@@ -266,7 +266,7 @@ final class Follower implements Role {
     long durable = durableOfVerified();
     owesReply = durable < verifiedIndex;
     acknowledgedIndex = durable;
-    reply(new Message.AppendReply(state.term(), durable));
+    reply(new Message.AppendReply(state.term(), durable, state.isPatient()));
   }
 
   private long durableOfVerified() {

@@ -24,6 +24,7 @@ final class Leader implements Role {
   private final long firstIndexOfTerm;
   private @Nullable LeadershipTransfer transfer;
   private long round;
+  private long confirmedRound;
   private long heartbeatDueNanos;
 
   private Leader(ReplicaState state) {
@@ -68,7 +69,7 @@ final class Leader implements Role {
   // Requests of its own node.
 
   /** Accepts all of the commands, or refuses all. */
-  void propose(int[] storedBytes) {
+  void propose(int[] storedBytes, boolean isForwarded) {
     if (storedBytes.length == 0) {
       throw new IllegalArgumentException("a proposal has at least one command, was empty");
     }
@@ -79,6 +80,9 @@ final class Leader implements Role {
     } else {
       long firstIndex = state.log().lastIndex() + 1;
       state.emit(new Effect.AcceptProposal(firstIndex, storedBytes.length, state.term()));
+      if (isForwarded) {
+        peers.values().forEach(Peer::hurry);
+      }
       append(storedBytes);
     }
   }
@@ -94,9 +98,11 @@ final class Leader implements Role {
    * in a cluster of three, no round is needed.
    */
   void read(NodeId follower, long requestId) {
-    if (!peers.containsKey(follower)) {
+    Peer peer = peers.get(follower);
+    if (peer == null) {
       return;
     }
+    peer.hurryForRead();
     boolean areQuorum =
         Quorum.reached(
                 state.membership(),
@@ -144,8 +150,8 @@ final class Leader implements Role {
     }
     peer.heard();
     switch (answer) {
-      case Message.AppendReply(_, var durableIndex) -> {
-        peer.acknowledged(durableIndex);
+      case Message.AppendReply(_, var durableIndex, var isPatient) -> {
+        peer.acknowledged(durableIndex, isPatient);
         advanceCommitIndex();
         peer.feed();
         continueTransfer(from);
@@ -162,6 +168,7 @@ final class Leader implements Role {
       case Message.HeartbeatReply reply -> {
         peer.answered(reply);
         changes.heardOf(peer);
+        noteConfirmedRound();
         askForReads();
         continueTransfer(from);
       }
@@ -180,6 +187,9 @@ final class Leader implements Role {
   public long deadlineNanos() {
     long deadline = Math.min(heartbeatDueNanos, contactDeadlineNanos());
     deadline = Math.min(deadline, state.diskDeadlineNanos());
+    for (Peer peer : peers.values()) {
+      deadline = Math.min(deadline, peer.heldUntilNanos());
+    }
     return transfer == null ? deadline : Math.min(deadline, transfer.deadlineNanos());
   }
 
@@ -200,6 +210,7 @@ final class Leader implements Role {
       changes.forgetRemoved();
       peers.values().forEach(peer -> peer.pulse(round));
     }
+    peers.values().forEach(peer -> peer.sendHeld(round));
     return this;
   }
 
@@ -283,6 +294,7 @@ final class Leader implements Role {
       return;
     }
     state.commitTo(durableAtQuorum);
+    peers.values().forEach(Peer::committed);
     feedAll();
     askForReads();
     Membership next = changes.committed();
@@ -316,6 +328,15 @@ final class Leader implements Role {
     return new Follower(state, null);
   }
 
+  /** Those that were first to answer the latest round are the first to be asked in the next. */
+  private void noteConfirmedRound() {
+    if (confirmedRound < round
+        && Quorum.reached(state.membership(), this::answeredRoundOf) >= round) {
+      confirmedRound = round;
+      peers.values().forEach(peer -> peer.confirmed(round));
+    }
+  }
+
   /** Ends the current round of reads if a quorum answered, and begins the next. */
   private void askForReads() {
     if (reads.areAsked()) {
@@ -326,7 +347,7 @@ final class Leader implements Role {
     }
     round++;
     reads.begin(round);
-    peers.values().forEach(peer -> peer.heartbeat(round));
+    peers.values().forEach(peer -> peer.askForReads(round));
     reads.confirmed(Quorum.reached(state.membership(), this::answeredRoundOf));
   }
 

@@ -47,8 +47,16 @@ public sealed interface Message {
   record Append(long term, EntryId base, EntryIds entries, long commitIndex)
       implements FromLeader {}
 
-  /** The receiver's log matches the leader's up to {@code durableIndex}, all of it durable. */
-  record AppendReply(long term, long durableIndex) implements Answer {}
+  /**
+   * The receiver's log matches the leader's up to {@code durableIndex}, all of it durable.
+   *
+   * @param isPatient no client waits there for new entries, so they may come in batches
+   */
+  record AppendReply(long term, long durableIndex, boolean isPatient) implements Answer {
+    public AppendReply(long term, long durableIndex) {
+      this(term, durableIndex, false);
+    }
+  }
 
   /**
    * The receiver's log does not contain {@code base}.

@@ -63,7 +63,7 @@ final class MessageCheck {
           case Message.VoteReply(var term, _) -> isNumber(term);
           case Message.Append(var term, var base, _, var commitIndex) ->
               isNumber(term) && isId(base) && isNumber(commitIndex);
-          case Message.AppendReply(var term, var durableIndex) ->
+          case Message.AppendReply(var term, var durableIndex, _) ->
               isNumber(term) && isNumber(durableIndex);
           case Message.AppendRefused(var term, var base, var hint) ->
               isNumber(term) && isId(base) && isId(hint);
@@ -193,7 +193,7 @@ final class MessageCheck {
     }
     long lastIndex = state.log().lastIndex();
     return switch (answer) {
-      case Message.AppendReply(_, var durableIndex) ->
+      case Message.AppendReply(_, var durableIndex, _) ->
           durableIndex > lastIndex
               ? "the sender acknowledges entries up to %d, but the last entry is %d"
                   .formatted(durableIndex, lastIndex)

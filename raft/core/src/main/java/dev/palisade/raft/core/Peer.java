@@ -14,11 +14,20 @@ import dev.palisade.raft.Snapshot;
  * arrived. If only the disk is slow, the follower answers later and the leader sends nothing twice.
  * If an entry is missing, the follower refuses and the leader probes it. The leader repeats the
  * offer of a snapshot with each heartbeat until the follower has it.
+ *
+ * <p>A replica that was not among the first majority to answer gets its next messages at a {@link
+ * Pace}, and so does a bare commit index, unless a client waits there. To Raft, that is a slower
+ * network. If a faster replica stalls, this one takes its place after one pause.
  */
 final class Peer {
   private final ReplicaState state;
   private final NodeId node;
+  private final Pace appends;
+  private final Pace rounds;
   private Progress progress;
+  private boolean isPatient;
+  private boolean decidesCommits = true;
+  private boolean decidesReads = true;
   private long heardNanos;
 
   /**
@@ -47,6 +56,8 @@ final class Peer {
   Peer(ReplicaState state, NodeId node, long next) {
     this.state = state;
     this.node = node;
+    appends = new Pace(state.config().timeouts().paceNanos());
+    rounds = new Pace(state.config().timeouts().paceNanos());
     progress = new Progress.Probe(0, next, false);
     heardNanos = state.nowNanos();
   }
@@ -82,8 +93,55 @@ final class Peer {
     return hasAnswered && state.nowNanos() - heardNanos < state.config().timeouts().electionNanos();
   }
 
+  /** A client may wait there; its next acknowledgement says whether one still does. */
+  void hurry() {
+    isPatient = false;
+  }
+
+  /** A read waits there for all committed entries. It gets the commit index with its answer. */
+  void hurryForRead() {
+    hurry();
+    if (appends.dueNanos() != Long.MAX_VALUE && progress.next() <= state.commitIndex()) {
+      feed();
+    }
+  }
+
+  /** The commit index has risen. */
+  void committed() {
+    decidesCommits = match() >= state.commitIndex();
+  }
+
+  /** A quorum has answered this round, which is the latest. */
+  void confirmed(long round) {
+    decidesReads = answeredRound >= round;
+    rounds.cancel();
+  }
+
+  /** Reads wait for this round. */
+  void askForReads(long round) {
+    if (rounds.allows(decidesReads, state.nowNanos())) {
+      heartbeat(round);
+    }
+  }
+
+  /** When {@link #sendHeld} has something to send. */
+  long heldUntilNanos() {
+    return Math.min(appends.dueNanos(), rounds.dueNanos());
+  }
+
+  /** Sends what has been held back for long enough. */
+  void sendHeld(long round) {
+    if (state.nowNanos() >= appends.dueNanos()) {
+      feed();
+    }
+    if (state.nowNanos() >= rounds.dueNanos()) {
+      askForReads(round);
+    }
+  }
+
   /** Sends what may be sent now. */
   void feed() {
+    appends.cancel();
     if (needsSnapshot()) {
       progress = new Progress.Snapshotting(match());
       offerSnapshot();
@@ -137,7 +195,7 @@ final class Peer {
     return leftAt > 0 && state.nowNanos() - leftNanos > patience;
   }
 
-  void heartbeat(long round) {
+  private void heartbeat(long round) {
     long commitIndex = Math.min(match(), state.commitIndex());
     if (leftAt > 0 && toldRound == 0 && commitIndex >= leftAt) {
       toldRound = round;
@@ -171,7 +229,8 @@ final class Peer {
   }
 
   /** The follower holds the log durably up to {@code durableIndex}. */
-  void acknowledged(long durableIndex) {
+  void acknowledged(long durableIndex, boolean isPatientNow) {
+    isPatient = isPatientNow;
     // Keeps R6.
     Invariant.check(
         durableIndex <= state.log().lastIndex(),
@@ -249,13 +308,16 @@ final class Peer {
     long match = replicate.match();
     long next = replicate.next();
     long last = state.log().lastIndex();
+    if (next <= last && !appends.allows(!isPatient || decidesCommits, state.nowNanos())) {
+      return replicate;
+    }
     while (next <= last && mayBeSentAhead(match, next)) {
       long end = chunkEnd(next);
       sendAppend(next, end);
       next = end;
     }
     boolean idle = next == match + 1;
-    if (idle && commitSent < state.commitIndex()) {
+    if (idle && commitSent < state.commitIndex() && appends.allows(!isPatient, state.nowNanos())) {
       sendAppend(next, next); // No other message will soon tell it the commit index.
     }
     return new Progress.Replicate(match, next);

@@ -200,7 +200,11 @@ public final class RaftCore {
     return switch (event) {
       case Event.Started() -> started();
       case Event.Received(var from, var message) -> received(from, message);
-      case Event.Proposed(var storedBytes) -> proposed(storedBytes);
+      case Event.Proposed(var storedBytes, var isForwarded) -> proposed(storedBytes, isForwarded);
+      case Event.PatienceChanged(var isPatient) -> {
+        state.isPatient(isPatient);
+        yield role;
+      }
       case Event.ReadRequested(var readId) -> readRequested(readId);
       case Event.FollowerReadRequested(var readId, var asOfHlc) -> {
         if (role instanceof Leader leader) {
@@ -357,9 +361,9 @@ public final class RaftCore {
         state.term());
   }
 
-  private Role proposed(int[] storedBytes) {
+  private Role proposed(int[] storedBytes, boolean isForwarded) {
     if (role instanceof Leader leader) {
-      leader.propose(storedBytes);
+      leader.propose(storedBytes, isForwarded);
     } else {
       state.emit(new Effect.RefuseProposal(Effect.Refusal.NOT_LEADER));
     }

@@ -37,6 +37,7 @@ final class ReplicaState {
   private long removedAt;
 
   private boolean blocksCandidate;
+  private boolean isPatient;
 
   /** The last entry that was lost to damage; null if nothing is missing. */
   private @Nullable EntryId lostUpTo;
@@ -146,6 +147,15 @@ final class ReplicaState {
   /** A configuration at index 0 comes from the settings, and may be wrong. */
   private boolean isBlockingLearner() {
     return blocksCandidate && configurations.latestIndex() > 0 && membership().isMember(self());
+  }
+
+  /** See {@link Event.PatienceChanged}. */
+  boolean isPatient() {
+    return isPatient;
+  }
+
+  void isPatient(boolean now) {
+    isPatient = now;
   }
 
   LogIndex log() {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,8 @@ public final class Applier<R> {
   private long noticedLeaderChanges;
   private long sweptNanos;
 
+  private volatile BooleanSupplier isWatched = () -> false;
+  private volatile boolean hasAsOfReads;
   private volatile long committedIndex;
   private volatile long appliedIndex;
   private volatile long lastHlc;
@@ -126,6 +129,16 @@ public final class Applier<R> {
   /** The last applied index. */
   public long appliedIndex() {
     return appliedIndex;
+  }
+
+  /** While this holds, clients wait here for every entry. Any thread may ask it. */
+  public void watchedWhile(BooleanSupplier condition) {
+    isWatched = condition;
+  }
+
+  /** Whether a client waits for an entry that another replica has proposed. */
+  boolean isAwaited() {
+    return !reads.isEmpty() || hasAsOfReads || !awaited.isEmpty() || isWatched.getAsBoolean();
   }
 
   /** How long the batches took. */
@@ -407,6 +420,7 @@ public final class Applier<R> {
     reached.forEach(PendingRead::ready);
     List<PendingRead> expired = asOfReads.takeExpired(time.monotonicNanos());
     expired.forEach(PendingRead::expired);
+    hasAsOfReads = asOfReads.nextDeadlineNanos() != Long.MAX_VALUE;
     return !reached.isEmpty() || !expired.isEmpty();
   }
 }

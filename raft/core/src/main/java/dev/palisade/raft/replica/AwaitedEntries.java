@@ -56,6 +56,10 @@ public final class AwaitedEntries<R> {
     awaited.remove(origin);
   }
 
+  synchronized boolean isEmpty() {
+    return awaited.isEmpty();
+  }
+
   /** These entries were applied with these results. */
   void applied(List<Entry> entries, List<R> results) {
     List<Runnable> endings = new ArrayList<>();

@@ -64,6 +64,9 @@ final class CoreDriver<R> {
   private final OperatorRequests requests = new OperatorRequests();
   private final StageTimes stages;
 
+  private final PacedApplying applying;
+  private final boolean isPaced;
+  private boolean isPatient;
   private boolean isInstalling;
   private long appliedTold;
 
@@ -95,6 +98,8 @@ final class CoreDriver<R> {
     this.inbox = inbox;
     this.pending = pending;
     applier = actors.applier();
+    applying = new PacedApplying(parts.config().timeouts().paceNanos(), applier::committed);
+    isPaced = parts.config().timeouts().paceNanos() > 0;
     logWriter = actors.logWriter();
     snapshotter = actors.snapshotter();
     keepLogBytes = parts.snapshotOptions().keepLogBytes();
@@ -145,7 +150,7 @@ final class CoreDriver<R> {
   }
 
   long nextDeadlineNanos() {
-    return Math.min(core.nextDeadlineNanos(), audit.deadlineNanos());
+    return Math.min(Math.min(core.nextDeadlineNanos(), audit.deadlineNanos()), applying.dueNanos());
   }
 
   /**
@@ -154,6 +159,7 @@ final class CoreDriver<R> {
    * @return whether there was anything to do
    */
   boolean runOnce() {
+    tellPatience();
     boolean worked = tellApplied();
     for (Inbox.Input input = inbox.next(); input != null; input = inbox.next()) {
       handle(input);
@@ -169,6 +175,8 @@ final class CoreDriver<R> {
       step(new Event.TimePassed());
       worked = true;
     }
+    tellPatience();
+    applying.release(!isPatient, time.monotonicNanos());
     if (worked) {
       status = core.status();
       stages.turnEnded(status);
@@ -271,6 +279,14 @@ final class CoreDriver<R> {
     return true;
   }
 
+  private void tellPatience() {
+    boolean now = isPaced && status.role() == RoleName.FOLLOWER && !applier.isAwaited();
+    if (now != isPatient) {
+      isPatient = now;
+      step(new Event.PatienceChanged(now));
+    }
+  }
+
   private boolean tellApplied() {
     long applied = applier.appliedIndex();
     if (applied == appliedTold || isInstalling) {
@@ -294,13 +310,15 @@ final class CoreDriver<R> {
       }
     }
     int[] storedBytes = new int[calls.size()];
+    boolean isForwarded = false;
     for (int i = 0; i < storedBytes.length; i++) {
       PendingProposal<R> call = calls.get(i);
+      isForwarded |= call.origin() != null && call.onlyInTerm() != 0;
       int originBytes = call.origin() == null ? 0 : EntryCodec.ORIGIN_BYTES;
       storedBytes[i] = EntryCodec.storedBytes(originBytes + call.payload().remaining());
     }
     proposedCalls = calls;
-    step(new Event.Proposed(storedBytes));
+    step(new Event.Proposed(storedBytes, isForwarded));
     proposedCalls = List.of();
     return true;
   }
@@ -385,7 +403,8 @@ final class CoreDriver<R> {
         }
         transport.send(to, message);
       }
-      case Effect.Apply(var toIndex) -> applier.committed(toIndex);
+      case Effect.Apply(var toIndex) ->
+          applying.committed(toIndex, !isPatient, time.monotonicNanos());
       case Effect.AcceptProposal(var firstIndex, var count, var term) -> {
         Invariant.check(
             count == proposedCalls.size(),
@@ -417,6 +436,7 @@ final class CoreDriver<R> {
       case Effect.InstallSnapshot(var snapshot) -> {
         Invariant.check(!isInstalling, "one snapshot is installed at a time");
         isInstalling = true;
+        applying.release(true, time.monotonicNanos()); // No older commit may follow the snapshot.
         applier.restore(snapshot);
       }
     }

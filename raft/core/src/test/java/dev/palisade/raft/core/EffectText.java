@@ -23,7 +23,8 @@ final class EffectText {
       case Message.VoteReply(_, var granted) -> "VoteReply" + (granted ? " granted" : " refused");
       case Message.Append(_, var base, var entries, var commitIndex) ->
           "Append base=" + base + " " + of(entries) + " commit=" + commitIndex;
-      case Message.AppendReply(_, var durableIndex) -> "AppendReply durable=" + durableIndex;
+      case Message.AppendReply(_, var durableIndex, var isPatient) ->
+          "AppendReply durable=" + durableIndex + (isPatient ? " patient" : "");
       case Message.AppendRefused(_, var base, var hint) ->
           "AppendRefused base=" + base + " hint=" + hint;
       case Message.Heartbeat(_, var commitIndex, var round) ->

@@ -71,6 +71,7 @@ final class RandomRun {
   void run(int actions) {
     for (TestReplica replica : replicas) {
       took(replica, replica.step(new Event.Started(), nowNanos));
+      step(replica, new Event.PatienceChanged(random.nextInt(4) > 0));
     }
     int calm = 2 << random.nextInt(8); // How rarely something is broken, for the whole run.
     for (int i = 0; i < actions; i++) {

@@ -165,7 +165,7 @@ final class SafetyChecker {
           require(
               replica.durableHardState().equals(new HardState(term, replica.id())),
               replica.id() + " campaigns in term " + term + ", but its own vote is not durable");
-      case Message.AppendReply(var term, var durableIndex) -> {
+      case Message.AppendReply(var term, var durableIndex, _) -> {
         require(
             replica.durableHardState().term() == term,
             replica.id() + " acknowledges in term " + term + ", which is not durable");

@@ -61,6 +61,7 @@ final class ScriptedCluster implements ScriptedWorld {
       }
       case "mute" -> network.cut(node(command).id(), new NodeId(command.intOption("to", 0)));
       case "heal" -> network.heal();
+      case "patient" -> step(node(command), new Event.PatienceChanged(true));
       case "propose" -> propose(command);
       case "read" -> step(node(command), new Event.ReadRequested(command.intOption("id", 1)));
       case "follower-read" -> followerRead(command);
@@ -122,8 +123,10 @@ final class ScriptedCluster implements ScriptedWorld {
             command.intOption("inflight-bytes", (int) defaults.inflightBytes()),
             command.intOption("inflight-entries", defaults.inflightEntries()),
             command.intOption("unapplied-bytes", (int) defaults.unappliedBytes()));
+    CoreConfig.Timeouts timeouts =
+        CoreConfig.Timeouts.DEFAULT.paced(command.intOption("pace", 0) * MILLISECOND);
     for (NodeId id : nodes(1, count + spare)) {
-      CoreConfig config = new CoreConfig(id, CoreConfig.Timeouts.DEFAULT, limits, 10);
+      CoreConfig config = new CoreConfig(id, timeouts, limits, 10);
       long[] terms =
           Stream.of(command.option("log" + id.value(), "").split(","))
               .filter(Predicate.not(String::isEmpty))
@@ -186,7 +189,7 @@ final class ScriptedCluster implements ScriptedWorld {
   private void propose(Command command) {
     int[] storedBytes = new int[command.intOption("count", 1)];
     Arrays.fill(storedBytes, command.intOption("bytes", 100));
-    step(node(command), new Event.Proposed(storedBytes));
+    step(node(command), new Event.Proposed(storedBytes, command.intOption("forwarded", 0) > 0));
   }
 
   private void change(Command command) {

@@ -56,8 +56,12 @@ final class MessageCodec {
               .setBase(encode(base))
               .setCommitIndex(commitIndex)
               .setRecords(join(entries));
-      case Message.AppendReply(var term, var durableIndex) ->
-          frame.getAppendReplyBuilder().setTerm(term).setDurableIndex(durableIndex);
+      case Message.AppendReply(var term, var durableIndex, var isPatient) ->
+          frame
+              .getAppendReplyBuilder()
+              .setTerm(term)
+              .setDurableIndex(durableIndex)
+              .setPatient(isPatient);
       case Message.AppendRefused(var term, var base, var hint) ->
           frame.getAppendRefusedBuilder().setTerm(term).setBase(encode(base)).setHint(encode(hint));
       case Message.Heartbeat(var term, var commitIndex, var round) ->
@@ -118,7 +122,9 @@ final class MessageCodec {
       case APPEND_REPLY ->
           plain(
               new Message.AppendReply(
-                  frame.getAppendReply().getTerm(), frame.getAppendReply().getDurableIndex()));
+                  frame.getAppendReply().getTerm(),
+                  frame.getAppendReply().getDurableIndex(),
+                  frame.getAppendReply().getPatient()));
       case APPEND_REFUSED ->
           plain(
               new Message.AppendRefused(

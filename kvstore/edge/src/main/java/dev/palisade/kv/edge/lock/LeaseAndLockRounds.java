@@ -60,6 +60,11 @@ public final class LeaseAndLockRounds {
     }
   }
 
+  /** Whether a tick at this time would have work, as far as is known now. */
+  public boolean isDueBy(long nanos) {
+    return isDue(leadership.leadingTerm(), nanos);
+  }
+
   private boolean isDue(long term, long nowNanos) {
     if (lockWaiters.missesChangesOf(state.get())) {
       return true;

@@ -81,7 +81,7 @@ public final class LockWaiters implements LockWatcher {
   }
 
   /** Whether no call waits. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return isEmpty;
   }
 

@@ -249,7 +249,7 @@ public final class WatchStream {
 
   /** Lets the watches continue for which the client has room. */
   void unblockAll() {
-    if (canTake()) {
+    if ((sentBytes > 0 || !blocked.isEmpty()) && canTake()) {
       List.copyOf(blocked).forEach(this::unblock);
     }
   }

@@ -131,6 +131,11 @@ public final class Watches {
     return figures;
   }
 
+  /** Whether a client has a stream of watches. Any thread. */
+  public boolean isInUse() {
+    return inUse;
+  }
+
   public List<OpenWatch> some(int most) {
     return WatchList.of(streams, position, most);
   }

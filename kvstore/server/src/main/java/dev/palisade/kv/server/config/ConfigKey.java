@@ -52,6 +52,11 @@ public enum ConfigKey {
       "heartbeat-millis",
       "60",
       "interval between a leader's heartbeats; must be below the election timeout"),
+  PACE_MILLIS(
+      "pace-millis",
+      "4",
+      "under load, followers for which nobody waits get and apply entries in batches of this long;"
+          + " 0 to 20"),
   DISK_DEADLINE_MILLIS(
       "disk-deadline-millis",
       "2000",
