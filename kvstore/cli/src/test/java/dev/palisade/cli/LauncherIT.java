@@ -110,10 +110,10 @@ class LauncherIT {
         Map.of("PALISADE_MEMORY", "2g", "PALISADE_JVM", "-XX:+PrintCommandLineFlags");
     Run run = launch(twoGiB, home, SCRIPT.toString(), "server", "--help");
     assertEquals(ExitCode.OK, run.exitCode(), run::err);
-    // 324 and 128 MiB by default, and 3 and 1 tenths of the 1,408 MiB beyond the default.
-    assertTrue(run.out().contains("-XX:MaxHeapSize=" + (746L << 20)), run::out);
+    // 324 and 128 MiB at 640m, and a half and a tenth of the 1,408 MiB beyond that.
+    assertTrue(run.out().contains("-XX:MaxHeapSize=" + (1028L << 20)), run::out);
     assertTrue(run.out().contains("-XX:MaxDirectMemorySize=" + (268L << 20)), run::out);
-    assertTrue(run.out().contains("-XX:MaxNewSize=" + (134L << 20)), run::out);
+    assertTrue(run.out().contains("-XX:MaxNewSize=" + (181L << 20)), run::out);
     Run small =
         launch(Map.of("PALISADE_MEMORY", "300m"), home, SCRIPT.toString(), "server", "--help");
     assertEquals(

@@ -69,8 +69,11 @@ size_server() {
       -Dpalisade.memtable.mib=$((more < 1664 ? 12 + more / 32 : 64))
       -Dpalisade.version.cache.mib=$((more < 16000 ? 12 + more / 16 : 1012))"
   fi
+  [ "$more" -ge 384 ] || return 0
+  # Each trim walks through the holes in the cache of the database, and stops its readers.
+  memory="$memory -XX:TrimNativeHeapInterval=60000"
   # Huge pages make memory cheaper to reach, above all in a virtual machine, but more is resident.
-  if [ "$more" -ge 384 ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
     memory="$memory -XX:+UseTransparentHugePages"
   fi
 }

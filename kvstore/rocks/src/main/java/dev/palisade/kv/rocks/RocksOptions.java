@@ -83,10 +83,12 @@ final class RocksOptions implements AutoCloseable {
         // The memtables of the store decide what is written when. In the order of keys, one thread
         // is fastest.
         .setWriteBufferSize(TableFiles.RESERVED_BYTES)
-        .setArenaBlockSize(1 << 20)
+        .setArenaBlockSize(TableFiles.CHUNK_BYTES)
         .setAllowConcurrentMemtableWrite(false)
         .setCompressionPerLevel(COMPRESSION)
         .setLevelCompactionDynamicLevelBytes(true)
+        // A level that is smaller than one merge of new files would only pass them on.
+        .setMaxBytesForLevelBase(64L * Memtables.TABLE_BYTES / 3)
         .setLevel0FileNumCompactionTrigger(8)
         .setLevel0SlowdownWritesTrigger(32)
         .setMaxBackgroundJobs(2)

@@ -13,7 +13,8 @@ import org.rocksdb.WriteOptions;
  * them. While RocksDB has too many files to merge, this waits. Thread-safe.
  */
 final class TableFiles implements AutoCloseable {
-  private static final int CHUNK_BYTES = 256 << 10;
+  /** From 128 KiB on, malloc maps fresh pages each time. */
+  static final int CHUNK_BYTES = 96 << 10;
 
   /** More than any memtable, so that RocksDB never writes a part of one by itself. */
   static final long RESERVED_BYTES = 1L << 30;
