@@ -83,9 +83,7 @@ public final class Driver {
       if (operation == Operation.update) {
         kubernetes().watch(plan.keys());
       }
-      if (plan.warmUpSeconds() > 0) {
-        loop(operation, Collections.max(plan.levels(operation)), plan.warmUpSeconds());
-      }
+      warmUp(operation);
       for (int inFlight : plan.levels(operation)) {
         LoadResult result = loop(operation, inFlight, plan.seconds());
         out.println(Measurement.of(operation, result).json());
@@ -94,6 +92,17 @@ public final class Driver {
           System.err.println(operation + ", " + inFlight + " in flight: " + result.errors());
         }
       }
+    }
+  }
+
+  /** Half of the time at the highest level and half at the lowest, which run different code. */
+  private void warmUp(Operation operation) throws InterruptedException, TimeoutException {
+    int half = plan.warmUpSeconds() / 2;
+    if (plan.warmUpSeconds() > 0) {
+      loop(operation, Collections.max(plan.levels(operation)), plan.warmUpSeconds() - half);
+    }
+    if (half > 0) {
+      loop(operation, Collections.min(plan.levels(operation)), half);
     }
   }
 
