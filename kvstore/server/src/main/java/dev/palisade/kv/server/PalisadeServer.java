@@ -207,6 +207,7 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private Edge openEdge(CallEvents calls) {
+    node.gatherCallsOf(eventLoops.next());
     PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
     Ports ports = new Ports(time, connections, clients, longReads, audit, calls, peers);
     Edge opened = new Edge(node.replica(), state::machine, leadership, ports, config.edge());

@@ -36,6 +36,7 @@ import dev.palisade.raft.transport.PeerListener;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -115,6 +116,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final PeerAddresses addresses;
   private final Replica<R> replica;
   private final EventLoopActor replicaTurns;
+  private final GatheredSignal replicaSignal;
   private final ActorThread logThread;
   private final ActorThread applyThread;
   private final ActorThread snapshotThread;
@@ -134,6 +136,7 @@ public final class RaftNode<R> implements AutoCloseable {
     wal.onDamage(damage -> parts.halt().halt("log", damage));
     addresses = new PeerAddresses(config.self(), config.peerAddresses());
     replicaTurns = new EventLoopActor("replica", eventLoops.next(), parts.halt());
+    replicaSignal = new GatheredSignal(replicaTurns::signal);
     logThread = new ActorThread("log-writer", parts.halt());
     applyThread = new ActorThread("applier", parts.halt());
     snapshotThread = new ActorThread("snapshots", parts.halt());
@@ -156,10 +159,7 @@ public final class RaftNode<R> implements AutoCloseable {
                 held,
                 new SystemTime(),
                 new Replica.Signals(
-                    replicaTurns::signal,
-                    logThread::signal,
-                    applyThread::signal,
-                    snapshotThread::signal),
+                    replicaSignal, logThread::signal, applyThread::signal, snapshotThread::signal),
                 listener,
                 config.maxClockOffsetMillis(),
                 RANDOM.nextLong()));
@@ -224,6 +224,11 @@ public final class RaftNode<R> implements AutoCloseable {
 
   public Replica<R> replica() {
     return replica;
+  }
+
+  /** The calls that this loop reads in one pass wake the replica once. */
+  public void gatherCallsOf(EventExecutor clients) {
+    replicaSignal.gatherOn(clients);
   }
 
   /** What this node tells its peers about itself, and what they have told it. */
