@@ -4,6 +4,7 @@ import dev.palisade.raft.Eviction;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
+import java.util.List;
 
 /** What can happen to a replica. */
 public sealed interface Event {
@@ -17,15 +18,15 @@ public sealed interface Event {
    * Commands to replicate in this order, at least one.
    *
    * @param storedBytes the size of each one's record in the log
-   * @param isForwarded a follower waits until it has applied one of them
+   * @param awaitedAt the replicas at which their clients wait
    */
-  record Proposed(int[] storedBytes, boolean isForwarded) implements Event {
+  record Proposed(int[] storedBytes, List<NodeId> awaitedAt) implements Event {
     public Proposed(int[] storedBytes) {
-      this(storedBytes, false);
+      this(storedBytes, List.of());
     }
   }
 
-  /** No client waits at this replica for new entries any more, or one does, as at the start. */
+  /** No client waits at this replica for every entry any more, or one does, as at the start. */
   record PatienceChanged(boolean isPatient) implements Event {}
 
   /**

@@ -69,7 +69,7 @@ final class Leader implements Role {
   // Requests of its own node.
 
   /** Accepts all of the commands, or refuses all. */
-  void propose(int[] storedBytes, boolean isForwarded) {
+  void propose(int[] storedBytes, List<NodeId> awaitedAt) {
     if (storedBytes.length == 0) {
       throw new IllegalArgumentException("a proposal has at least one command, was empty");
     }
@@ -80,9 +80,7 @@ final class Leader implements Role {
     } else {
       long firstIndex = state.log().lastIndex() + 1;
       state.emit(new Effect.AcceptProposal(firstIndex, storedBytes.length, state.term()));
-      if (isForwarded) {
-        peers.values().forEach(Peer::hurry);
-      }
+      hurry(awaitedAt, firstIndex + storedBytes.length - 1);
       append(storedBytes);
     }
   }
@@ -103,11 +101,7 @@ final class Leader implements Role {
       return;
     }
     peer.hurryForRead();
-    boolean areQuorum =
-        Quorum.reached(
-                state.membership(),
-                node -> node.equals(follower) || node.equals(state.self()) ? 1 : 0)
-            == 1;
+    boolean areQuorum = isQuorumWith(follower);
     if (areQuorum && state.commitIndex() >= firstIndexOfTerm) {
       state.send(
           follower, new Message.ReadIndexReply(state.term(), requestId, state.commitIndex()));
@@ -247,6 +241,27 @@ final class Leader implements Role {
       Invariant.check(
           progress.match() <= lastIndex, "R6: match %d ≤ last %d", progress.match(), lastIndex);
     }
+  }
+
+  /**
+   * A follower answers only what is on its own disk. So if only one waits, and it makes a quorum
+   * with this replica, the others would not make the answer faster.
+   */
+  private void hurry(List<NodeId> awaitedAt, long lastIndex) {
+    boolean suffices = awaitedAt.size() == 1 && isQuorumWith(awaitedAt.getFirst());
+    for (Peer peer : peers.values()) {
+      if (awaitedAt.contains(peer.node())) {
+        peer.awaits(lastIndex);
+      } else if (!suffices) {
+        peer.neededThrough(lastIndex);
+      }
+    }
+  }
+
+  private boolean isQuorumWith(NodeId other) {
+    return Quorum.reached(
+            state.membership(), node -> node.equals(other) || node.equals(state.self()) ? 1 : 0)
+        == 1;
   }
 
   private boolean isOverloadedBy(int[] storedBytes) {

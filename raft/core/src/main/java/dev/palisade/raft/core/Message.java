@@ -50,7 +50,7 @@ public sealed interface Message {
   /**
    * The receiver's log matches the leader's up to {@code durableIndex}, all of it durable.
    *
-   * @param isPatient no client waits there for new entries, so they may come in batches
+   * @param isPatient no client waits there for every entry, so entries may come in batches
    */
   record AppendReply(long term, long durableIndex, boolean isPatient) implements Answer {
     public AppendReply(long term, long durableIndex) {

@@ -26,6 +26,14 @@ final class Peer {
   private final Pace rounds;
   private Progress progress;
   private boolean isPatient;
+  private long awaitedIndex;
+
+  /** The latest entry that some other replica waits for, and whose majority may need this one. */
+  private long neededIndex;
+
+  /** Where the last entries that it was sent begin. */
+  private long lastSentFrom;
+
   private boolean decidesCommits = true;
   private boolean decidesReads = true;
   private long heardNanos;
@@ -93,14 +101,19 @@ final class Peer {
     return hasAnswered && state.nowNanos() - heardNanos < state.config().timeouts().electionNanos();
   }
 
-  /** A client may wait there; its next acknowledgement says whether one still does. */
-  void hurry() {
-    isPatient = false;
+  /** A client waits there until this entry is applied. */
+  void awaits(long index) {
+    awaitedIndex = Math.max(awaitedIndex, index);
+  }
+
+  /** The majority for this entry may include this replica. */
+  void neededThrough(long index) {
+    neededIndex = index;
   }
 
   /** A read waits there for all committed entries. It gets the commit index with its answer. */
   void hurryForRead() {
-    hurry();
+    awaits(state.commitIndex());
     if (appends.dueNanos() != Long.MAX_VALUE && progress.next() <= state.commitIndex()) {
       feed();
     }
@@ -308,19 +321,33 @@ final class Peer {
     long match = replicate.match();
     long next = replicate.next();
     long last = state.log().lastIndex();
-    if (next <= last && !appends.allows(!isPatient || decidesCommits, state.nowNanos())) {
+    if (next <= last && !appends.allows(isUrgent(match, next), state.nowNanos())) {
       return replicate;
     }
     while (next <= last && mayBeSentAhead(match, next)) {
       long end = chunkEnd(next);
       sendAppend(next, end);
+      lastSentFrom = next;
       next = end;
     }
     boolean idle = next == match + 1;
-    if (idle && commitSent < state.commitIndex() && appends.allows(!isPatient, state.nowNanos())) {
+    if (idle
+        && commitSent < state.commitIndex()
+        && appends.allows(awaitsCommit(), state.nowNanos())) {
       sendAppend(next, next); // No other message will soon tell it the commit index.
     }
     return new Progress.Replicate(match, next);
+  }
+
+  /** Behind two open messages, entries would only wait at its disk; here they become one batch. */
+  private boolean isUrgent(long match, long next) {
+    boolean isWanted =
+        awaitsCommit() || next <= awaitedIndex || (decidesCommits && next <= neededIndex);
+    return isWanted && lastSentFrom <= match + 1;
+  }
+
+  private boolean awaitsCommit() {
+    return !isPatient || commitSent < Math.min(awaitedIndex, state.commitIndex());
   }
 
   /** Whether it accepts entries, and misses no more than may be in flight to it. */

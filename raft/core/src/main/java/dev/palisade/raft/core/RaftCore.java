@@ -200,7 +200,7 @@ public final class RaftCore {
     return switch (event) {
       case Event.Started() -> started();
       case Event.Received(var from, var message) -> received(from, message);
-      case Event.Proposed(var storedBytes, var isForwarded) -> proposed(storedBytes, isForwarded);
+      case Event.Proposed(var storedBytes, var awaitedAt) -> proposed(storedBytes, awaitedAt);
       case Event.PatienceChanged(var isPatient) -> {
         state.isPatient(isPatient);
         yield role;
@@ -361,9 +361,9 @@ public final class RaftCore {
         state.term());
   }
 
-  private Role proposed(int[] storedBytes, boolean isForwarded) {
+  private Role proposed(int[] storedBytes, List<NodeId> awaitedAt) {
     if (role instanceof Leader leader) {
-      leader.propose(storedBytes, isForwarded);
+      leader.propose(storedBytes, awaitedAt);
     } else {
       state.emit(new Effect.RefuseProposal(Effect.Refusal.NOT_LEADER));
     }

@@ -114,11 +114,11 @@ final class WalWriter {
 
   /** The index of the last of these entries; -1 if there are none. */
   private static long lastIndexOf(List<LogMemory.Staged> taken) {
-    return taken.stream()
-        .map(each -> each.entries().ids())
-        .filter(ids -> !ids.isEmpty())
-        .mapToLong(ids -> ids.toExclusive() - 1)
-        .reduce(-1, (before, last) -> last);
+    long last = -1;
+    for (LogMemory.Staged each : taken) {
+      last = each.entries().ids().isEmpty() ? last : each.entries().ids().toExclusive() - 1;
+    }
+    return last;
   }
 
   /** Writes without a sync; returns the positions of the entries of each. */

@@ -136,9 +136,13 @@ public final class Applier<R> {
     isWatched = condition;
   }
 
-  /** Whether a client waits for an entry that another replica has proposed. */
+  /** Whether a client waits for a certain entry, as a read or a forwarded write does. */
   boolean isAwaited() {
-    return !reads.isEmpty() || hasAsOfReads || !awaited.isEmpty() || isWatched.getAsBoolean();
+    return !reads.isEmpty() || hasAsOfReads || !awaited.isEmpty();
+  }
+
+  boolean isWatched() {
+    return isWatched.getAsBoolean();
   }
 
   /** How long the batches took. */

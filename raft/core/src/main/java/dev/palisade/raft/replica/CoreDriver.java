@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,7 +177,7 @@ final class CoreDriver<R> {
       worked = true;
     }
     tellPatience();
-    applying.release(!isPatient, time.monotonicNanos());
+    applying.release(isAwaited(), time.monotonicNanos());
     if (worked) {
       status = core.status();
       stages.turnEnded(status);
@@ -279,8 +280,12 @@ final class CoreDriver<R> {
     return true;
   }
 
+  private boolean isAwaited() {
+    return !isPatient || applier.isAwaited();
+  }
+
   private void tellPatience() {
-    boolean now = isPaced && status.role() == RoleName.FOLLOWER && !applier.isAwaited();
+    boolean now = isPaced && status.role() == RoleName.FOLLOWER && !applier.isWatched();
     if (now != isPatient) {
       isPatient = now;
       step(new Event.PatienceChanged(now));
@@ -310,15 +315,15 @@ final class CoreDriver<R> {
       }
     }
     int[] storedBytes = new int[calls.size()];
-    boolean isForwarded = false;
+    TreeSet<NodeId> awaitedAt = new TreeSet<>();
     for (int i = 0; i < storedBytes.length; i++) {
       PendingProposal<R> call = calls.get(i);
-      isForwarded |= call.origin() != null && call.onlyInTerm() != 0;
+      awaitedAt.add(Objects.requireNonNullElse(call.forwardedBy(), self));
       int originBytes = call.origin() == null ? 0 : EntryCodec.ORIGIN_BYTES;
       storedBytes[i] = EntryCodec.storedBytes(originBytes + call.payload().remaining());
     }
     proposedCalls = calls;
-    step(new Event.Proposed(storedBytes, isForwarded));
+    step(new Event.Proposed(storedBytes, List.copyOf(awaitedAt)));
     proposedCalls = List.of();
     return true;
   }
@@ -371,7 +376,7 @@ final class CoreDriver<R> {
     }
     proposedCalls =
         List.of(new InternalProposal<>(EntryKind.NO_OP, EntryMaker.NOTHING, time.monotonicNanos()));
-    step(new Event.Proposed(new int[] {Replica.NO_OP_STORED_BYTES}));
+    step(new Event.Proposed(new int[] {Replica.NO_OP_STORED_BYTES}, membership.members()));
     proposedCalls = List.of();
     return entries.lastStamped() >= reads.latestAsOf();
   }
@@ -404,7 +409,7 @@ final class CoreDriver<R> {
         transport.send(to, message);
       }
       case Effect.Apply(var toIndex) ->
-          applying.committed(toIndex, !isPatient, time.monotonicNanos());
+          applying.committed(toIndex, isAwaited(), time.monotonicNanos());
       case Effect.AcceptProposal(var firstIndex, var count, var term) -> {
         Invariant.check(
             count == proposedCalls.size(),

@@ -1,6 +1,7 @@
 package dev.palisade.raft.replica;
 
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Origin;
 import dev.palisade.raft.core.Effect.Refusal;
 import java.nio.ByteBuffer;
@@ -23,6 +24,11 @@ public interface PendingProposal<R> {
 
   /** The mark that its entry gets; null for none. */
   default @Nullable Origin origin() {
+    return null;
+  }
+
+  /** The follower at which its client waits; null for this replica. */
+  default @Nullable NodeId forwardedBy() {
     return null;
   }
 

@@ -189,7 +189,9 @@ final class ScriptedCluster implements ScriptedWorld {
   private void propose(Command command) {
     int[] storedBytes = new int[command.intOption("count", 1)];
     Arrays.fill(storedBytes, command.intOption("bytes", 100));
-    step(node(command), new Event.Proposed(storedBytes, command.intOption("forwarded", 0) > 0));
+    step(
+        node(command),
+        new Event.Proposed(storedBytes, nodes(command.option("forwarded-by", ""), List.of())));
   }
 
   private void change(Command command) {

@@ -35,6 +35,7 @@ class MessageCodecTest {
         new Message.Vote(4, ENTRY, true),
         new Message.VoteReply(4, false),
         new Message.AppendReply(4, 7),
+        new Message.AppendReply(4, 7, true),
         new Message.AppendRefused(4, ENTRY, new EntryId(5, 2)),
         new Message.Heartbeat(4, 7, 12),
         new Message.HeartbeatReply(4, 12),

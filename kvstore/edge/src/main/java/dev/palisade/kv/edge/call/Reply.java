@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.call;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Origin;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ public interface Reply {
    * @param term the only one in which it may be appended
    * @param allowsLongAnswer whether the follower has room for an answer that is not short
    */
-  record OfFollower(Origin origin, long term, boolean allowsLongAnswer) {}
+  record OfFollower(NodeId node, Origin origin, long term, boolean allowsLongAnswer) {}
 
   /**
    * Whether a result for this caller may be created now. If not, the caller must read earlier ones

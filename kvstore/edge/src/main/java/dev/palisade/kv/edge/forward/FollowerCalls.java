@@ -95,7 +95,7 @@ final class FollowerCalls {
       ForwardedCall call, ForwardFrame frame, FollowerRun follower, long nowNanos) {
     Origin origin = new Origin(frame.getRun(), call.getAttempt().getNumber());
     Reply.OfFollower wanted =
-        new Reply.OfFollower(origin, frame.getTerm(), call.getAllowsLongAnswer());
+        new Reply.OfFollower(follower.node(), origin, frame.getTerm(), call.getAllowsLongAnswer());
     Connection connection = follower.connection(call.getConnection(), nowNanos);
     return new FollowerReply(call, wanted, connection, follower, turns);
   }

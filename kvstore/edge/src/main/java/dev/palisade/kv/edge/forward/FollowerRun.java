@@ -59,6 +59,10 @@ final class FollowerRun {
     this.connections = connections;
   }
 
+  NodeId node() {
+    return node;
+  }
+
   Slots slots() {
     return slots;
   }

@@ -13,6 +13,7 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Origin;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.AwaitedEntry;
@@ -90,6 +91,11 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
   @Override
   public @Nullable Origin origin() {
     return origin;
+  }
+
+  @Override
+  public @Nullable NodeId forwardedBy() {
+    return ofFollower == null ? null : ofFollower.node();
   }
 
   @Override

@@ -67,6 +67,31 @@ class ForwardingTest {
   }
 
   @Test
+  void callsAtFollowersWaitForNoPace() {
+    for (int round = 0; round < 3; round++) {
+      for (Node node : List.of(leader, leader, follower, leader, other)) {
+        for (Operation.Builder operation : List.of(get(1, "a"), put(1, "a", "1"))) {
+          Call call = node.call(operation);
+          cluster.settle(); // The clock stands still.
+          assertThat(call.isAnswered()).as("%s at %s", operation, node.id).isTrue();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aFollowerWithoutClientsCatchesUpAfterItsPace() {
+    for (int round = 0; round < 5; round++) {
+      leader.call(put(1, "a", "1"));
+      cluster.settle();
+    }
+    assertThat(leader.state().revision()).isEqualTo(6);
+    assertThat(cluster.followers()).allMatch(node -> node.state().revision() < 6);
+    cluster.pass(20);
+    assertThat(cluster.followers()).allMatch(node -> node.state().revision() == 6);
+  }
+
+  @Test
   void callsThatArriveTogetherShareAFrame() {
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
