@@ -17,11 +17,13 @@ import org.rocksdb.RocksDBException;
  * after some complete batch at every moment. Thread-safe.
  */
 final class Memtables {
+  private static final int LEAST_MIB = 12;
+
   /**
    * The size of one table, which the launcher sets. With small values, 12 MiB are about 30,000
    * puts, of which the file needs only the newest version of each key.
    */
-  static final int TABLE_BYTES = Integer.getInteger("palisade.memtable.mib", 12) << 20;
+  static final int TABLE_BYTES = Integer.getInteger("palisade.memtable.mib", LEAST_MIB) << 20;
 
   /** How many full tables may wait to be written; beyond that, changes wait. */
   private static final int MOST_FULL = 1;
@@ -65,6 +67,11 @@ final class Memtables {
     this.tableBytes = tableBytes;
     this.files = files;
     tables = new Memtable[] {new Memtable(tableBytes)};
+  }
+
+  /** Full tables must fit into the little room that a node keeps free on a small disk. */
+  static int tableBytesOn(long diskBytes, int wantedBytes) {
+    return (int) Math.min(wantedBytes, Math.max(LEAST_MIB << 20, diskBytes / 256));
   }
 
   /** Waits while too many tables are full. */

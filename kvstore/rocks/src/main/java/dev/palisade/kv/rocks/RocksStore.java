@@ -66,7 +66,9 @@ public final class RocksStore implements Store {
       throw damaged;
     }
     files = new TableFiles(db);
-    memtables = new Memtables(memtableBytes, files::add);
+    memtables =
+        new Memtables(
+            Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes), files::add);
     reclaim = new SpaceReclaim(db, files);
   }
 

@@ -30,6 +30,13 @@ class MemtableTurnoverTest {
   }
 
   @Test
+  void aSmallDiskKeepsTablesSmall() {
+    assertThat(Memtables.tableBytesOn(1L << 30, 64 << 20)).isEqualTo(12 << 20);
+    assertThat(Memtables.tableBytesOn(8L << 30, 64 << 20)).isEqualTo(32 << 20);
+    assertThat(Memtables.tableBytesOn(1L << 40, 64 << 20)).isEqualTo(64 << 20);
+  }
+
+  @Test
   void aTableIsFilledToItsLastByte() {
     write(100);
     write(TABLE_BYTES - 100);

@@ -5,7 +5,6 @@ import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientPort;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
 final class EdgeTimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final long TICK_MILLIS = 10;
-  private static final long REST_MILLIS = 100;
   private static final long CONNECTIONS_ROUND_MILLIS = 5_000;
   private static final long JOIN_SECONDS = 10;
 
@@ -42,8 +40,8 @@ final class EdgeTimer implements AutoCloseable {
   }
 
   void start(Edge edge, Connections connections, Leadership leadership, ClientPort port) {
-    tickSoon(
-        edge,
+    every(
+        TICK_MILLIS,
         () -> {
           edge.tick();
           port.serves(leadership.isKnown());
@@ -51,21 +49,6 @@ final class EdgeTimer implements AutoCloseable {
           tellOfSilentSessions(edge.silentSessions());
         });
     every(CONNECTIONS_ROUND_MILLIS, connections::closeStalled);
-  }
-
-  private void tickSoon(Edge edge, Runnable tick) {
-    long millis =
-        edge.mayRest(TimeUnit.MILLISECONDS.toNanos(REST_MILLIS)) ? REST_MILLIS : TICK_MILLIS;
-    Runnable next =
-        () -> {
-          tick.run();
-          tickSoon(edge, tick);
-        };
-    try {
-      var _ = thread.schedule(() -> guarded(next), millis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("the timer has ended");
-    }
   }
 
   private void tellOfSilentSessions(long now) {

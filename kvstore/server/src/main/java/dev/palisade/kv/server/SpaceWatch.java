@@ -88,9 +88,14 @@ final class SpaceWatch {
     if (now == Level.ENOUGH) {
       storage.stopReclaiming();
       reclaimedRevision = NEVER;
-    } else if (disk.limitBytes() - disk.usedBytes() >= LEAST_FREE_BYTES) {
+    } else if (disk.limitBytes() - disk.usedBytes() >= leastFreeBytes(disk)) {
       reclaim();
     }
+  }
+
+  /** Memtables grow with the disk, to 64 MiB each, and two may wait. */
+  private static long leastFreeBytes(Usage disk) {
+    return Math.clamp(disk.limitBytes() / 64, LEAST_FREE_BYTES, 3 * LEAST_FREE_BYTES);
   }
 
   /** A snapshot also shortens the log, and lets go of the files that the one before it kept. */
