@@ -196,6 +196,13 @@ public final class Edge {
         && !leasesAndLocks.isDueBy(time.monotonicNanos() + nanos);
   }
 
+  /**
+   * Tells this of each call, so that it can end a {@linkplain #mayRest rest}; it must not block.
+   */
+  public void whenCallBegins(Runnable listener) {
+    calls.whenOneBegins(listener);
+  }
+
   private void resume() {
     isResumeDue.set(false);
     calls.resume(operations::resume);

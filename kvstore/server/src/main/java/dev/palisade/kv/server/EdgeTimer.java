@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientPort;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -15,7 +16,6 @@ import org.slf4j.LoggerFactory;
 /** A thread that runs periodic work of the edge. */
 final class EdgeTimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
-  private static final long TICK_MILLIS = 10;
   private static final long CONNECTIONS_ROUND_MILLIS = 5_000;
   private static final long JOIN_SECONDS = 10;
 
@@ -40,15 +40,26 @@ final class EdgeTimer implements AutoCloseable {
   }
 
   void start(Edge edge, Connections connections, Leadership leadership, ClientPort port) {
-    every(
-        TICK_MILLIS,
+    Runnable tick =
         () -> {
           edge.tick();
           port.serves(leadership.isKnown());
           port.endRevoked();
           tellOfSilentSessions(edge.silentSessions());
-        });
+        };
+    long restNanos = TimeUnit.MILLISECONDS.toNanos(Ticks.REST_MILLIS);
+    Ticks ticks = new Ticks(tick, () -> edge.mayRest(restNanos), this::after);
+    edge.whenCallBegins(ticks::wake);
+    ticks.start();
     every(CONNECTIONS_ROUND_MILLIS, connections::closeStalled);
+  }
+
+  private void after(Runnable work, long millis) {
+    try {
+      var _ = thread.schedule(() -> guarded(work), millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("the timer has ended");
+    }
   }
 
   private void tellOfSilentSessions(long now) {

@@ -39,6 +39,7 @@ public final class Calls {
   private final Answers answers;
   private final Routing routing;
   private final TimeSource time;
+  private volatile Runnable whenOneBegins = () -> {};
   private volatile boolean isStopping;
 
   /**
@@ -151,6 +152,10 @@ public final class Calls {
     queue.advance(proposals, now);
   }
 
+  public void whenOneBegins(Runnable listener) {
+    whenOneBegins = listener;
+  }
+
   /** From now on, no operation waits for another leader. */
   public void stop() {
     isStopping = true;
@@ -173,6 +178,7 @@ public final class Calls {
   /** The replica gets this operation; from now on its deadline is checked. */
   void began(InFlight operation) {
     operations.add(operation);
+    whenOneBegins.run();
   }
 
   /** Keeps an operation for {@link #resume}; returns false if this node is stopping. */
