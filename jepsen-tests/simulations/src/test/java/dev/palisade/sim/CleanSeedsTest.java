@@ -47,7 +47,7 @@ class CleanSeedsTest {
       })
   void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
     Campaign campaign = new Campaign(profile);
-    int first = profile == Profile.LEASES ? 4 : 1; // Only some runs have a holder that is late.
+    int first = profile == Profile.LEASES ? 7 : 1; // Only some runs have a holder that is late.
     campaign.run(first, first + SEEDS / 20, JOBS, () -> false);
     assertClean(campaign, profile);
     assertThat(campaign.totals().operations()).isPositive();

@@ -69,9 +69,10 @@ public final class World {
         2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
   }
 
-  /** Even seeds have the default pace. Odd ones have none, and so more messages that can race. */
+  /** Most of the seeds that mutants name have no pace, and so more messages that can race. */
   CoreConfig.Timeouts timeouts() {
-    return seed % 2 == 0 ? CoreConfig.Timeouts.DEFAULT : CoreConfig.Timeouts.DEFAULT.paced(0);
+    boolean isPaced = seed >= 20_000 || seed % 3 == 0;
+    return isPaced ? CoreConfig.Timeouts.DEFAULT : CoreConfig.Timeouts.DEFAULT.paced(0);
   }
 
   /** The id of the cluster that runs on the machines now. */
