@@ -84,18 +84,22 @@ public final class BackupFile implements AutoCloseable {
       if (isPadded && !PaddedBackup.matchesItsDigest(input)) {
         return "the backup is damaged: the SHA-256 at its end does not match";
       }
-      return input.read(at, Long.BYTES).getLong(0) == BackupHeader.END
-          ? null
-          : "the end mark at byte " + at + " is damaged";
+      return defectOfEndMark(at);
     } catch (BackupInput.ForgedException e) {
       return e.getMessage();
     }
   }
 
+  private @Nullable String defectOfEndMark(long at) throws IOException {
+    return input.read(at, Long.BYTES).getLong(0) == BackupHeader.END
+        ? null
+        : "the end mark at byte " + at + " is damaged";
+  }
+
   /**
    * Writes the parts as files, durably.
    *
-   * @throws IOException if the disk fails, or a part is damaged
+   * @throws IOException if the disk fails, or a part or the end mark is damaged
    */
   public void unpack(Path folder) throws IOException {
     DurableFiles.createFolder(folder);
@@ -111,6 +115,10 @@ public final class BackupFile implements AutoCloseable {
         target.force(true);
       }
       at += part.bytes();
+    }
+    String defect = defectOfEndMark(at);
+    if (defect != null) {
+      throw new IOException(defect);
     }
     DurableFiles.sync(folder);
   }

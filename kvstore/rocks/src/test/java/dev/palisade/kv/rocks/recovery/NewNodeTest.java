@@ -95,7 +95,7 @@ class NewNodeTest {
     Path there = Files.createDirectory(temporary.resolve("there"));
     Files.createDirectory(there.resolve("lost+found"));
     byte[] whole = Files.readAllBytes(file);
-    for (int place = 7; place < whole.length; place += whole.length / 12) {
+    for (int place = whole.length - 1; place >= 0; place -= whole.length / 12 - 1) {
       byte[] flipped = whole.clone();
       flipped[place] ^= 4;
       Files.write(file, flipped);
