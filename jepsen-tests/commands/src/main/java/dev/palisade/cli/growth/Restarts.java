@@ -5,6 +5,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.rig.Puts;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.WriteOptions;
 import dev.palisade.harness.cluster.Cluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +80,8 @@ final class Restarts {
     nodes.nodes().forEach(nodes::start);
     awaitPorts(nodes, nodes.nodes());
     try (PalisadeClient client = cluster.connect()) {
-      client.put(Bytes.of("bench/restart"), Bytes.of("served"));
+      client.put(
+          Bytes.of("bench/restart"), Bytes.of("served"), WriteOptions.none().withTimeout(PATIENCE));
     }
     return millisSince(began);
   }
