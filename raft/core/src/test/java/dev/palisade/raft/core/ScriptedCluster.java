@@ -37,10 +37,7 @@ final class ScriptedCluster implements ScriptedWorld {
     switch (command.name()) {
       case "cluster" -> cluster(command);
       case "campaign" -> campaign(node(command));
-      case "time" -> {
-        long milliseconds = command.nextInt("milliseconds");
-        passTime(milliseconds, command.intOption("only", 0));
-      }
+      case "time" -> passTime(command.nextInt("milliseconds"), command.intOption("only", 0));
       case "live" -> live(command.nextInt("milliseconds"));
       case "deliver" -> take(command).forEach(this::deliver);
       case "drop" -> take(command).forEach(envelope -> say("drop " + text(envelope)));
