@@ -202,7 +202,9 @@ public final class ClientEngine {
         retryElsewhere(call, error);
       }
       case OVERLOADED -> {
-        if (lacksRoom) {
+        if (call.maybeApplied && !call.isSafeToRepeat()) {
+          endWith(call, error, true); // A compaction can meet an overload after its first steps.
+        } else if (lacksRoom) {
           awaitRoom(link, call, error);
         } else {
           park(call, error);

@@ -100,6 +100,18 @@ final class ClientEngineTest {
   }
 
   @Test
+  void withoutASessionAnOverloadWithAnUnknownOutcomeIsNotRepeated() {
+    ClientEngine plain = engine(0);
+    RecordingCall put = RecordingCall.put("a", time.nanoTime() + 1_000_000_000);
+    plain.add(put);
+    plain.flush();
+    Error.Builder overload =
+        Error.newBuilder().setCode(ErrorCode.OVERLOADED).setOutcome(Error.Outcome.UNKNOWN);
+    streams.last().answer(streams.last().lastOperation(), Result.newBuilder().setError(overload));
+    assertThat(put.end).startsWith("unknown");
+  }
+
+  @Test
   void aMutationMovesToANewSessionOnlyIfItWasCertainlyNotApplied() {
     streams.say(ONE, "leader", 2);
     RecordingCall sentTwice = put("a");
