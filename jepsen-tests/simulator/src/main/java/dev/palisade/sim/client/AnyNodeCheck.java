@@ -6,10 +6,11 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.SimNode;
+import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
 /** Keeps {@link Oracle#ANY_NODE} for one stream, at the moments when its node acts. */
@@ -31,14 +32,13 @@ final class AnyNodeCheck {
 
   /**
    * A level that is only in the log may be undone, and a restored state keeps that of its backup.
+   * So only the configuration that the state has applied counts.
    */
   private boolean isAtLevel() {
     KvStateMachine machine = node.machine();
-    Replica<?> replica = node.replica();
-    return machine != null
-        && replica != null
-        && Math.min(machine.featureLevel(), replica.membership().featureLevel())
-            >= FeatureLevel.ANY_NODE;
+    byte[] applied = machine == null ? null : machine.membership();
+    return applied != null
+        && MembershipCodec.decode(ByteBuffer.wrap(applied)).featureLevel() >= FeatureLevel.ANY_NODE;
   }
 
   void sends(Result result) {
