@@ -89,8 +89,8 @@ final class FlowTck<T> extends FlowPublisherVerification<T> {
   private static <T> void check(
       Method test, Flow.Publisher<T> endless, Flow.@Nullable Publisher<T> failing) {
     Runnable once = () -> new FlowTck<>(endless, failing).invoke(test);
-    if (test.getName().contains("spec313")) {
-      // The rule says "eventually", but its test looks once, after a fixed time.
+    if (test.getName().matches(".*spec(309|313).*")) {
+      // These rules set no time, but their tests look once, after a fixed time.
       await().atMost(Duration.ofMillis(PATIENCE_MILLIS)).untilAsserted(once::run);
     } else {
       once.run();
