@@ -50,6 +50,9 @@ class ConsoleIT {
   private Browser browser;
   private PalisadeClient client;
 
+  /** Another node serves the page, so a test may kill this one. */
+  private int firstLeader;
+
   @BeforeAll
   void open(@TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
@@ -60,6 +63,7 @@ class ConsoleIT {
     List<String> endpoints = temporary.cluster().file().clientEndpoints();
     client = PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build();
     browser = Browser.start(program.orElseThrow(), profile);
+    firstLeader = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
     browser.open(ConsoleAddress.find(client, endpoints));
     browser.await("h1", "All is well");
   }
@@ -101,7 +105,12 @@ class ConsoleIT {
   @Test
   void theStripShowsWhoLeadsAfterTheLeaderWasKilled() throws Exception {
     browser.evaluate("location.hash = 'overview'");
-    int killed = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+    int leader = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+    int killed = firstLeader;
+    if (leader != killed) {
+      String endpoint = temporary.cluster().file().clientEndpoints().get(leader - 1);
+      client.nodes().transferLeadership(endpoint, killed);
+    }
     browser.await("#terms", "node %d leads term".formatted(killed));
     temporary.cluster().kill(killed);
     browser.await("h1", "Node %d does not answer".formatted(killed));
