@@ -14,7 +14,7 @@ final class Ticks {
   private final BooleanSupplier mayRest;
   private final ObjLongConsumer<Runnable> timer;
 
-  /** Whoever clears this flag of the latest rest continues the ticks. */
+  /** True during a rest. The thread that clears it starts the next tick. */
   private volatile @Nullable AtomicBoolean rest;
 
   /**
