@@ -173,10 +173,13 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Waits until the text of an element contains this. */
+  /**
+   * Waits until the text of an element contains this. After several elections, the page rightly
+   * warns for a minute.
+   */
   void await(String selector, String text) {
     Awaitility.await("'" + text + "' in " + selector)
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofSeconds(100))
         .pollInterval(Duration.ofMillis(100))
         .until(() -> textOf(selector), shown -> shown.contains(text));
   }
