@@ -67,6 +67,7 @@ size_server() {
     # A restart replays what the memtables held, so they do not grow without end.
     memory="$memory -Xmx$((324 + more / 2))m -Xms$((256 + more / 3))m -Xmn$((64 + more / 12))m
       -Dpalisade.memtable.mib=$((more < 1664 ? 12 + more / 32 : 64))
+      -Dpalisade.value.cache.mib=$((more < 16000 ? more / 32 : 500))
       -Dpalisade.version.cache.mib=$((more < 16000 ? 12 + more / 16 : 1012))"
   fi
   [ "$more" -ge 384 ] || return 0

@@ -111,7 +111,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     this.bounds = bounds;
     hash = position.open(store);
     log = new RevisionLog(hash);
-    keyspace = new Keyspace(store, hash, log);
+    keyspace = Keyspace.cachingValues(store, hash, log);
     epochs = new Epochs(hash);
     history = new RevisionHistory(store, position, epochs);
     fences = new Fences(store, hash, bounds.fences());

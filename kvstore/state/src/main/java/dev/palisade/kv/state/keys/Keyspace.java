@@ -29,7 +29,11 @@ public final class Keyspace {
   /** The heap for the cache of newest versions, without their values. It changes no result. */
   private static final int HEADS_BYTES = Integer.getInteger("palisade.version.cache.mib", 12) << 20;
 
+  /** The same for short values. The smallest node has no room for it. */
+  private static final int VALUES_BYTES = Integer.getInteger("palisade.value.cache.mib", 0) << 20;
+
   private final Store store;
+  private final ValueCache values;
   private final StateHash hash;
   private final RevisionLog log;
   private final Quotas quotas;
@@ -46,8 +50,19 @@ public final class Keyspace {
   private long revision;
   private long hlc;
 
+  /** Creates it for a few reads, without a cache of values. */
   public Keyspace(Store store, StateHash hash, RevisionLog log) {
+    this(store, hash, log, 0);
+  }
+
+  /** Creates it for a state machine. */
+  public static Keyspace cachingValues(Store store, StateHash hash, RevisionLog log) {
+    return new Keyspace(store, hash, log, VALUES_BYTES);
+  }
+
+  private Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes) {
     this.store = store;
+    values = new ValueCache(valuesBytes);
     this.hash = hash;
     this.log = log;
     quotas = new Quotas(hash);
@@ -117,7 +132,12 @@ public final class Keyspace {
     if (value != null) {
       return value;
     }
-    return Version.storedValue(store, version);
+    value = values.get(version);
+    if (value == null) {
+      value = Version.storedValue(store, version);
+      values.put(version, value);
+    }
+    return value;
   }
 
   /** The same version without its value, if {@link #valueOf} can read that from the store. */

@@ -1,0 +1,65 @@
+package dev.palisade.kv.state.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ValueCacheTest {
+  @ParameterizedTest
+  @ValueSource(ints = {112, 1_000, 16_384})
+  void aValueIsRightOrAbsentWhileTheRingTurns(int bytes) {
+    ValueCache cache = new ValueCache(bytes);
+    Random random = new Random(bytes);
+    int hits = 0;
+    for (int i = 0; i < 20_000; i++) {
+      int revision = 1 + random.nextInt(200);
+      int sub = random.nextInt(3);
+      Random ofVersion = new Random(1_000_003L * revision + sub);
+      byte[] value = new byte[ofVersion.nextInt(101)];
+      ofVersion.nextBytes(value);
+      Version version = version(revision, sub, value);
+
+      if (cache.get(version) == null) {
+        cache.put(version, value);
+      } else {
+        hits++;
+      }
+
+      assertThat(cache.get(version)).isEqualTo(value);
+    }
+    assertThat(hits).isBetween(1, 15_000);
+  }
+
+  @Test
+  void aValueThatLooksLikeAnOverwrittenEntryIsNotTakenForIt() {
+    ValueCache cache = new ValueCache(256);
+    byte[] honest = {1};
+    cache.put(version(1, 0, new byte[0]), new byte[0]);
+    cache.put(version(2, 0, honest), honest);
+    byte[] forged = new byte[240];
+    forged[Long.BYTES - 1] = 2;
+
+    cache.put(version(3, 0, forged), forged);
+
+    assertThat(cache.get(version(2, 0, honest))).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1 << 20})
+  void aLongValueIsNotKept(int bytes) {
+    ValueCache cache = new ValueCache(bytes);
+    byte[] value = new byte[ValueCache.LONGEST_VALUE_BYTES + 1];
+
+    cache.put(version(1, 0, value), value);
+
+    assertThat(cache.get(version(1, 0, value))).isNull();
+  }
+
+  private static Version version(long revision, int sub, byte[] value) {
+    return new Version(
+        new byte[] {1}, null, value.length, revision, sub, 1, 1, 0, 0, Version.Digest.NONE);
+  }
+}
