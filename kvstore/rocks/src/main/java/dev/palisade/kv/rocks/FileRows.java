@@ -1,5 +1,6 @@
 package dev.palisade.kv.rocks;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -23,11 +24,13 @@ final class FileRows extends RowSource {
   private final RocksIterator iterator;
   private final boolean ascending;
   private final Failures failures;
+  private final byte[] shortValue = new byte[256];
   private boolean isOnRow;
 
   FileRows(RocksDB db, Bounds bounds, @Nullable Snapshot moment, Failures failures) {
     super(0);
     this.failures = failures;
+    keys = new byte[64];
     ascending = bounds.ascending();
     lower = new Slice(bounds.from());
     upper = new Slice(bounds.toExclusive());
@@ -51,8 +54,11 @@ final class FileRows extends RowSource {
   private void settle() {
     isOnRow = iterator.isValid();
     if (isOnRow) {
-      keys = iterator.key();
-      keyTo = keys.length;
+      // An array that native code allocates would cost more than the step.
+      keyTo = iterator.key(keys);
+      if (keyTo > keys.length) {
+        keys = iterator.key();
+      }
       return;
     }
     try {
@@ -95,7 +101,8 @@ final class FileRows extends RowSource {
 
   @Override
   byte[] value() {
-    return iterator.value();
+    int bytes = iterator.value(shortValue);
+    return bytes > shortValue.length ? iterator.value() : Arrays.copyOf(shortValue, bytes);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.RangeQuery;
+import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
@@ -93,6 +95,10 @@ public final class StateView implements AutoCloseable {
       return new Query.Answer.Refused(new Outcome.Invalid(breach.message()));
     }
     return switch (query) {
+      case Query.Range(var range, Query.At.Newest _) when range.shape() == Shape.COUNT ->
+          count(range.range(), check);
+      case Query.Whole(var range, Query.At.Newest _) when range.shape() == Shape.COUNT ->
+          count(range.keys(), check);
       case Query.Range(var range, var at) ->
           switch (past.resolve(at)) {
             case RevisionHistory.Resolved.At(var revision) ->
@@ -108,6 +114,14 @@ public final class StateView implements AutoCloseable {
       case Query.Txn txn -> WholeTransaction.read(txn, reader(check), liveTokens::contains);
       case Query.ListFences list -> FenceList.page(snapshot, list, position.revision);
     };
+  }
+
+  private Query.Answer count(KeyRange range, Check check) {
+    long keys =
+        Keys.isEmpty(range)
+            ? 0
+            : counts.ranges().count(snapshot, position, range, check::throwIfStopped);
+    return new Query.Answer.Ranged(new RangeResult(List.of(), keys, false), position.revision);
   }
 
   private KeyReader reader(Check check) {

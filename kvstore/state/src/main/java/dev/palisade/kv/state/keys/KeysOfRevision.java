@@ -41,7 +41,7 @@ final class KeysOfRevision {
     if (deleted == null) {
       fromHistory(receiver);
     } else {
-      fromLatest(deleted, receiver);
+      fromLatest(deleted, newest, receiver);
     }
   }
 
@@ -55,7 +55,7 @@ final class KeysOfRevision {
   }
 
   /** A key that was deleted and created again is too young here, and so is listed only once. */
-  private void fromLatest(TreeSet<byte[]> deleted, Consumer<byte[]> receiver) {
+  private void fromLatest(TreeSet<byte[]> deleted, long newest, Consumer<byte[]> receiver) {
     byte[] end = range.toExclusive();
     try (Store.Cursor rows =
         store.scan(
@@ -68,7 +68,8 @@ final class KeysOfRevision {
         while (!deleted.isEmpty() && Arrays.compareUnsigned(deleted.first(), key) < 0) {
           receiver.accept(deleted.removeFirst());
         }
-        if (Version.ofLatestRow(key, rows.value()).createRevision() <= revision) {
+        if (revision == newest
+            || Version.ofLatestRow(key, rows.value()).createRevision() <= revision) {
           receiver.accept(key);
         }
       }

@@ -22,7 +22,13 @@ public final class ListCounts {
   /** The one that was used last comes first. */
   private final ArrayDeque<Marks> lists = new ArrayDeque<>();
 
+  private final RangeCounts ranges = new RangeCounts();
   private long bytes;
+
+  /** The counts of the ranges that clients count without listing them. */
+  public RangeCounts ranges() {
+    return ranges;
+  }
 
   /** A key, and the number of keys from it to the end of its list. */
   record Mark(byte[] key, long rest) {}

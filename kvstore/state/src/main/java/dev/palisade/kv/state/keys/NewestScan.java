@@ -12,12 +12,14 @@ final class NewestScan implements VersionScan {
   private final Keyspace keyspace;
   private final Store.Cursor stored;
   private final Iterator<Version> pending;
+  private final ValuesInOrder values;
   private final boolean ascending;
   private @Nullable Version nextStored;
   private @Nullable Version nextPending;
 
   NewestScan(Keyspace keyspace, Store store, KeyRange range, Store.Direction direction) {
     this.keyspace = keyspace;
+    values = new ValuesInOrder(store, range);
     this.ascending = direction == Store.Direction.ASCENDING;
     byte[] toExclusive = range.toExclusive();
     stored =
@@ -58,12 +60,14 @@ final class NewestScan implements VersionScan {
 
   @Override
   public byte[] valueOf(Version version) {
-    return keyspace.valueOf(version);
+    byte[] value = ascending && version.value() == null ? values.next(version) : null;
+    return value == null ? keyspace.valueOf(version) : value;
   }
 
   @Override
   public void close() {
     stored.close();
+    values.close();
   }
 
   private int order(Version one, Version other) {

@@ -96,6 +96,71 @@ class PagedListsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 9})
+  void aPageHasTheNewestValuesHoweverManyCameBefore(int versions) {
+    for (int round = 1; round <= versions; round++) {
+      String prefix = round + " ";
+      apply(
+          IntStream.range(0, PAGE)
+              .<Command>mapToObj(i -> TestMachine.put(keyOf(i), prefix + keyOf(i)))
+              .toList());
+    }
+    apply(List.of(TestMachine.delete(keyOf(40))));
+    rowsWithValues = 0;
+
+    assertThat(page(keyOf(0), PAGE, machine.revision()).pairs())
+        .hasSize(PAGE - 1)
+        .allSatisfy(
+            pair ->
+                assertThat(pair.value()).startsWith(bytes(versions + " ")).endsWith(pair.key()));
+    assertThat(rowsWithValues).isLessThan(4L * PAGE);
+  }
+
+  @Test
+  void aRepeatedCountReadsOnlyTheChangesUnlessTheyWereCompacted() {
+    Random random = new Random(1);
+    TreeSet<String> live = new TreeSet<>();
+    for (int round = 0; round < 20; round++) {
+      List<Command> changes = new ArrayList<>(List.of(put("a" + round), put("list0" + round)));
+      for (int i = 0; i < (round == 0 ? 5_000 : random.nextInt(200)); i++) {
+        String key = keyOf(random.nextInt(4_000));
+        boolean deletes = round > 0 && random.nextBoolean();
+        changes.add(deletes ? TestMachine.delete(key) : put(key));
+        var _ = deletes ? live.remove(key) : live.add(key);
+      }
+      long counted = machine.revision();
+      apply(changes);
+      boolean losesChanges = round % 5 == 0;
+      apply(List.of(new Command.Compact(losesChanges ? machine.revision() : counted)));
+      rows = 0;
+
+      try (StateView view = machine.view()) {
+        assertThat(count(view)).as("round %d", round).isEqualTo(live.size());
+      }
+      assertThat(rows >= live.size()).as("round %d", round).isEqualTo(losesChanges);
+    }
+  }
+
+  @Test
+  void anOlderViewIgnoresANewerCount() {
+    apply(IntStream.range(0, 2_000).mapToObj(i -> put(keyOf(i))).toList());
+    try (StateView older = machine.view()) {
+      apply(List.of(put(keyOf(2_000))));
+      try (StateView newer = machine.view()) {
+        assertThat(List.of(count(newer), count(older), count(newer), count(newer)))
+            .containsExactly(2_001L, 2_000L, 2_001L, 2_001L);
+      }
+    }
+  }
+
+  private static long count(StateView view) {
+    Command.KeyRange keys = new Command.KeyRange(bytes("list/"), bytes("list0"));
+    WholeRange range = new WholeRange(keys, 0, Sorting.BY_KEY, Shape.COUNT, Window.ALL, Window.ALL);
+    Query.Answer answer = view.read(new Query.Whole(range, new Query.At.Newest()), () -> {});
+    return ((Query.Answer.Ranged) answer).result().count();
+  }
+
   @Test
   void aPageThatIsTooLongIsRefused() {
     apply(
