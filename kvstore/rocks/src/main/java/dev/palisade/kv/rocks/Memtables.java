@@ -34,6 +34,14 @@ final class Memtables {
    */
   static final long MOST_IDLE_BYTES = 8L * TABLE_BYTES / 3;
 
+  /**
+   * A start replays what the tables held. So a table with this much is written early, once it grows
+   * by less than a sixteenth of that between two looks.
+   */
+  static final int WORTH_A_FILE_BYTES = 4 << 20;
+
+  private static final long LOOK_MILLIS = 1_000;
+
   /** What {@link #get} returns for a key that was deleted. */
   static final byte[] DELETED = {};
 
@@ -82,6 +90,9 @@ final class Memtables {
       begin(bytes);
     }
     tables[0].add(batch);
+    if (tables[0].usedBytes() >= WORTH_A_FILE_BYTES) {
+      startWriter();
+    }
   }
 
   /** Returns once everything is in files. */
@@ -100,9 +111,7 @@ final class Memtables {
       await();
     }
     requireWorking();
-    if (writer == null) {
-      writer = Thread.ofPlatform().daemon().name("memtable-writer").start(this::writeFull);
-    }
+    startWriter();
     int full = tables[0].isEmpty() ? 0 : 1; // An empty one is too small, and is dropped.
     Memtable[] next = new Memtable[tables.length + full];
     next[0] = empty(Math.toIntExact(Math.max(bytes, tableBytes)));
@@ -110,6 +119,12 @@ final class Memtables {
     tables = next;
     filled += full;
     notifyAll();
+  }
+
+  private void startWriter() {
+    if (writer == null) {
+      writer = Thread.ofPlatform().daemon().name("memtable-writer").start(this::writeFull);
+    }
   }
 
   /** Readers that begin now see that a spare table is no longer in use, and try again. */
@@ -149,23 +164,30 @@ final class Memtables {
 
   /** The oldest full table, once there is one; null at the end. */
   private synchronized @Nullable Memtable nextFull() {
-    while (tables.length == 1 && !hasEnded && failure == null) {
-      waitUninterruptibly();
+    for (int before = 0; tables.length == 1 && !hasEnded && failure == null; ) {
+      int used = tables[0].usedBytes();
+      if (used >= WORTH_A_FILE_BYTES && used - before < WORTH_A_FILE_BYTES / 16) {
+        begin(0);
+      } else {
+        before = used;
+        waitUninterruptibly(LOOK_MILLIS);
+      }
     }
     return hasEnded || failure != null ? null : tables[tables.length - 1];
   }
 
   private void await() {
     requireWorking();
-    waitUninterruptibly();
+    waitUninterruptibly(0);
     requireWorking();
   }
 
-  private void waitUninterruptibly() {
+  /** With 0, there is no time limit. */
+  private void waitUninterruptibly(long millis) {
     boolean wasInterrupted = false;
     for (boolean waited = false; !waited; ) {
       try {
-        wait();
+        wait(millis);
         waited = true;
       } catch (InterruptedException e) {
         wasInterrupted = true;

@@ -7,7 +7,9 @@ import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.SnapshotGivenUpException;
 import dev.palisade.kv.state.store.StoreException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +29,22 @@ class MemtableTurnoverTest {
   @AfterEach
   void end() {
     tables.end();
+  }
+
+  @Test
+  void aTableThatStopsGrowingIsWrittenBeforeItIsFull() throws Exception {
+    CompletableFuture<Integer> early = new CompletableFuture<>();
+    Memtables roomy =
+        new Memtables(2 * Memtables.WORTH_A_FILE_BYTES, table -> early.complete(table.usedBytes()));
+    Batch batch = new Batch();
+    batch.put(new byte[] {1}, new byte[Memtables.WORTH_A_FILE_BYTES]);
+    try {
+      roomy.write(batch);
+
+      assertThat(early.get(1, TimeUnit.MINUTES)).isEqualTo(Memtable.bytesOf(batch));
+    } finally {
+      roomy.end();
+    }
   }
 
   @Test
