@@ -52,7 +52,7 @@ final class SortedEntries {
       sorted++;
     }
     if (from < sorted) {
-      parts.add(newestOfEach(sort(Arrays.copyOfRange(all, from, sorted))));
+      parts.add(newestOfEach(EntrySort.sorted(table, Arrays.copyOfRange(all, from, sorted))));
       while (parts.size() > 1 && parts.get(parts.size() - 2).length <= 2 * parts.getLast().length) {
         mergeLastTwo();
       }
@@ -101,55 +101,6 @@ final class SortedEntries {
       }
     }
     return length == entries.length ? entries : Arrays.copyOf(entries, length);
-  }
-
-  /**
-   * Merge sort, stable, in linear time for entries whose keys rise already. It compares the first
-   * eight bytes in which the keys differ, which it keeps beside the entries; the keys themselves
-   * are far apart in memory.
-   */
-  private int[] sort(int[] entries) {
-    int common = table.commonBytes(entries);
-    long[] heads = new long[entries.length];
-    for (int i = 0; i < entries.length; i++) {
-      heads[i] = table.eightBytes(entries[i], common) ^ Long.MIN_VALUE; // Ordered as unsigned.
-    }
-    Half from = new Half(heads, entries);
-    Half to = new Half(new long[entries.length], new int[entries.length]);
-    for (int width = 1; width < entries.length; width *= 2) {
-      for (int low = 0; low < entries.length; low += 2 * width) {
-        int middle = Math.min(low + width, entries.length);
-        merge(from, to, low, middle, Math.min(middle + width, entries.length));
-      }
-      Half swapped = from;
-      from = to;
-      to = swapped;
-    }
-    return from.entries;
-  }
-
-  private record Half(long[] heads, int[] entries) {}
-
-  private void merge(Half from, Half to, int low, int middle, int high) {
-    if (middle == high || isOrdered(from, middle - 1, middle)) {
-      System.arraycopy(from.heads, low, to.heads, low, high - low);
-      System.arraycopy(from.entries, low, to.entries, low, high - low);
-      return;
-    }
-    int i = low;
-    int k = middle;
-    for (int at = low; at < high; at++) {
-      int taken = k == high || i < middle && isOrdered(from, i, k) ? i++ : k++;
-      to.heads[at] = from.heads[taken];
-      to.entries[at] = from.entries[taken];
-    }
-  }
-
-  private boolean isOrdered(Half in, int left, int right) {
-    long difference = Long.compare(in.heads[left], in.heads[right]);
-    return difference == 0
-        ? table.compare(in.entries[left], in.entries[right]) <= 0
-        : difference < 0;
   }
 
   /** Forgets all entries, for a table that begins again and that nobody reads. */
