@@ -19,6 +19,9 @@ final class EdgeTimer implements AutoCloseable {
   private static final long CONNECTIONS_ROUND_MILLIS = 5_000;
   private static final long JOIN_SECONDS = 10;
 
+  /** Rare work is moved forward to multiples of this, so that the thread wakes once for all. */
+  private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(Ticks.REST_MILLIS);
+
   private final Consumer<RuntimeException> broken;
   private final ScheduledExecutorService thread;
   private long silentSessions;
@@ -55,8 +58,12 @@ final class EdgeTimer implements AutoCloseable {
   }
 
   private void after(Runnable work, long millis) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+    if (nanos >= GRID_NANOS) {
+      nanos -= Math.floorMod(System.nanoTime() + nanos, GRID_NANOS);
+    }
     try {
-      var _ = thread.schedule(() -> guarded(work), millis, TimeUnit.MILLISECONDS);
+      var _ = thread.schedule(() -> guarded(work), nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       LOG.debug("the timer has ended");
     }
@@ -73,7 +80,12 @@ final class EdgeTimer implements AutoCloseable {
 
   /** Runs this work again and again; a failure stops the node. */
   void every(long millis, Runnable work) {
-    thread.scheduleWithFixedDelay(() -> guarded(work), millis, millis, TimeUnit.MILLISECONDS);
+    after(
+        () -> {
+          guarded(work);
+          every(millis, work);
+        },
+        millis);
   }
 
   /** An executor would hide a failure and never run the work again. */

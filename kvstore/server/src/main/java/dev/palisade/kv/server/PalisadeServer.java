@@ -456,8 +456,13 @@ public final class PalisadeServer implements AutoCloseable {
     }
     timer.start(edge, connections, leadership, port);
     evictions.start();
-    timer.every(HEALTH_MILLIS, () -> port.says(figures.readings()));
-    timer.every(HEALTH_MILLIS, () -> diagnostics.figures().add(WireFigures.of(figures.readings())));
+    timer.every(
+        HEALTH_MILLIS,
+        () -> {
+          var readings = figures.readings();
+          port.says(readings);
+          diagnostics.figures().add(WireFigures.of(readings));
+        });
     timer.every(SUSPICION_MILLIS, () -> leadership.suspected(node.monitor().health().mayLag()));
     if (config.failures().canarySeconds() > 0) {
       canaryTimer.every(
