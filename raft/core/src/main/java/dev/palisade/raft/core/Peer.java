@@ -20,6 +20,9 @@ import dev.palisade.raft.Snapshot;
  * network. If a faster replica stalls, this one takes its place after one pause.
  */
 final class Peer {
+  /** A distant replica never answers a heartbeat before the next; then the search waits for one. */
+  private static final int MOST_OVERTAKEN_PULSES = 4;
+
   private final ReplicaState state;
   private final NodeId node;
   private final Pace appends;
@@ -47,11 +50,16 @@ final class Peer {
   private long answeredRound;
   private long commitSent;
 
-  /** The round of the last heartbeat; 0 once it was answered. */
+  /** The round of the heartbeat that looks for lost messages; 0 once it was answered. */
   private long pulseRound;
 
   /** What the replica had acknowledged when that heartbeat was sent. */
   private long pulseMatch;
+
+  /** For how many heartbeats in a row it has answered only earlier ones. */
+  private int overtakenPulses;
+
+  private boolean hasAnsweredLate;
 
   /** Index of the configuration that removed this replica; 0 while it is a member. */
   private long leftAt;
@@ -218,14 +226,19 @@ final class Peer {
 
   /** Sends a heartbeat, and checks whether messages were lost. */
   void pulse(long round) {
-    pulseRound = round;
-    pulseMatch = match();
+    overtakenPulses = pulseRound == 0 ? 0 : overtakenPulses + (hasAnsweredLate ? 1 : 0);
+    hasAnsweredLate = false;
+    if (overtakenPulses < MOST_OVERTAKEN_PULSES) {
+      pulseRound = round;
+      pulseMatch = match();
+    }
     heartbeat(round);
   }
 
   void answered(Message.HeartbeatReply reply) {
     answeredRound = Math.max(answeredRound, reply.round());
     if (pulseRound == 0 || reply.round() < pulseRound) {
+      hasAnsweredLate = true;
       return;
     }
     pulseRound = 0;
