@@ -23,8 +23,14 @@ public record CoreConfig(NodeId self, Timeouts timeouts, Limits limits, int noOp
    * @param heartbeatNanos between a leader's heartbeats; well below {@code electionNanos}
    * @param diskNanos how long a write may stay pending before a leader steps down
    * @param paceNanos how long a replica collects work for which nobody waits; see {@link Pace}
+   * @param ceilingNanos how far the election timeout may grow on busy or distant machines; unless
+   *     it exceeds {@code electionNanos}, all timeouts are fixed
    */
-  public record Timeouts(long electionNanos, long heartbeatNanos, long diskNanos, long paceNanos) {
+  public record Timeouts(
+      long electionNanos, long heartbeatNanos, long diskNanos, long paceNanos, long ceilingNanos) {
+    /** That of a server with default settings. */
+    public static final long USUAL_CEILING_NANOS = 3_000_000_000L;
+
     private static final long DEFAULT_PACE_NANOS = 4_000_000;
 
     public static final Timeouts DEFAULT = new Timeouts(300_000_000L, 60_000_000L, 2_000_000_000L);
@@ -34,9 +40,29 @@ public record CoreConfig(NodeId self, Timeouts timeouts, Limits limits, int noOp
       this(electionNanos, heartbeatNanos, diskNanos, DEFAULT_PACE_NANOS);
     }
 
+    /** Fixed timeouts. */
+    public Timeouts(long electionNanos, long heartbeatNanos, long diskNanos, long paceNanos) {
+      this(electionNanos, heartbeatNanos, diskNanos, paceNanos, electionNanos);
+    }
+
+    /** The same with another ceiling. */
+    public Timeouts upTo(long nanos) {
+      return new Timeouts(electionNanos, heartbeatNanos, diskNanos, paceNanos, nanos);
+    }
+
+    /** Whether the timeouts follow the machines. */
+    public boolean adapt() {
+      return ceilingNanos > electionNanos;
+    }
+
+    /** As much of a wish for longer timeouts as the ceiling allows. */
+    public long allowedExtraNanos(long wishedNanos) {
+      return adapt() ? Math.clamp(wishedNanos, 0, ceilingNanos - electionNanos) : 0;
+    }
+
     /** The same with another pace; with 0, nothing is held back. */
     public Timeouts paced(long nanos) {
-      return new Timeouts(electionNanos, heartbeatNanos, diskNanos, nanos);
+      return new Timeouts(electionNanos, heartbeatNanos, diskNanos, nanos, ceilingNanos);
     }
 
     public Timeouts {

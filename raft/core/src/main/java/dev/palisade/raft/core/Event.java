@@ -30,6 +30,12 @@ public sealed interface Event {
   record PatienceChanged(boolean isPatient) implements Event {}
 
   /**
+   * From now on, the replica waits this much longer than configured for its leader, its quorum and
+   * its disk, up to the ceiling. Any value is safe: no rule about votes or logs depends on time.
+   */
+  record TimeoutsAdvised(long extraNanos) implements Event {}
+
+  /**
    * Linearizable reads are waiting; one number stands for all of them.
    *
    * @param readId unique within the replica's run

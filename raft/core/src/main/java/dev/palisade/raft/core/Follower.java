@@ -32,6 +32,9 @@ final class Follower implements Role {
    */
   private boolean isLeaderGone;
 
+  /** Once for each silence, so that a process that is always late still campaigns. */
+  private boolean hasWaitedAgain;
+
   /**
    * The log up to here is known to be a prefix of this leader's: never beyond the last index. Every
    * later leader's log contains all committed entries (leader completeness, Ongaro 2014, §3.6.3).
@@ -72,7 +75,7 @@ final class Follower implements Role {
   @Override
   public boolean hearsLeader() {
     long silence = state.nowNanos() - heardNanos;
-    return leader != null && !isLeaderGone && silence < state.config().timeouts().electionNanos();
+    return leader != null && !isLeaderGone && silence < state.electionNanos();
   }
 
   /** What the leader has committed, as far as this follower knows. */
@@ -93,6 +96,15 @@ final class Follower implements Role {
   @Override
   public Role timePassed() {
     if (state.nowNanos() < deadlineNanos) {
+      return this;
+    }
+    if (leader != null
+        && !isLeaderGone
+        && !hasWaitedAgain
+        && state.standstillNanos(deadlineNanos) > 0) {
+      // Its messages may wait in the socket, or it stood still with this machine.
+      hasWaitedAgain = true;
+      deadlineNanos = state.nowNanos() + state.electionNanos() / 2;
       return this;
     }
     return new Follower(state, null).campaign();
@@ -119,6 +131,7 @@ final class Follower implements Role {
     heardNanos = state.nowNanos();
     deadlineNanos = state.drawElectionDeadlineNanos();
     isLeaderGone = false;
+    hasWaitedAgain = false;
     state.blocksCandidate(false);
     return switch (message) {
       case Message.Append append -> {

@@ -51,7 +51,7 @@ final class FollowerReads {
       asking.forEach(readId -> state.emit(new Effect.AnswerRead(readId, readIndex)));
       asking.clear();
       askForWaiting(leader);
-    } else if (state.nowNanos() - askedNanos > timeouts.electionNanos()) {
+    } else if (state.nowNanos() - askedNanos > state.electionNanos()) {
       refuseAll(); // Otherwise they would pile up while the leader does not hear this replica.
     } else if (message instanceof Message.Heartbeat
         && state.nowNanos() - sentNanos >= timeouts.heartbeatNanos()) {

@@ -27,6 +27,9 @@ final class Leader implements Role {
   private long confirmedRound;
   private long heartbeatDueNanos;
 
+  /** It needs no quorum until then, because this process did not run for a while. */
+  private long excusedUntilNanos = Long.MIN_VALUE;
+
   private Leader(ReplicaState state) {
     this.state = state;
     reads = new ReadRounds(state);
@@ -120,7 +123,7 @@ final class Leader implements Role {
       String detail = "a transfer to " + transfer.to() + " is in progress";
       state.emit(new Effect.TransferEnded(false, detail));
     } else {
-      long deadline = state.nowNanos() + state.config().timeouts().electionNanos();
+      long deadline = state.nowNanos() + state.electionNanos();
       transfer = new LeadershipTransfer(to, deadline, false);
       continueTransfer(to);
     }
@@ -190,6 +193,7 @@ final class Leader implements Role {
   @Override
   public Role timePassed() {
     long now = state.nowNanos();
+    excuse(state.standstillNanos(heartbeatDueNanos));
     if (now >= contactDeadlineNanos() || state.isDiskStalled()) {
       end(Effect.Refusal.NO_QUORUM, false);
       return new Follower(state, null);
@@ -392,12 +396,25 @@ final class Leader implements Role {
     }
   }
 
+  /** Followers cannot answer heartbeats that were never sent. */
+  private void excuse(long standstillNanos) {
+    if (standstillNanos == 0) {
+      return;
+    }
+    state.excuseDisk(standstillNanos);
+    long deadline = contactDeadlineNanos();
+    if (deadline != Long.MAX_VALUE) {
+      excusedUntilNanos =
+          Math.min(deadline + standstillNanos, state.nowNanos() + state.electionNanos());
+    }
+  }
+
   /** The time at which this leader will have been without a quorum for an election timeout. */
   private long contactDeadlineNanos() {
     long inContact = Quorum.reached(state.membership(), this::heardNanosOf);
     return inContact == Long.MAX_VALUE
         ? inContact
-        : inContact + state.config().timeouts().electionNanos();
+        : Math.max(excusedUntilNanos, inContact + state.electionNanos());
   }
 
   private long matchOf(NodeId node) {

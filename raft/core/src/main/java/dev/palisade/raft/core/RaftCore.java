@@ -201,10 +201,8 @@ public final class RaftCore {
       case Event.Started() -> started();
       case Event.Received(var from, var message) -> received(from, message);
       case Event.Proposed(var storedBytes, var awaitedAt) -> proposed(storedBytes, awaitedAt);
-      case Event.PatienceChanged(var isPatient) -> {
-        state.isPatient(isPatient);
-        yield role;
-      }
+      case Event.PatienceChanged(var isPatient) -> inSameRole(() -> state.isPatient(isPatient));
+      case Event.TimeoutsAdvised(var extraNanos) -> inSameRole(() -> state.waitLonger(extraNanos));
       case Event.ReadRequested(var readId) -> readRequested(readId);
       case Event.FollowerReadRequested(var readId, var asOfHlc) -> {
         if (role instanceof Leader leader) {
@@ -256,6 +254,11 @@ public final class RaftCore {
       }
       case Event.TimePassed() -> role.timePassed();
     };
+  }
+
+  private Role inSameRole(Runnable change) {
+    change.run();
+    return role;
   }
 
   private Role started() {

@@ -39,6 +39,12 @@ final class ReplicaState {
   private boolean blocksCandidate;
   private boolean isPatient;
 
+  /** See {@link Event.TimeoutsAdvised}. */
+  private long extraNanos;
+
+  /** The disk's deadline is no earlier, because this process did not run for a while. */
+  private long diskExcusedUntilNanos = Long.MIN_VALUE;
+
   /** The last entry that was lost to damage; null if nothing is missing. */
   private @Nullable EntryId lostUpTo;
 
@@ -227,7 +233,7 @@ final class ReplicaState {
 
   /** The time at which a follower campaigns if it hears nothing: [base, 2 · base) from now. */
   long drawElectionDeadlineNanos() {
-    long base = config.timeouts().electionNanos();
+    long base = electionNanos();
     return nowNanos + base + random.below(base);
   }
 
@@ -246,10 +252,36 @@ final class ReplicaState {
   /** When the disk counts as stalled; Long.MAX_VALUE while no write is pending. */
   long diskDeadlineNanos() {
     long issued = durability.oldestIssuedNanos();
-    return issued == Long.MAX_VALUE ? issued : issued + config.timeouts().diskNanos();
+    return issued == Long.MAX_VALUE
+        ? issued
+        : Math.max(diskExcusedUntilNanos, issued + config.timeouts().diskNanos() + extraNanos);
+  }
+
+  /** The election timeout in force. */
+  long electionNanos() {
+    return config.timeouts().electionNanos() + extraNanos;
+  }
+
+  /** For how long this process did not run, as a timer that was due then shows; mostly 0. */
+  long standstillNanos(long dueNanos) {
+    long late = nowNanos - dueNanos;
+    return config.timeouts().adapt() && late > config.timeouts().heartbeatNanos() / 4 ? late : 0;
   }
 
   // Changes.
+
+  void waitLonger(long wishedNanos) {
+    extraNanos = config.timeouts().allowedExtraNanos(wishedNanos);
+  }
+
+  /** The thread that writes may have stood still for this long, too. */
+  void excuseDisk(long nanos) {
+    long deadline = diskDeadlineNanos();
+    if (deadline != Long.MAX_VALUE) {
+      diskExcusedUntilNanos =
+          Math.min(deadline + nanos, nowNanos + config.timeouts().diskNanos() + extraNanos);
+    }
+  }
 
   void adoptTerm(long term) {
     changeHardState(term, null);

@@ -9,6 +9,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.clock.HybridClock;
 import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Effect.Outcome;
 import dev.palisade.raft.core.Effect.Refusal;
@@ -68,6 +69,9 @@ final class CoreDriver<R> {
   private final PacedApplying applying;
   private final boolean isPaced;
   private boolean isPatient;
+  private final CoreConfig.Timeouts timeouts;
+  private volatile long extraNanos;
+  private long extraTold;
   private boolean isInstalling;
   private long appliedTold;
 
@@ -101,6 +105,7 @@ final class CoreDriver<R> {
     applier = actors.applier();
     applying = new PacedApplying(parts.config().timeouts().paceNanos(), applier::committed);
     isPaced = parts.config().timeouts().paceNanos() > 0;
+    timeouts = parts.config().timeouts();
     logWriter = actors.logWriter();
     snapshotter = actors.snapshotter();
     keepLogBytes = parts.snapshotOptions().keepLogBytes();
@@ -141,6 +146,13 @@ final class CoreDriver<R> {
     return audit.last();
   }
 
+  /** Any thread. It wakes nobody, since each turn hears of it before it looks at the clock. */
+  long waitLonger(long wishedNanos) {
+    long allowed = timeouts.allowedExtraNanos(wishedNanos);
+    extraNanos = allowed;
+    return timeouts.electionNanos() + allowed;
+  }
+
   /** The first turn. */
   void start() {
     if (lostUpTo != null) {
@@ -161,6 +173,10 @@ final class CoreDriver<R> {
    */
   boolean runOnce() {
     tellPatience();
+    if (extraTold != extraNanos) {
+      extraTold = extraNanos;
+      step(new Event.TimeoutsAdvised(extraTold));
+    }
     boolean worked = tellApplied();
     for (Inbox.Input input = inbox.next(); input != null; input = inbox.next()) {
       handle(input);

@@ -255,6 +255,15 @@ public final class Replica<R> {
     inbox.gone(peer);
   }
 
+  /**
+   * Advises timeouts that are this much longer than the configured ones, until the next advice.
+   *
+   * @return the election timeout that results
+   */
+  public long waitLonger(long extraNanos) {
+    return driver.waitLonger(extraNanos);
+  }
+
   /** A peer reports the highest feature level that it supports. */
   public void supports(NodeId node, int level) {
     inbox.supports(node, level);

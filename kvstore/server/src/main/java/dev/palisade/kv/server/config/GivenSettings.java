@@ -110,8 +110,13 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     long heartbeat = number(ConfigKey.HEARTBEAT_MILLIS, 1, election - 1);
     long disk = number(ConfigKey.DISK_DEADLINE_MILLIS, 100, 600_000);
     long pace = number(ConfigKey.PACE_MILLIS, 0, 20);
+    long ceiling = number(ConfigKey.MAX_ELECTION_TIMEOUT_MILLIS, 0, 60_000);
     return new Timeouts(
-        election * 1_000_000, heartbeat * 1_000_000, disk * 1_000_000, pace * 1_000_000);
+        election * 1_000_000,
+        heartbeat * 1_000_000,
+        disk * 1_000_000,
+        pace * 1_000_000,
+        ceiling * 1_000_000);
   }
 
   private List<MemberEndpoints> members() {
