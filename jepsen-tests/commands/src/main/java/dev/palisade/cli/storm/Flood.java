@@ -6,18 +6,24 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.ResultBatch;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams that send the same batch of puts to one node of Palisade again and again, whatever it
@@ -49,7 +55,8 @@ final class Flood implements AutoCloseable {
             .build();
     for (int i = 0; i < CONNECTIONS; i++) {
       ManagedChannel channel =
-          Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
+          NettyChannelBuilder.forTarget(endpoint, InsecureChannelCredentials.create())
+              .localSocketPicker(new OwnAddress())
               .directExecutor()
               .build();
       channels.add(channel);
@@ -57,6 +64,20 @@ final class Flood implements AutoCloseable {
       stream.start(new ClientCall.Listener<>() {}, new Metadata());
       stream.request(Integer.MAX_VALUE);
       streams.add(stream);
+    }
+  }
+
+  /** Nodes tell the flood from the other users by its address, where the machine has a second. */
+  private static final class OwnAddress extends NettyChannelBuilder.LocalSocketPicker {
+    @Override
+    public @Nullable SocketAddress createSocketAddress(SocketAddress remote, Attributes ignored) {
+      InetSocketAddress own = new InetSocketAddress("127.0.0.2", 0);
+      try (Socket trial = new Socket()) {
+        trial.bind(own);
+        return own;
+      } catch (IOException absent) {
+        return null;
+      }
     }
   }
 

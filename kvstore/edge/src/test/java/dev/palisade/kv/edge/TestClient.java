@@ -23,6 +23,7 @@ public final class TestClient extends Connection implements ResultStream {
   public final List<String> events = new ArrayList<>();
   public final ClientStream stream;
   boolean takes = true;
+  String network = "";
 
   /** Requested batches that it has not sent yet. */
   public int requested;
@@ -35,6 +36,11 @@ public final class TestClient extends Connection implements ResultStream {
     super(node.monotonicNanos());
     node.connections.opened(this);
     stream = node.edge.open(this, proof, this);
+  }
+
+  @Override
+  public String network() {
+    return network;
   }
 
   /** Sends a batch. */

@@ -66,6 +66,12 @@ public final class Admission {
     return true;
   }
 
+  /** Whether less than a quarter is free. */
+  public boolean isNearlyFull() {
+    return operations.get() > maxOperations - maxOperations / SHARES
+        || bytes.get() > maxBytes - maxBytes / SHARES;
+  }
+
   /** Releases the room of an operation. */
   public void release(Connection connection, long operationBytes) {
     Connection.Use use = useOf.apply(connection);

@@ -7,7 +7,6 @@ import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.Replica;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * operation that is refused here is certainly not applied, and costs the disk and the followers
  * nothing. While there is room and nothing waits, operations pass without a queue.
  *
- * <p>Classes have reserved shares ({@link WorkClass}); within a class, connections take turns, each
- * with a queue of its own ({@link ConnectionQueue}), as packets do in FQ-CoDel (RFC 8290). So a
- * client that sends too much delays only itself.
+ * <p>Classes have reserved shares ({@link WorkClass}); within a class, parties take {@link Turns},
+ * and each connection has a queue of its own ({@link ConnectionQueue}), as packets do in FQ-CoDel
+ * (RFC 8290). So a client that sends too much delays only itself.
  *
  * <p>Only turns that serve clients may call the methods, except {@link #left}, {@link #tick} and
  * those for observers.
@@ -34,7 +33,7 @@ public final class AdmissionQueue {
   private final RetryPause pause = new RetryPause();
 
   /** By class: the flows that are not empty, in the order of their turns. */
-  private final List<ArrayDeque<ConnectionQueue>> flows = new ArrayList<>();
+  private final List<Turns> flows = new ArrayList<>();
 
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final AtomicLong refused = new AtomicLong();
@@ -48,7 +47,7 @@ public final class AdmissionQueue {
     this.time = time;
     pipeline = new Pipeline(replica::figures, time.monotonicNanos());
     for (WorkClass _ : WorkClass.values()) {
-      flows.add(new ArrayDeque<>());
+      flows.add(new Turns());
     }
   }
 
@@ -65,10 +64,15 @@ public final class AdmissionQueue {
     }
     ConnectionQueue flow = operation.connection().flow(kind);
     if (flow.isEmpty()) {
-      flows.get(kind.ordinal()).addLast(flow);
+      flows.get(kind.ordinal()).add(flow, operation.party());
     }
     flow.add(operation);
     waiting++;
+  }
+
+  /** Whether operations of this class wait on several connections of this party. */
+  public boolean isCrowdedBy(String party, WorkClass kind) {
+    return flows.get(kind.ordinal()).connectionsOf(party) > 1;
   }
 
   /** Begins what may begin now, and proposes it together with these. */
@@ -100,14 +104,11 @@ public final class AdmissionQueue {
   }
 
   /** The first connection of this class has its turn. */
-  private void serve(
-      ArrayDeque<ConnectionQueue> ring, List<PendingProposal<Outcome>> proposals, long nowNanos) {
-    ConnectionQueue flow = ring.removeFirst();
+  private void serve(Turns ring, List<PendingProposal<Outcome>> proposals, long nowNanos) {
+    ConnectionQueue flow = ring.first();
     refuseStale(flow, nowNanos);
     QueuedOperation operation = flow.take();
-    if (!flow.isEmpty()) {
-      ring.addLast(flow);
-    }
+    ring.pass();
     if (operation == null) {
       return;
     }
@@ -160,22 +161,21 @@ public final class AdmissionQueue {
 
   private void turn(long nowNanos) {
     isDue.set(false);
-    for (ArrayDeque<ConnectionQueue> ring : flows) {
-      ring.forEach(flow -> refuseStale(flow, nowNanos));
-      ring.removeIf(ConnectionQueue::isEmpty);
+    for (Turns ring : flows) {
+      ring.thin(flow -> refuseStale(flow, nowNanos));
     }
     advance(new ArrayList<>(), nowNanos);
   }
 
   /** Refuses everything that waits. No other thread may run. */
   public void refuseAll() {
-    for (ArrayDeque<ConnectionQueue> ring : flows) {
-      for (ConnectionQueue flow : ring) {
-        for (QueuedOperation each = flow.take(); each != null; each = flow.take()) {
-          each.refused(Refusal.NOT_LEADER);
-        }
-      }
-      ring.clear();
+    for (Turns ring : flows) {
+      ring.thin(
+          flow -> {
+            for (QueuedOperation each = flow.take(); each != null; each = flow.take()) {
+              each.refused(Refusal.NOT_LEADER);
+            }
+          });
     }
     waiting = 0;
   }

@@ -68,6 +68,11 @@ public abstract class Connection {
     return "";
   }
 
+  /** What the connections of one machine have in common, in hexadecimal; empty if unknown. */
+  public String network() {
+    return "";
+  }
+
   /** The number under which the leader knows this connection; the first call draws it. */
   public final long forwardedAs(LongSupplier fresh) {
     if (forwardedAs == 0) {

@@ -10,6 +10,11 @@ public interface QueuedOperation {
   /** The connection of its caller. */
   Connection connection();
 
+  /** Its principal, or else its network. If this is empty, its connection is a party by itself. */
+  default String party() {
+    return "";
+  }
+
   WorkClass workClass();
 
   /** What it costs the replica, compared to the smallest operation. */

@@ -110,4 +110,10 @@ public final class Answers {
       audited.ended(result, reply.connection(), reply.proof(), state.get().policy(), audit);
     }
   }
+
+  /** The caller's principal, or else its network, which never has a space. */
+  String partyOf(Reply reply) {
+    String principal = state.get().policy().callerOf(reply.proof()).owner();
+    return principal.isEmpty() ? reply.connection().network() : "principal " + principal;
+  }
 }

@@ -83,11 +83,17 @@ public final class Calls {
     answers.refuse(operation, error, reply);
   }
 
-  /** Takes room for an operation; if there is none, refuses it and returns false. */
+  /**
+   * Takes room for an operation; if there is none, refuses it and returns false. Only in a turn
+   * that serves clients.
+   */
   public boolean admit(Operation operation, long bytes, Reply reply) {
     Connection connection = reply.connection();
-    Admission room = admission(WorkClass.of(operation));
-    if (room.admit(connection, bytes)) {
+    WorkClass kind = WorkClass.of(operation);
+    Admission room = admission(kind);
+    // Otherwise, a party with enough connections would leave the others no room to wait in.
+    boolean mustYield = room.isNearlyFull() && queue.isCrowdedBy(answers.partyOf(reply), kind);
+    if (!mustYield && room.admit(connection, bytes)) {
       return true;
     }
     queue.refused();

@@ -267,6 +267,11 @@ public abstract class InFlight implements QueuedOperation {
     return reply.connection();
   }
 
+  @Override
+  public final String party() {
+    return calls.answers().partyOf(reply);
+  }
+
   /** What the caller has shown to prove who it is. */
   protected final Proof proof() {
     return reply.proof();

@@ -96,7 +96,7 @@ final class FollowerCalls {
     Origin origin = new Origin(frame.getRun(), call.getAttempt().getNumber());
     Reply.OfFollower wanted =
         new Reply.OfFollower(follower.node(), origin, frame.getTerm(), call.getAllowsLongAnswer());
-    Connection connection = follower.connection(call.getConnection(), nowNanos);
+    Connection connection = follower.connection(call.getConnection(), call.getNetwork(), nowNanos);
     return new FollowerReply(call, wanted, connection, follower, turns);
   }
 

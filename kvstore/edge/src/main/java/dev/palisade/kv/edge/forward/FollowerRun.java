@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /**
  * One process of a follower as its leader sees it in one term: its attempts, the connections of its
@@ -29,10 +30,19 @@ final class FollowerRun {
 
   /** Stands for a client's connection to the follower; it holds no answers, so it never closes. */
   private static final class ClientOfFollower extends Connection {
+    private static final Pattern NETWORK = Pattern.compile("[0-9a-f]{1,16}");
+
+    private final String network;
     private long usedNanos;
 
-    ClientOfFollower(long nowNanos) {
+    ClientOfFollower(String network, long nowNanos) {
       super(nowNanos);
+      this.network = NETWORK.matcher(network).matches() ? network : "";
+    }
+
+    @Override
+    public String network() {
+      return network;
     }
 
     @Override
@@ -68,11 +78,11 @@ final class FollowerRun {
   }
 
   /** Each client of the follower gets the shares and the queues that it would get here. */
-  Connection connection(long number, long nowNanos) {
+  Connection connection(long number, String network, long nowNanos) {
     ClientOfFollower client = clients.get(number);
     if (client == null) {
       dropIdle(nowNanos);
-      client = new ClientOfFollower(nowNanos);
+      client = new ClientOfFollower(network, nowNanos);
       connections.opened(client);
     }
     client.usedNanos = nowNanos;

@@ -119,6 +119,7 @@ public abstract class ForwardedOperation extends InFlight {
       long leftMillis = (deadlineNanos() - nowNanos()) / 1_000_000;
       call.setOperation(operation)
           .setConnection(forwarder.numberOf(connection()))
+          .setNetwork(connection().network())
           .setProof(WireProofs.of(proof()))
           .setTimeoutMillis(Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
       departs(this, call);

@@ -80,6 +80,7 @@ public final class ClientConnection extends Connection {
    * the network, the first 64 bits, because a single machine can use all of its addresses. Empty if
    * unknown.
    */
+  @Override
   public String network() {
     if (channel == null || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
       return "";
