@@ -33,6 +33,11 @@ final class ClockSamples {
     readings.addLast(new Reading(origin, roundTripNanos, nowNanos));
   }
 
+  /** The shortest of the last round trips; 0 if there was none. */
+  long leastRoundTripNanos() {
+    return readings.stream().mapToLong(Reading::roundTripNanos).min().orElse(0);
+  }
+
   /** The origin of the peer's clock; empty unless a fresh reading has a round trip this short. */
   OptionalLong originMillis(long mostRoundTripMillis, Moment now) {
     Reading best = null;

@@ -33,17 +33,11 @@ public final class Detectors {
   /** How long a new peer may take until its first beat. */
   private static final long GRACE_NANOS = 5_000_000_000L;
 
-  /** A tick that is later than this shows that this process stood still. */
-  private static final long LATE_NANOS = 20_000_000;
-
   /** After a standstill, messages that waited for this process still arrive for this long. */
   private static final long AFTERMATH_NANOS = 2_000_000_000;
 
   /** Clocks cannot be compared more exactly than this on a busy network. */
   private static final long LEAST_TOLERANCE_MILLIS = 25;
-
-  /** Ten seconds. */
-  private static final int TICKS_REMEMBERED = 100;
 
   /** A beat for a peer. */
   public record Outgoing(NodeId to, Beat beat) {}
@@ -81,8 +75,10 @@ public final class Detectors {
   private final WorkWatch commit = new WorkWatch();
   private final QueueTrend queue = new QueueTrend();
 
-  /** How late the last ticks were, in nanoseconds. */
-  private final long[] lateness = new long[TICKS_REMEMBERED];
+  private final Lateness lateness = new Lateness();
+  private final Probes probes;
+  private boolean allProbe;
+  private long extraTimeoutNanos;
 
   private long ticks;
   private long dueNanos;
@@ -101,6 +97,7 @@ public final class Detectors {
     this.self = self;
     this.settings = settings;
     this.run = run;
+    probes = new Probes(self, run);
     health = Health.unknown(self);
   }
 
@@ -115,14 +112,24 @@ public final class Detectors {
    */
   public void wakeUp(long nowNanos) {
     long late = ticks == 0 ? 0 : Math.max(0, nowNanos - dueNanos);
-    lateness[(int) (ticks % TICKS_REMEMBERED)] = late;
-    if (ticks == 0 || late > LATE_NANOS) {
+    lateness.add(late);
+    if (ticks == 0 || late > Lateness.STANDSTILL_NANOS) {
       ownFaultUntilNanos = nowNanos + AFTERMATH_NANOS;
       links.values().forEach(link -> link.discount(late));
       reports.discount(late);
     }
     dueNanos = nowNanos + TICK_NANOS;
     ticks++;
+  }
+
+  /** How much longer than configured the replica should wait for its peers and its disk. */
+  public long extraTimeoutNanos() {
+    return extraTimeoutNanos;
+  }
+
+  /** Sets whether all members answer probes. Until then, none is sent, and all are one group. */
+  public void allProbe(boolean now) {
+    allProbe = now;
   }
 
   /** When the next tick is due, by the monotonic clock. */
@@ -132,8 +139,9 @@ public final class Detectors {
 
   /** A beat of a peer arrived. Beats of nodes that are not members are ignored. */
   public void received(NodeId from, Beat beat, Moment at) {
+    probes.received(from, beat.probes(), at.nanos());
     LinkWatch link = links.get(from);
-    if (link == null) {
+    if (link == null || beat.number() == 0) {
       return;
     }
     link.arrived(beat, at, run, at.nanos() - ownFaultUntilNanos < 0);
@@ -171,16 +179,25 @@ public final class Detectors {
    * @param voters those that may lead
    */
   public Tick tick(Moment now, Sample sample, List<NodeId> members, List<NodeId> voters) {
-    follow(members, now.nanos());
+    List<NodeId> group = allProbe ? Groups.of(self, members, voters) : members;
+    follow(group, now.nanos());
+    probes.tick(allProbe ? members : List.of(), now.nanos());
     List<Change> changes = new ArrayList<>();
     Advice advice = null;
     if (ticks % TICKS_OF_A_WINDOW == 0) {
-      reports.add(self, report(sample, now.nanos()), now.nanos());
+      Report own = report(sample, now.nanos());
+      reports.add(self, own, now.nanos());
       TreeMap<NodeId, Report> fresh = reports.fresh(now.nanos());
+      allowDelays(own, fresh, voters);
+      List<Finding> findings = new ArrayList<>(Judge.findings(self, settings, group, fresh));
+      if (2 * fresh.size() > group.size()) {
+        findings.addAll(probes.deadOutside(group));
+      }
       verdicts
-          .next(Judge.findings(self, settings, members, fresh), now.nanos())
+          .next(findings, now.nanos())
           .forEach(change -> changes.add(new Change(change.verdict(), change.holds())));
-      health = new Health(self, List.copyOf(fresh.values()), verdicts.verdicts());
+      health =
+          new Health(self, List.copyOf(fresh.values()), verdicts.verdicts(), probes.reach(), 0);
       if (settings.evacuates()) {
         advice = evacuation.next(health, voters, sample.leads(), now.nanos());
       }
@@ -189,6 +206,21 @@ public final class Detectors {
     return advice == null
         ? new Tick(beats, changes, null, null)
         : new Tick(beats, changes, advice.to(), advice.why());
+  }
+
+  private void allowDelays(Report own, TreeMap<NodeId, Report> fresh, List<NodeId> voters) {
+    List<Report> concerned = new ArrayList<>(List.of(own));
+    long distanceNanos = 0;
+    for (var link : links.entrySet()) {
+      Report other = fresh.getOrDefault(link.getKey(), own);
+      link.getValue()
+          .allow(1_000 * Allowance.micros(List.of(own, other), Allowance.WAITS_OF_A_STEP));
+      if (voters.contains(link.getKey())) {
+        concerned.add(other);
+        distanceNanos = Math.max(distanceNanos, link.getValue().distanceNanos());
+      }
+    }
+    extraTimeoutNanos = Allowance.extraTimeoutNanos(concerned, distanceNanos / 1_000);
   }
 
   private void follow(List<NodeId> members, long nowNanos) {
@@ -206,6 +238,7 @@ public final class Detectors {
 
   private List<Outgoing> beats(Moment now) {
     List<Outgoing> beats = new ArrayList<>();
+    TreeMap<NodeId, List<SwimMessage>> due = probes.take();
     links.forEach(
         (peer, link) -> {
           long number = numbers.merge(peer, 1L, Long::sum);
@@ -219,8 +252,11 @@ public final class Detectors {
                       now.wallMillis(),
                       link.echo(),
                       reports.versions(),
-                      reports.takeLackedBy(peer, self, now.nanos()))));
+                      reports.takeLackedBy(peer, self, now.nanos()),
+                      due.getOrDefault(peer, List.of()))));
+          due.remove(peer);
         });
+    due.forEach((member, messages) -> beats.add(new Outgoing(member, Beat.of(messages))));
     return beats;
   }
 
@@ -232,22 +268,13 @@ public final class Detectors {
     Vitals vitals =
         new Vitals(
             sample.leads(),
-            disk.next(sample.disk()),
-            apply.nextBySize(sample.apply()),
+            lateness.discount(disk.next(sample.disk())),
+            lateness.discount(apply.nextBySize(sample.apply())),
             commit.next(sample.commit()),
-            latePermille(),
+            lateness.permille(),
             queue.next(sample.queued()),
-            failedCanaries);
+            failedCanaries,
+            lateness.waitMicros());
     return new Report(self, ++version, vitals, seen);
-  }
-
-  /** The share of the last ten seconds for which this process stood still. */
-  private int latePermille() {
-    long late = 0;
-    for (long each : lateness) {
-      late += each > LATE_NANOS ? each : 0;
-    }
-    long whole = TICKS_REMEMBERED * TICK_NANOS;
-    return (int) Math.min(1_000, 1_000 * late / whole);
   }
 }

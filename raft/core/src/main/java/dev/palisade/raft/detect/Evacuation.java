@@ -2,6 +2,7 @@ package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ final class Evacuation {
    */
   record Advice(NodeId to, Verdict why) {}
 
+  /** Their verdict also ends when they have nothing to write, which proves nothing. */
+  private final TreeSet<NodeId> slowDisks = new TreeSet<>();
+
   private boolean leads;
   private long earliestNanos;
 
@@ -37,6 +41,7 @@ final class Evacuation {
    * @param isLeader whether this node leads
    */
   @Nullable Advice next(Health health, List<NodeId> voters, boolean isLeader, long nowNanos) {
+    rememberSlowDisks(health, voters);
     if (isLeader != leads) {
       leads = isLeader;
       earliestNanos = nowNanos + PAUSE_NANOS;
@@ -45,12 +50,28 @@ final class Evacuation {
       return null;
     }
     Verdict why = reason(health);
-    NodeId best = why == null ? null : best(health, voters);
+    NodeId best =
+        why == null
+            ? null
+            : best(health, voters.stream().filter(each -> !slowDisks.contains(each)).toList());
     if (why == null || best == null) {
       return null;
     }
     earliestNanos = nowNanos + TRY_AGAIN_NANOS;
     return new Advice(best, why);
+  }
+
+  private void rememberSlowDisks(Health health, List<NodeId> voters) {
+    for (Report report : health.reports()) {
+      Report.Duration disk = report.vitals().disk();
+      if (disk.micros() > 0 && disk.micros() <= 3 * disk.usualMicros()) {
+        slowDisks.remove(report.observer());
+      }
+    }
+    health.verdicts().stream()
+        .filter(verdict -> verdict.kind() == Verdict.Kind.DISK)
+        .forEach(verdict -> slowDisks.add(verdict.node()));
+    slowDisks.retainAll(voters);
   }
 
   /** The failure of this node because of which it should not lead; null if there is none. */

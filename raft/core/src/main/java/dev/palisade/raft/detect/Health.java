@@ -10,10 +10,42 @@ import java.util.Optional;
  * @param self the node
  * @param reports the fresh ones, ascending by observer
  * @param verdicts what is wrong, as the observers agree
+ * @param reach of the other members, ascending
+ * @param electionNanos the election timeout in force; 0 if unknown
  */
-public record Health(NodeId self, List<Report> reports, List<Verdict> verdicts) {
+public record Health(
+    NodeId self,
+    List<Report> reports,
+    List<Verdict> verdicts,
+    List<Reach> reach,
+    long electionNanos) {
   /** A follower that lacks entries for longer does not keep up. */
   private static final long MOST_BEHIND_MILLIS = 500;
+
+  /** Without the results of probes. */
+  public Health(NodeId self, List<Report> reports, List<Verdict> verdicts) {
+    this(self, reports, verdicts, List.of(), 0);
+  }
+
+  /** The same with this election timeout. */
+  public Health withElectionNanos(long nanos) {
+    return new Health(self, reports, verdicts, reach, nanos);
+  }
+
+  /** See {@link Report.Vitals#waitMicros}; of this node. */
+  public long waitMicros() {
+    return reports.stream()
+        .filter(report -> report.observer().equals(self))
+        .mapToLong(report -> report.vitals().waitMicros())
+        .sum();
+  }
+
+  /** Whether a member runs: by its reports, or in another group by the probes. */
+  public boolean hears(NodeId node) {
+    return reports.stream().anyMatch(report -> report.observer().equals(node))
+        || (linkFrom(node).isEmpty()
+            && reach.contains(new Reach(node, SwimMessage.State.ALIVE, null)));
+  }
 
   /** Nothing is known yet. */
   public static Health unknown(NodeId self) {

@@ -22,6 +22,10 @@ final class Judge {
   private final DetectorSettings settings;
   private final List<NodeId> members;
   private final TreeMap<NodeId, Report> reports;
+
+  /** Busy processors explain a shorter silence. */
+  private final long pauseMillis;
+
   private final List<Finding> findings = new ArrayList<>();
 
   private Judge(
@@ -33,6 +37,7 @@ final class Judge {
     this.settings = settings;
     this.members = members;
     this.reports = reports;
+    pauseMillis = Allowance.micros(reports.values(), Allowance.WAITS_OF_A_PAUSE) / 1_000;
   }
 
   /**
@@ -63,9 +68,13 @@ final class Judge {
     }
     findDown();
     Outliers.find(reports, findings);
-    new Links(settings, reports, findings).find();
+    new Links(this::isSilent, reports, findings).find();
     new RequestEvidence(members.size(), reports, findings).find();
     findClocks();
+  }
+
+  private boolean isSilent(Link link) {
+    return link.phi() >= settings.phiThreshold() && link.silentMillis() >= pauseMillis;
   }
 
   /** Whether this node hears none of at least two others. */
@@ -73,22 +82,20 @@ final class Judge {
     Report own = reports.get(self);
     return own != null
         && own.links().size() >= 2
-        && own.links().stream().allMatch(link -> link.phi() >= settings.phiThreshold());
+        && own.links().stream().allMatch(link -> isSilent(link));
   }
 
   /** Those who hear most of the others decide who is down. A node that starts accuses nobody. */
   private void findIsolated() {
     Report own = reports.get(self);
-    long silent =
-        own == null
-            ? 0
-            : own.links().stream().filter(link -> link.phi() >= settings.phiThreshold()).count();
+    long silent = own == null ? 0 : own.links().stream().filter(link -> isSilent(link)).count();
     if (2 * silent >= members.size()) {
-      long heard = members.size() - 1 - silent;
+      long others = members.stream().filter(member -> !member.equals(self)).count();
+      long heard = others - silent;
       add(
           Kind.NETWORK,
           self,
-          "it hears only %d of %d nodes".formatted(heard, members.size() - 1),
+          "it hears only %d of %d nodes".formatted(heard, others),
           List.of(self));
     }
   }
@@ -101,7 +108,7 @@ final class Judge {
       boolean isHeard = false;
       for (Report report : reports.values()) {
         Link link = linkFrom(node, report);
-        if (link != null && link.phi() >= settings.phiThreshold()) {
+        if (link != null && isSilent(link)) {
           observers.add(report.observer());
           silentMillis = Math.min(silentMillis, link.silentMillis());
         } else {

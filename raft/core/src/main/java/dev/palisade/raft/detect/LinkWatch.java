@@ -42,6 +42,7 @@ final class LinkWatch {
   private long usualTransitNanos;
   private long usualRoundTripNanos;
   private long roundTripNanos;
+  private long allowedNanos;
   private Beat.@Nullable Echo echo;
 
   /**
@@ -112,7 +113,12 @@ final class LinkWatch {
       usualTransitNanos += more / 8;
       return false;
     }
-    return true;
+    return more > LATE_NANOS + allowedNanos;
+  }
+
+  /** The processors at the two ends explain this much delay. */
+  void allow(long nanos) {
+    allowedNanos = nanos;
   }
 
   /** The time of both ways, without the time at the peer; negative if unknown. */
@@ -152,6 +158,11 @@ final class LinkWatch {
   /** See {@link ClockSamples#originMillis(long, Moment)}. */
   OptionalLong clockOriginMillis(long mostRoundTripMillis, Moment now) {
     return samples.originMillis(mostRoundTripMillis, now);
+  }
+
+  /** A round trip that no single pause has lengthened. */
+  long distanceNanos() {
+    return samples.leastRoundTripNanos();
   }
 
   /** Ends a window. */

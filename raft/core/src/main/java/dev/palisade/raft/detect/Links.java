@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +30,14 @@ final class Links {
     }
   }
 
-  private final DetectorSettings settings;
+  private final Predicate<Link> isSilent;
   private final TreeMap<NodeId, Report> reports;
   private final List<Finding> findings;
   private final List<Direction> failing = new ArrayList<>();
   private int all;
 
-  Links(DetectorSettings settings, TreeMap<NodeId, Report> reports, List<Finding> findings) {
-    this.settings = settings;
+  Links(Predicate<Link> isSilent, TreeMap<NodeId, Report> reports, List<Finding> findings) {
+    this.isSilent = isSilent;
     this.reports = reports;
     this.findings = findings;
   }
@@ -68,7 +69,7 @@ final class Links {
   }
 
   private boolean isFailing(Link link) {
-    return link.phi() >= settings.phiThreshold()
+    return isSilent.test(link)
         || link.lostPermille() > MOST_LOST_PERMILLE
         || link.latePermille() > MOST_LATE_PERMILLE;
   }
@@ -122,7 +123,7 @@ final class Links {
   }
 
   private String describe(Link link) {
-    if (link.phi() >= settings.phiThreshold()) {
+    if (isSilent.test(link)) {
       return "nothing arrives for %.1f s".formatted(link.silentMillis() / 1e3);
     }
     return "%.0f %% are lost and %.0f %% late"

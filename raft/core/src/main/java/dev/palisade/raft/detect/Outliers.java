@@ -47,11 +47,17 @@ final class Outliers {
   /** Adds the nodes that report slow work of their own. */
   static void find(TreeMap<NodeId, Report> reports, List<Finding> findings) {
     Function<Vitals, Duration> lateness = vitals -> new Duration(1 + vitals.latePermille(), 0);
+    // Where most nodes wait for processors, the one with the most work stands still the longest.
+    long[] steps =
+        reports.values().stream()
+            .mapToLong(report -> Allowance.micros(report, Allowance.WAITS_OF_A_STEP))
+            .toArray();
+    long lateFloor = LATE_FLOOR_PERMILLE + 1_000_000 * median(steps) / Detectors.TICK_NANOS;
     for (Outliers each :
         List.of(
             new Outliers(Kind.DISK, each(reports, Vitals::disk), DISK_FLOOR_MICROS),
             new Outliers(Kind.APPLY, each(reports, Vitals::apply), APPLY_FLOOR_MICROS),
-            new Outliers(Kind.PROCESS, each(reports, lateness), LATE_FLOOR_PERMILLE))) {
+            new Outliers(Kind.PROCESS, each(reports, lateness), lateFloor))) {
       reports.values().forEach(report -> each.add(report, findings));
     }
   }
@@ -74,10 +80,10 @@ final class Outliers {
 
   private void add(Report report, List<Finding> findings) {
     NodeId node = report.observer();
-    if (!includes(node) || isExplained(node, findings)) {
+    if (!includes(node) || isExplained(node, findings) || isDueToProcessor(report)) {
       return;
     }
-    Urgency urgency = kind == Kind.DISK ? urgencyOfDisk(report.vitals()) : Urgency.USUAL;
+    Urgency urgency = kind == Kind.DISK ? urgencyOfDisk(report) : Urgency.USUAL;
     Finding finding = new Finding(kind, node, null, describe(node), List.of(node), urgency);
     Report.Queue queue = report.vitals().queue();
     findings.add(
@@ -86,9 +92,17 @@ final class Outliers {
             : finding);
   }
 
+  private boolean isDueToProcessor(Report report) {
+    long micros = Objects.requireNonNull(durations.get(report.observer())).micros();
+    int waits = kind == Kind.DISK ? Allowance.WAITS_OF_A_STEP : Allowance.WAITS_OF_A_PAUSE;
+    return kind != Kind.PROCESS && micros <= median + floorMicros + Allowance.micros(report, waits);
+  }
+
   /** A leader's growing queue shows early that its slow disk delays clients. */
-  private static Urgency urgencyOfDisk(Vitals vitals) {
-    if (vitals.disk().micros() >= STALLED_MICROS) {
+  private static Urgency urgencyOfDisk(Report report) {
+    Vitals vitals = report.vitals();
+    if (vitals.disk().micros()
+        >= STALLED_MICROS + Allowance.micros(report, Allowance.WAITS_OF_A_PAUSE)) {
       return Urgency.AT_ONCE;
     }
     return vitals.queue().isGrowing() ? Urgency.EARLY : Urgency.USUAL;

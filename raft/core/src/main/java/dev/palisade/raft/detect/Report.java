@@ -24,6 +24,8 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
    * @param latePermille for which share of the last ten seconds its threads ran too late
    * @param queue on a leader, the entries that it has proposed and not applied yet
    * @param failedCanaries how many of its last canaries in a row got no answer
+   * @param waitMicros how long a thread that wakes must often wait for a processor; 0 on a machine
+   *     that has one free
    */
   public record Vitals(
       boolean leads,
@@ -32,7 +34,20 @@ public record Report(NodeId observer, long version, Vitals vitals, List<Link> li
       Duration commit,
       int latePermille,
       Queue queue,
-      int failedCanaries) {
+      int failedCanaries,
+      long waitMicros) {
+    /** Those of a node that waits for no processor. */
+    public Vitals(
+        boolean leads,
+        Duration disk,
+        Duration apply,
+        Duration commit,
+        int latePermille,
+        Queue queue,
+        int failedCanaries) {
+      this(leads, disk, apply, commit, latePermille, queue, failedCanaries, 0);
+    }
+
     /** A follower that had nothing to do. */
     public static final Vitals IDLE =
         new Vitals(false, Duration.NONE, Duration.NONE, Duration.NONE, 0, Queue.EMPTY, 0);

@@ -38,10 +38,14 @@ final class RequestEvidence {
   private final TreeMap<NodeId, Report> reports;
   private final List<Finding> findings;
 
+  /** Busy processors explain this much delay. */
+  private final long pauseMicros;
+
   RequestEvidence(int members, TreeMap<NodeId, Report> reports, List<Finding> findings) {
     this.members = members;
     this.reports = reports;
     this.findings = findings;
+    pauseMicros = Allowance.micros(reports.values(), Allowance.WAITS_OF_A_PAUSE);
   }
 
   void find() {
@@ -61,7 +65,7 @@ final class RequestEvidence {
         unexplainedLinks(leader).stream()
             .filter(
                 link ->
-                    link.requests().unacknowledgedMillis()
+                    link.requests().unacknowledgedMillis() - pauseMicros / 1_000
                         >= (isShaky(leader.observer(), link.peer())
                             ? IDLE_IF_SHAKY_MILLIS
                             : IDLE_MILLIS))
@@ -83,7 +87,8 @@ final class RequestEvidence {
   private void findSlowFollowers(Report leader) {
     TreeMap<NodeId, Duration> cohort = new TreeMap<>();
     leader.links().forEach(link -> cohort.put(link.peer(), link.requests().replication()));
-    Outliers outliers = new Outliers(Kind.REPLICATION, cohort, REPLICATION_FLOOR_MICROS);
+    Outliers outliers =
+        new Outliers(Kind.REPLICATION, cohort, REPLICATION_FLOOR_MICROS + pauseMicros);
     for (Link link : unexplainedLinks(leader)) {
       if (outliers.includes(link.peer()) && !isShaky(leader.observer(), link.peer())) {
         add(Kind.REPLICATION, link.peer(), outliers.describe(link.peer()), leader);

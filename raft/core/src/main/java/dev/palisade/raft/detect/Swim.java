@@ -59,12 +59,17 @@ public final class Swim {
   private record Errand(NodeId asker, long askersNumber, long refuseNanos) {}
 
   private static final int MOST_DOUBT = 8;
+  private static final int MOST_ERRANDS = 256;
 
   private final NodeId self;
   private final Settings settings;
   private final SwimView view;
   private final TreeMap<Long, Errand> errands = new TreeMap<>();
   private final List<NodeId> round = new ArrayList<>();
+
+  /** For the members whose last answer came through another one, that one. */
+  private final TreeMap<NodeId, NodeId> helpers = new TreeMap<>();
+
   private long random;
   private long number;
   private int doubt;
@@ -80,6 +85,26 @@ public final class Swim {
   /** These are members as well; they count as alive. */
   public void join(Collection<NodeId> members) {
     members.forEach(view::join);
+  }
+
+  /** These are all members, whatever others say. */
+  public void keepOnly(Collection<NodeId> members) {
+    view.keepOnly(members);
+    helpers.entrySet().removeIf(each -> !view.has(each.getKey()) || !view.has(each.getValue()));
+  }
+
+  /** The others, ascending. */
+  public List<Reach> reach() {
+    List<Reach> all = new ArrayList<>();
+    view.states().forEach((node, state) -> all.add(new Reach(node, state, helpers.get(node))));
+    return all;
+  }
+
+  /** Something else arrived from a member. If it is accused, a ping lets it refute that. */
+  public List<Outgoing> heard(NodeId from) {
+    return view.isAccused(from)
+        ? List.of(new Outgoing(from, new SwimMessage.Ping(++number, view.news(from))))
+        : List.of();
   }
 
   /** The others and their states. */
@@ -106,7 +131,8 @@ public final class Swim {
       return out;
     }
     if (current != null && !current.isAnswered) {
-      if (settings.hasLifeguard()) {
+      helpers.remove(current.target);
+      if (settings.hasLifeguard() && view.isLiving(current.target)) {
         doubt(1 + current.missingRefusals);
       }
       view.suspect(current.target, self, nowNanos);
@@ -124,12 +150,14 @@ public final class Swim {
     switch (message) {
       case SwimMessage.Ping(var asked, _) ->
           out.add(new Outgoing(from, new SwimMessage.Answer(asked, view.news(from))));
+      case SwimMessage.PingFor(_, var target, _)
+          when !view.has(target) || errands.size() >= MOST_ERRANDS -> {}
       case SwimMessage.PingFor(var asked, var target, _) -> {
         long own = ++number;
         errands.put(own, new Errand(from, asked, nowNanos + settings.timeoutNanos() * 4 / 5));
         out.add(new Outgoing(target, new SwimMessage.Ping(own, view.news(target))));
       }
-      case SwimMessage.Answer(var answered, _) -> answered(answered, out);
+      case SwimMessage.Answer(var answered, _) -> answered(from, answered, out);
       case SwimMessage.Refusal(var refused, _) -> {
         Probe current = probe;
         if (current != null && current.number == refused) {
@@ -140,9 +168,14 @@ public final class Swim {
     return out;
   }
 
-  private void answered(long answered, List<Outgoing> out) {
+  private void answered(NodeId from, long answered, List<Outgoing> out) {
     Probe current = probe;
     if (current != null && current.number == answered) {
+      if (from.equals(current.target)) {
+        helpers.remove(from);
+      } else if (!current.isAnswered) {
+        helpers.put(current.target, from);
+      }
       doubt(-1);
       current.isAnswered = true;
     }
@@ -200,16 +233,16 @@ public final class Swim {
             });
   }
 
-  /** Each member once in a round, in random order. */
+  /** Each member once in a round, in random order; dead ones too, since they may return. */
   private @Nullable NodeId next() {
     for (int rounds = 0; rounds < 2; rounds++) {
       while (!round.isEmpty()) {
         NodeId target = round.removeLast();
-        if (view.isLiving(target)) {
+        if (view.has(target)) {
           return target;
         }
       }
-      round.addAll(view.living());
+      round.addAll(view.states().keySet());
       for (int i = round.size() - 1; i > 0; i--) {
         int other = below(i + 1);
         NodeId swapped = round.get(i);

@@ -4,6 +4,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.SwimMessage.State;
 import dev.palisade.raft.detect.SwimMessage.Update;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -56,6 +57,9 @@ final class SwimView {
   private final TreeSet<NodeId> suspects = new TreeSet<>();
   private long incarnation;
 
+  /** Whether news of an unknown node makes it a member. */
+  private boolean isOpen = true;
+
   SwimView(NodeId self, Swim.Settings settings) {
     this.self = self;
     this.settings = settings;
@@ -65,6 +69,22 @@ final class SwimView {
     if (!member.equals(self)) {
       members.computeIfAbsent(member, _ -> new Member());
     }
+  }
+
+  void keepOnly(Collection<NodeId> all) {
+    isOpen = false;
+    members.keySet().retainAll(all);
+    news.keySet().retainAll(all);
+    suspects.retainAll(all);
+    all.forEach(this::join);
+  }
+
+  boolean has(NodeId node) {
+    return members.containsKey(node);
+  }
+
+  boolean isAccused(NodeId node) {
+    return accusationOf(node) != null;
   }
 
   SortedMap<NodeId, State> states() {
@@ -95,33 +115,40 @@ final class SwimView {
     boolean wasAccused = false;
     for (Update update : updates) {
       if (update.member().equals(self)) {
-        if (update.state() != State.ALIVE && update.incarnation() >= incarnation) {
-          incarnation = update.incarnation() + 1;
-          spread(new Update(self, State.ALIVE, incarnation, self));
-          wasAccused = true;
-        }
+        wasAccused |= update.state() != State.ALIVE && refute(update);
+        continue;
+      }
+      if (!isOpen && !has(update.member())) {
         continue;
       }
       Member member = members.computeIfAbsent(update.member(), _ -> new Member());
       switch (update.state()) {
         case ALIVE -> {
-          if (update.incarnation() > member.incarnation) {
+          if (update.incarnation() - member.incarnation > 0) {
             change(member, update);
           }
         }
         case SUSPECT -> {
-          if (member.state != State.DEAD && update.incarnation() >= member.incarnation) {
+          if (member.state != State.DEAD && update.incarnation() - member.incarnation >= 0) {
             suspect(update, member, nowNanos);
           }
         }
         case DEAD -> {
-          if (member.state != State.DEAD && update.incarnation() >= member.incarnation) {
+          if (member.state != State.DEAD && update.incarnation() - member.incarnation >= 0) {
             change(member, update);
           }
         }
       }
     }
     return wasAccused;
+  }
+
+  /** Returns whether the accusation is new. Whoever brings an old one has missed the answer. */
+  private boolean refute(Update accusation) {
+    boolean isNew = !ReportBook.isNewer(incarnation, accusation.incarnation());
+    incarnation = isNew ? accusation.incarnation() + 1 : incarnation;
+    spread(new Update(self, State.ALIVE, incarnation, self));
+    return isNew;
   }
 
   private void suspect(Update update, Member member, long nowNanos) {
@@ -196,8 +223,12 @@ final class SwimView {
 
   private @Nullable Update accusationOf(NodeId node) {
     Member member = members.get(node);
-    return member == null || member.state != State.SUSPECT
+    return member == null || member.state == State.ALIVE
         ? null
-        : new Update(node, State.SUSPECT, member.incarnation, member.accusers.getFirst());
+        : new Update(
+            node,
+            member.state,
+            member.incarnation,
+            member.accusers.isEmpty() ? self : member.accusers.getFirst());
   }
 }

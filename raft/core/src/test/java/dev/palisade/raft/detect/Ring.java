@@ -81,6 +81,7 @@ final class Ring {
 
   private void tick(NodeId node) {
     Detectors own = of(node);
+    own.allProbe(true);
     own.wakeUp(nowNanos);
     List<Flight> later = new ArrayList<>();
     for (Flight flight : flights) {
@@ -91,7 +92,12 @@ final class Ring {
       }
     }
     flights = later;
-    Tick tick = own.tick(moment(node, nowNanos), sample(node), members, members);
+    Tick tick =
+        own.tick(
+            moment(node, nowNanos),
+            sample(node),
+            members,
+            members.subList(0, Math.min(7, members.size())));
     for (Detectors.Outgoing each : tick.beats()) {
       long delay = weather.delayMillis(node, each.to(), each.beat().number());
       if (delay >= 0) {

@@ -45,6 +45,7 @@ final class BeatCodec {
                 wire.addKnown(
                     KnownReport.newBuilder().setObserver(observer.value()).setVersion(version)));
     beat.reports().forEach(report -> wire.addReports(encode(report)));
+    beat.probes().forEach(probe -> wire.addProbes(SwimCodec.encode(probe)));
     return PeerFrame.newBuilder().setBeat(wire).build();
   }
 
@@ -56,6 +57,7 @@ final class BeatCodec {
   static Beat decode(dev.palisade.proto.raft.Beat wire) {
     limit(wire.getKnownCount(), MOST_KNOWN, "known reports");
     limit(wire.getReportsCount(), Beat.MOST_REPORTS, "reports");
+    limit(wire.getProbesCount(), Beat.MOST_PROBES, "probes");
     TreeMap<NodeId, Long> known = new TreeMap<>();
     wire.getKnownList()
         .forEach(each -> known.put(new NodeId(each.getObserver()), each.getVersion()));
@@ -76,7 +78,8 @@ final class BeatCodec {
                 echo.getReceivedWallMillis())
             : null,
         known,
-        reports);
+        reports,
+        wire.getProbesList().stream().flatMap(probe -> SwimCodec.decode(probe).stream()).toList());
   }
 
   private static HealthReport encode(Report report) {
@@ -92,7 +95,8 @@ final class BeatCodec {
             .setLatePermille(vitals.latePermille())
             .setQueueEntries(vitals.queue().entries())
             .setQueueRisingWindows(vitals.queue().risingWindows())
-            .setFailedCanaries(vitals.failedCanaries());
+            .setFailedCanaries(vitals.failedCanaries())
+            .setWaitMicros(vitals.waitMicros());
     for (Report.Link link : report.links()) {
       wire.addLinks(
           LinkReport.newBuilder()
@@ -140,7 +144,8 @@ final class BeatCodec {
             decode(wire.getCommit()),
             wire.getLatePermille(),
             new Report.Queue(wire.getQueueEntries(), wire.getQueueRisingWindows()),
-            wire.getFailedCanaries()),
+            wire.getFailedCanaries(),
+            wire.getWaitMicros()),
         links);
   }
 

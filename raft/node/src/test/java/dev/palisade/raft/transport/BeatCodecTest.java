@@ -8,6 +8,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.Report;
+import dev.palisade.raft.detect.SwimMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ class BeatCodecTest {
             N1,
             77,
             new Report.Vitals(
-                true, disk, Report.Duration.NONE, disk, 31, new Report.Queue(90, 2), 3),
+                true, disk, Report.Duration.NONE, disk, 31, new Report.Queue(90, 2), 3, 4_100),
             List.of(link));
     Beat beat =
         new Beat(
@@ -45,7 +46,13 @@ class BeatCodecTest {
             1_700_000_000_000L,
             new Beat.Echo(9, -1, 2, 3, 4),
             new TreeMap<>(Map.of(N1, 77L, N2, 5L)),
-            List.of(report));
+            List.of(report),
+            List.of(
+                new SwimMessage.Ping(
+                    1, List.of(new SwimMessage.Update(N1, SwimMessage.State.DEAD, 3, N2))),
+                new SwimMessage.PingFor(2, N2, List.of()),
+                new SwimMessage.Answer(3, List.of()),
+                new SwimMessage.Refusal(4, List.of())));
     assertThat(BeatCodec.decode(BeatCodec.encode(beat).getBeat())).isEqualTo(beat);
     Beat first = new Beat(1, 1, 1, 1, null, new TreeMap<>(), List.of());
     assertThat(BeatCodec.decode(BeatCodec.encode(first).getBeat())).isEqualTo(first);

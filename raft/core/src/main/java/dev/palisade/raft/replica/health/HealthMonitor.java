@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica.health;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
@@ -19,10 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs the failure detectors of a replica ten times a second, beside its other actors. It reads the
- * replica's status and figures, tells its hybrid clock the time of the majority, and can ask for a
- * leadership transfer as an operator can; there is no other way from the detectors to the
- * algorithm. A passive actor: only its own thread calls {@link #runOnce}; any thread may call the
- * other methods.
+ * replica's status and figures, tells its hybrid clock the time of the majority, advises its
+ * timeouts, and can ask for a leadership transfer as an operator can; there is no other way from
+ * the detectors to the algorithm. A passive actor: only its own thread calls {@link #runOnce}; any
+ * thread may call the other methods.
  */
 public final class HealthMonitor {
   private final Replica<?> replica;
@@ -106,6 +107,7 @@ public final class HealthMonitor {
     }
     Membership membership = replica.membership();
     List<NodeId> members = membership.members().stream().sorted().toList();
+    detectors.allProbe(membership.featureLevel() >= FeatureLevel.ANY_NODE);
     detectors.canariesFailed(failedCanaries.get());
     Tick tick =
         detectors.tick(
@@ -115,7 +117,8 @@ public final class HealthMonitor {
             membership.voters());
     detectors.agreedOriginMillis(now).ifPresent(replica.clock()::agree);
     tick.beats().forEach(each -> transport.beat(each.to(), each.beat()));
-    health = detectors.health();
+    health =
+        detectors.health().withElectionNanos(replica.waitLonger(detectors.extraTimeoutNanos()));
     nextNanos = detectors.dueNanos();
     tell(tick);
     return true;

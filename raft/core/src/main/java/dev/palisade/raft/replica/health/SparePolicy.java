@@ -89,7 +89,7 @@ public final class SparePolicy {
   private static boolean isReady(NodeId learner, Status status, Health health) {
     return !health.isSuspected(learner)
         && health.keepsUp(learner)
-        && health.reports().stream().anyMatch(report -> report.observer().equals(learner))
+        && health.hears(learner)
         && status.peers().stream()
             .anyMatch(
                 peer ->

@@ -61,7 +61,7 @@ final class WaitingBeats {
   }
 
   private static int sizeOf(Beat beat) {
-    int size = LEAST;
+    int size = LEAST + LEAST * beat.probes().size();
     for (Report report : beat.reports()) {
       size += LEAST + report.links().size();
     }

@@ -1,0 +1,49 @@
+package dev.palisade.raft.detect;
+
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * How much delay busy processors and distance explain. A thread that wakes waits for a processor
+ * once. Longer work waits again after each of its time slices, so each kind of work has a multiple
+ * of the {@link Report.Vitals#waitMicros wait}.
+ */
+final class Allowance {
+  /** A message or a write passes a few threads, each of which may have other work first. */
+  static final int WAITS_OF_A_STEP = 20;
+
+  /** A collection of garbage stops a whole node, and is the longest such work. */
+  static final int WAITS_OF_A_PAUSE = 150;
+
+  /** A longer wait excuses no more, so that no report can hide a failure for long. */
+  private static final long MOST_WAIT_MICROS = 20_000;
+
+  private static final long MOST_ROUND_TRIP_MICROS = 10_000_000;
+
+  /** The configured timeouts have room for a local network. */
+  private static final long LOCAL_ROUND_TRIP_MICROS = 20_000;
+
+  private Allowance() {}
+
+  /** How long so many waits take on this node. */
+  static long micros(Report report, int waits) {
+    return waits * Math.clamp(report.vitals().waitMicros(), 0, MOST_WAIT_MICROS);
+  }
+
+  /** The same on the busiest of these nodes. */
+  static long micros(Collection<Report> reports, int waits) {
+    return reports.stream().mapToLong(report -> micros(report, waits)).max().orElse(0);
+  }
+
+  /**
+   * How much longer than configured a node should wait for the voters.
+   *
+   * @param concerned their reports and its own
+   * @param roundTrip to the most distant one, in microseconds
+   */
+  static long extraTimeoutNanos(List<Report> concerned, long roundTrip) {
+    // An election takes two round trips, and the winner's first heartbeat a third.
+    long distance = 3 * Math.clamp(roundTrip - LOCAL_ROUND_TRIP_MICROS, 0, MOST_ROUND_TRIP_MICROS);
+    return 1_000 * (distance + micros(concerned, WAITS_OF_A_PAUSE));
+  }
+}
