@@ -7,6 +7,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.nodes.ObservedHealthView;
+import dev.palisade.cli.nodes.SurroundingsView;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
@@ -37,7 +38,10 @@ import picocli.CommandLine.Command;
           + " the disk, the threads that write the log and apply it, the memory for calls and"
           + " answers, and the fullest quota. FULL IN extrapolates the growth of the last half"
           + " hour. A warning follows if one node less would not hold the current load,"
-          + " and for each limit that is nearly reached."
+          + " and for each limit that is nearly reached.",
+      "",
+      "The last table shows how long each node waits for a processor, the election timeout that"
+          + " follows from busy or distant machines, and which members answer its probes."
     })
 final class HealthCommand implements Callable<Integer> {
   private final GlobalOptions options;
@@ -56,7 +60,14 @@ final class HealthCommand implements Callable<Integer> {
     HeadroomView headroom = HeadroomView.of(views);
     options.show(
         () -> json(views, observed, headroom),
-        () -> table(views) + "\n" + observed.table() + "\n" + headroom.table());
+        () ->
+            table(views)
+                + "\n"
+                + observed.table()
+                + "\n"
+                + headroom.table()
+                + "\n"
+                + SurroundingsView.of(views).table());
     observed.failures().forEach(options::note);
     headroom.warning().ifPresent(options::note);
     headroom.limitWarnings().forEach(options::note);
@@ -122,6 +133,7 @@ final class HealthCommand implements Callable<Integer> {
         .put("warning", headroom.warning().orElse(null))
         .put("limit_warnings", headroom.limitWarnings())
         .put("failures", observed.failuresAsJson())
+        .put("surroundings", SurroundingsView.of(views).json())
         .put("observed_nodes", observed.nodesAsJson())
         .put("observed_links", observed.linksAsJson());
   }

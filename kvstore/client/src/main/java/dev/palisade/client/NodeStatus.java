@@ -75,6 +75,11 @@ public final class NodeStatus {
     return ObservedHealth.of(response.getObserved());
   }
 
+  /** Whom this node reaches, and how busy its machine is. */
+  public Surroundings surroundings() {
+    return Surroundings.of(response.getObserved());
+  }
+
   /** How much of what the node needs is used; without saturations in its first seconds. */
   public Headroom headroom() {
     return new Headroom(

@@ -132,6 +132,13 @@ class ConsoleIT {
     browser.await("#watches", "No client watches keys");
   }
 
+  @Test
+  void theNodesSayWhomTheirProbesReach() throws Exception {
+    browser.evaluate("location.hash = 'members'");
+
+    browser.await("#probes", "all answer");
+  }
+
   @AfterEach
   void noScriptHasFailed() {
     assertThat(browser.errors()).isEmpty();

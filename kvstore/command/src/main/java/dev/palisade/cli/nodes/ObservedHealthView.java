@@ -24,14 +24,32 @@ import java.util.stream.Collectors;
 public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
   /** From the answers of all nodes. */
   public static ObservedHealthView of(List<NodeView> views) {
-    return new ObservedHealthView(
+    List<Node> nodes = new ArrayList<>();
+    List<Link> links = new ArrayList<>();
+    List<Failure> failures = new ArrayList<>();
+    List<NodeStatus> bestFirst =
         views.stream()
             .flatMap(view -> view.status().stream())
-            .max(
+            .sorted(
                 Comparator.comparing(NodeStatus::leads)
-                    .thenComparing(status -> status.observed().nodes().size()))
-            .map(NodeStatus::observed)
-            .orElse(new ObservedHealth(List.of(), List.of(), List.of())),
+                    .thenComparing(status -> status.observed().nodes().size())
+                    .reversed())
+            .toList();
+    for (NodeStatus status : bestFirst) {
+      // In a large cluster, one node speaks for each group.
+      if (links.stream().noneMatch(link -> link.from() == status.node())
+          && nodes.stream().noneMatch(node -> node.node() == status.node())) {
+        ObservedHealth ofGroup = status.observed();
+        nodes.addAll(ofGroup.nodes());
+        links.addAll(ofGroup.links());
+        Set<Integer> named = failures.stream().map(Failure::node).collect(Collectors.toSet());
+        ofGroup.failures().stream()
+            .filter(each -> !named.contains(each.node()))
+            .forEach(failures::add);
+      }
+    }
+    return new ObservedHealthView(
+        new ObservedHealth(nodes, links, failures),
         views.stream()
             .flatMap(view -> view.status().stream())
             .map(NodeStatus::node)

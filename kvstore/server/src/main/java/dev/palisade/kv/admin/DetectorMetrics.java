@@ -23,6 +23,14 @@ final class DetectorMetrics {
         "palisade_suspected",
         "1 while the nodes observe a failure of this node or of one of its links, otherwise 0.",
         health.isSuspected(health.self()));
+    into.gauge(
+        "palisade_election_timeout_seconds",
+        "The election timeout in force; it grows on busy or distant machines.",
+        health.electionNanos() / 1e9);
+    into.gauge(
+        "palisade_processor_wait_seconds",
+        "How long a thread that wakes must often wait for a processor.",
+        health.waitMicros() / 1e6);
     into.counter(
         "palisade_evacuations_total",
         "Times that this node led, failed partially, and asked another one to lead.",

@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.ObservedLink;
 import dev.palisade.proto.kv.ObservedNode;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Health;
+import dev.palisade.raft.detect.Reach;
 import dev.palisade.raft.detect.Report;
 import dev.palisade.raft.detect.Verdict;
 import java.util.Locale;
@@ -24,7 +25,16 @@ final class ObservedHealthWire {
       report.links().forEach(link -> wire.addLinks(link(report.observer(), link)));
     }
     health.verdicts().forEach(verdict -> wire.addFailures(failure(verdict, nowNanos)));
-    return wire.build();
+    for (Reach each : health.reach()) {
+      NodeId through = each.through();
+      wire.addProbedBuilder()
+          .setNode(each.node().value())
+          .setState(each.state().name().toLowerCase(Locale.ROOT))
+          .setThrough(through == null ? 0 : through.value());
+    }
+    return wire.setElectionTimeoutMillis(health.electionNanos() / 1_000_000)
+        .setProcessorWaitMicros(health.waitMicros())
+        .build();
   }
 
   private static ObservedNode node(Report report) {

@@ -33,7 +33,29 @@ export function Members() {
       })),
       h("p", { class: "small muted" }, h("code", null, "palisade member --help"), " lists the commands",
         " that change the members.")),
-    h(Work), h(Watches));
+    h(Probes), h(Work), h(Watches));
+}
+
+/** Whom each node reaches, and how busy its machine is. */
+function Probes() {
+  const shown = nodes().filter((node) => node.answers && Number(node.status.observed?.electionTimeoutMillis));
+  return h(Panel, { title: "Probes and timeouts", id: "probes" },
+    h(Table, {
+      label: "Probes and timeouts",
+      heads: [["Node"], ["Processor wait", "number"], ["Election timeout", "number"], ["Probes"]],
+    }, shown.map(({ id, endpoint, status: { observed } }) => h("tr", { key: endpoint },
+      h("td", null, h(Node, { id })),
+      h("td", { class: "number" }, `${(Number(observed.processorWaitMicros ?? 0) / 1000).toFixed(1)} ms`),
+      h("td", { class: "number" }, `${observed.electionTimeoutMillis} ms`),
+      h("td", null, probed(observed.probed ?? []))))));
+}
+
+function probed(members) {
+  const unusual = members.filter((each) => each.through || each.state !== "alive")
+    .map(({ node, state, through }) =>
+      `node ${node} is ${state === "alive" ? `reachable only through node ${through}` : state}`);
+  if (unusual.length > 0) return h("span", { class: "warn" }, unusual.join(", "));
+  return members.length > 0 ? "all answer" : "none";
 }
 
 function ifItFails(node, voters, answering) {
