@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.sim.fault.Fault;
 import dev.palisade.sim.fault.Fault.Family;
 import dev.palisade.sim.fault.Profile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -81,6 +82,23 @@ class CleanSeedsTest {
     Campaign campaign = new Campaign(Profile.GRAY);
     campaign.run(1, 1 + Math.max(2, SEEDS / 100), JOBS, () -> false);
     assertClean(campaign, Profile.GRAY);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STARVED", "ZONES"})
+  void aSlowClusterSurvivesFaultsAndIsCalmWithoutThem(Profile profile) throws InterruptedException {
+    Campaign campaign = new Campaign(profile);
+
+    campaign.run(1, 1 + Math.max(2, SEEDS / 100), JOBS, () -> false);
+
+    assertClean(campaign, profile);
+  }
+
+  /** In this run the verdict on a slow disk ends because it gets no more entries. */
+  @Test
+  @Tag("slow")
+  void aLeaderDoesNotHandOverToASlowDiskThatIsIdle() {
+    assertThat(Simulation.run(20_000, Profile.GRAY, null).violation()).isNull();
   }
 
   /** In this run a message is retransmitted for longer than a connection waits for a ping. */

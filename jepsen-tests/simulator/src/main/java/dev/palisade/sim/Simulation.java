@@ -13,6 +13,7 @@ import dev.palisade.sim.fault.Drill;
 import dev.palisade.sim.fault.Fault.Family;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.GrayFaults;
+import dev.palisade.sim.fault.Hardship;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.fault.StuckApplier;
@@ -55,6 +56,7 @@ public final class Simulation {
   private final World world;
   private final FaultInjector chaos;
   private final Plan plan;
+  private final boolean isSlow;
   private final OutcomeCounts counts = new OutcomeCounts();
   private final List<SimClient> clients = new ArrayList<>();
   private final List<SimWatcher> watchers = new ArrayList<>();
@@ -80,13 +82,15 @@ public final class Simulation {
     boolean isWhole = profile == Profile.TRANSACTIONS;
     boolean isWatched = isWhole || profile == Profile.WATCHES;
     boolean isLong = profile == Profile.ENDURANCE;
-    if (profile == Profile.GRAY) {
+    isSlow = profile == Profile.STARVED || profile == Profile.ZONES;
+    if (isSlow || profile == Profile.GRAY) {
       settings = settings.withDetectors(DetectorSettings.DEFAULT);
     }
     if (profile == Profile.SPARES) {
       settings = settings.forDetection(settings.nodes(), 2, new DetectorSettings(8, 500, false), 1);
     }
-    settings = grows ? settings.grownFromOne() : isLong ? settings.forLongRuns() : settings;
+    settings =
+        grows ? settings.grownFromOne() : isLong || isSlow ? settings.forLongRuns() : settings;
     world = new World(seed, settings, listener);
     if (asked == Profile.FORWARDING) {
       world.pinClients();
@@ -122,8 +126,18 @@ public final class Simulation {
       owners.forEach(SimLockUser::chooseLeaseIds);
     }
     applications = profile == Profile.APPLICATIONS ? new Applications(world, counts) : null;
-    if (profile == Profile.GRAY) {
-      new GrayFaults(world, plan.chaosNanos()).begin();
+    beginConditions(profile);
+  }
+
+  private void beginConditions(Profile profile) {
+    if (isSlow) {
+      world.adaptTimeouts();
+    }
+    switch (profile) {
+      case GRAY -> new GrayFaults(world, plan.chaosNanos()).begin();
+      case STARVED -> Hardship.starve(world);
+      case ZONES -> Hardship.spread(world);
+      default -> {}
     }
   }
 
@@ -190,7 +204,11 @@ public final class Simulation {
     chaos.begin();
     world.scheduler().runUntil(plan.chaosNanos());
     chaos.end();
-    recover();
+    if (isSlow) {
+      CalmCheck.run(world); // While clients write, its followers always lag.
+    } else {
+      recover();
+    }
     world.stopPinning(); // A drill breaks one node, and its clients must get past it.
     new DrillRun(world, counts).run(plan.drill());
     if (plan.drill() != Drill.NONE) {

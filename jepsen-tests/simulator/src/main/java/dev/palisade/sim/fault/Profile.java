@@ -33,6 +33,10 @@ public enum Profile {
   GRAY(EnumSet.noneOf(Family.class)),
   /** Links and processes, while the leader replaces silent voters with spares. */
   SPARES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /** Links and processes, on machines whose processors other programs fill. */
+  STARVED(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /** Links and processes, with 150 ms between three zones. */
+  ZONES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** More load than a cluster can handle, and other triggers of an overload. */
   STORM(EnumSet.noneOf(Family.class)),
   /** Restarts and short outages, while clients come and go, and pass small limits many times. */

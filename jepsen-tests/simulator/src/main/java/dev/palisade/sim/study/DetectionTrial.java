@@ -7,6 +7,7 @@ import dev.palisade.raft.detect.Verdict;
 import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.SimClient;
 import dev.palisade.sim.fault.GrayFault;
+import dev.palisade.sim.fault.Hardship;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
@@ -35,7 +36,12 @@ final class DetectionTrial {
    * @param watchedNanos for how long the detectors are watched
    */
   record Setup(
-      GrayFault.@Nullable Kind kind, int nodes, int busyness, long seed, long watchedNanos) {}
+      GrayFault.@Nullable Kind kind, int nodes, int busyness, long seed, long watchedNanos) {
+    /** Every other healthy cluster under the highest load also lacks processors. */
+    boolean isStarved() {
+      return kind == null && busyness >= 20 && seed % 4 >= 2;
+    }
+  }
 
   /** The result for one detector. */
   static final class Result {
@@ -60,6 +66,10 @@ final class DetectionTrial {
             .forLongRuns()
             .forDetection(setup.nodes(), 0, new DetectorSettings(8, 500, false), setup.busyness());
     world = new World(setup.seed(), settings, null);
+    world.adaptTimeouts();
+    if (setup.isStarved()) {
+      Hardship.starve(world);
+    }
     DetectorKind.all().forEach(each -> results.put(each, new Result()));
     if (setup.kind() != null) {
       world.nodes().forEach(node -> watchers.add(new NodeWatchers(world, node, watchers)));
@@ -177,6 +187,11 @@ final class DetectionTrial {
     GrayFault now = fault;
     if (now == null) {
       return false;
+    }
+    if (now.kind() == GrayFault.Kind.SLOW_PROCESSOR || now.kind() == GrayFault.Kind.PAUSES) {
+      // An operator would search the network or the disk in vain.
+      return verdict.node().equals(now.node())
+          && (verdict.kind() == Verdict.Kind.PROCESS || verdict.kind() == Verdict.Kind.DOWN);
     }
     return now.kind().isOfLink()
         ? verdict.node().equals(now.node()) && now.to().equals(verdict.to())

@@ -45,6 +45,7 @@ public final class Network {
     int clogs;
     double loss;
     long delayNanos;
+    long distanceNanos;
     LinkErrors.@Nullable Cause failing;
     final List<Runnable> held = new ArrayList<>();
   }
@@ -70,6 +71,8 @@ public final class Network {
   private final TreeMap<Direction, Link> links = new TreeMap<>();
   private Weather weather = Weather.CALM;
   private long carried;
+  private int zones = 1;
+  private long zoneNanos;
 
   /**
    * @param seed of the world
@@ -83,6 +86,12 @@ public final class Network {
 
   public void weather(Weather now) {
     weather = now;
+  }
+
+  /** Deals the nodes into zones by id. A message to another zone takes this much longer. */
+  public void zones(int count, long nanos) {
+    zones = count;
+    zoneNanos = nanos;
   }
 
   /** The number of messages between nodes so far. */
@@ -179,7 +188,7 @@ public final class Network {
       }
       return;
     }
-    scheduler.after(delay() + link.delayNanos + longerNanos, arrival);
+    scheduler.after(delay() + link.distanceNanos + link.delayNanos + longerNanos, arrival);
     if (weather.duplication > 0 && rng.chance(weather.duplication)) {
       scheduler.after(delay() + delay(), arrival);
     }
@@ -200,7 +209,7 @@ public final class Network {
         link.cuts > 0 || link.clogs > 0 || draws.chance(weather.loss) || draws.chance(link.loss);
     if (!isLost) {
       long delay = weather.leastDelayNanos + draws.around(weather.meanDelayNanos);
-      scheduler.after(delay + link.delayNanos, arrival);
+      scheduler.after(delay + link.distanceNanos + link.delayNanos, arrival);
     }
   }
 
@@ -229,6 +238,8 @@ public final class Network {
   }
 
   private Link link(NodeId from, NodeId to) {
-    return links.computeIfAbsent(new Direction(from, to), _ -> new Link());
+    Link link = links.computeIfAbsent(new Direction(from, to), _ -> new Link());
+    link.distanceNanos = from.value() % zones == to.value() % zones ? 0 : zoneNanos;
+    return link;
   }
 }

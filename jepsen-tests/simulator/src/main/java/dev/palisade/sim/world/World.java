@@ -40,6 +40,7 @@ public final class World {
   private Bounds bounds = Bounds.STANDARD;
   private long clusterId = 7;
   private boolean pinsClients;
+  private boolean adaptsTimeouts;
 
   /**
    * @param listener gets the trace as text; null for none
@@ -69,10 +70,17 @@ public final class World {
         2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
   }
 
-  /** Most of the seeds that mutants name have no pace, and so more messages that can race. */
+  /** The nodes' timeouts adapt, whatever the seed; call it before they start. */
+  public void adaptTimeouts() {
+    adaptsTimeouts = true;
+  }
+
+  /** Most of the seeds that mutants name have no pace and fixed timeouts, and so more races. */
   CoreConfig.Timeouts timeouts() {
-    boolean isPaced = seed >= 20_000 || seed % 3 == 0;
-    return isPaced ? CoreConfig.Timeouts.DEFAULT : CoreConfig.Timeouts.DEFAULT.paced(0);
+    if (adaptsTimeouts || seed >= 20_000) {
+      return CoreConfig.Timeouts.DEFAULT.upTo(CoreConfig.Timeouts.USUAL_CEILING_NANOS);
+    }
+    return seed % 3 == 0 ? CoreConfig.Timeouts.DEFAULT : CoreConfig.Timeouts.DEFAULT.paced(0);
   }
 
   /** The id of the cluster that runs on the machines now. */

@@ -1,0 +1,42 @@
+package dev.palisade.sim.fault;
+
+import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.SimNode;
+import dev.palisade.sim.world.World;
+
+/** Conditions that slow a whole cluster down for a whole run, although nothing in it fails. */
+public final class Hardship {
+  private static final long MILLI = 1_000_000;
+
+  /** By then, the nodes have measured their conditions. */
+  public static final long LEARNED_NANOS = 6_000 * MILLI;
+
+  private Hardship() {}
+
+  /**
+   * Other programs fill the processors: each node waits for one about half of the time, and every
+   * few seconds it takes up to 900 ms to collect its garbage.
+   */
+  public static void starve(World world) {
+    for (SimNode node : world.nodes()) {
+      Rng rng = Rng.of(world.seed(), "processor of " + node.id());
+      share(world, node, rng, world.scheduler().nowNanos() + LEARNED_NANOS / 2);
+    }
+  }
+
+  private static void share(World world, SimNode node, Rng rng, long collectsNanos) {
+    long now = world.scheduler().nowNanos();
+    boolean collects = now >= collectsNanos;
+    long wait = collects ? rng.between(100 * MILLI, 900 * MILLI) : rng.between(MILLI, 30 * MILLI);
+    long next = collects ? now + rng.between(3_000 * MILLI, 12_000 * MILLI) : collectsNanos;
+    node.stalls().pause(wait);
+    world
+        .scheduler()
+        .after(wait + rng.between(MILLI, 30 * MILLI), () -> share(world, node, rng, next));
+  }
+
+  /** The nodes are in three zones, and a message to another zone takes 150 ms. */
+  public static void spread(World world) {
+    world.network().zones(3, 150 * MILLI);
+  }
+}
