@@ -106,16 +106,18 @@ final class Judge {
       List<NodeId> observers = new ArrayList<>();
       long silentMillis = Long.MAX_VALUE;
       boolean isHeard = false;
+      boolean isLong = false;
       for (Report report : reports.values()) {
         Link link = linkFrom(node, report);
-        if (link != null && isSilent(link)) {
+        if (link != null && link.phi() >= settings.phiThreshold()) {
+          isLong |= isSilent(link); // The reports of the others may be a moment older.
           observers.add(report.observer());
           silentMillis = Math.min(silentMillis, link.silentMillis());
         } else {
           isHeard |= link != null;
         }
       }
-      if (!isHeard && !observers.isEmpty()) {
+      if (!isHeard && isLong) {
         String evidence =
             String.format(
                 Locale.ROOT, "for %.1f s to %s", silentMillis / 1e3, Names.list(observers));
