@@ -28,8 +28,8 @@ public record CoreConfig(NodeId self, Timeouts timeouts, Limits limits, int noOp
    */
   public record Timeouts(
       long electionNanos, long heartbeatNanos, long diskNanos, long paceNanos, long ceilingNanos) {
-    /** That of a server with default settings. */
-    public static final long USUAL_CEILING_NANOS = 3_000_000_000L;
+    /** The default of a server. A leader that is cut off still steps down within two seconds. */
+    public static final long USUAL_CEILING_NANOS = 1_500_000_000L;
 
     private static final long DEFAULT_PACE_NANOS = 4_000_000;
 

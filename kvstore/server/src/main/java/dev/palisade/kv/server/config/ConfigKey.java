@@ -50,7 +50,7 @@ public enum ConfigKey {
       "a follower that hears no leader for one to two times this long campaigns; 50 to 60000"),
   MAX_ELECTION_TIMEOUT_MILLIS(
       "max-election-timeout-millis",
-      "3000",
+      "1500",
       "on busy or distant machines, the election timeout grows up to this, and the disk"
           + " deadline by as much; 0 keeps both fixed; at most 60000"),
   HEARTBEAT_MILLIS(
