@@ -7,6 +7,7 @@ import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.Replica;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.SimNode;
@@ -32,11 +33,18 @@ final class AnyNodeCheck {
 
   /**
    * A level that is only in the log may be undone, and a restored state keeps that of its backup.
-   * So only the configuration that the state has applied counts.
+   * So only the configuration that the state has applied counts; that of a snapshot counts once the
+   * snapshot has replaced the log too.
    */
   private boolean isAtLevel() {
     KvStateMachine machine = node.machine();
-    byte[] applied = machine == null ? null : machine.membership();
+    Replica<?> replica = node.replica();
+    if (machine == null
+        || replica == null
+        || replica.status().commitIndex() < machine.appliedIndex()) {
+      return false;
+    }
+    byte[] applied = machine.membership();
     return applied != null
         && MembershipCodec.decode(ByteBuffer.wrap(applied)).featureLevel() >= FeatureLevel.ANY_NODE;
   }
