@@ -94,7 +94,7 @@ class CleanSeedsTest {
     assertClean(campaign, profile);
   }
 
-  /** In this run the verdict on a slow disk ends because it gets no more entries. */
+  /** In this run the verdict on a slow disk ends because the disk is idle. */
   @Test
   @Tag("slow")
   void aLeaderDoesNotHandOverToASlowDiskThatIsIdle() {

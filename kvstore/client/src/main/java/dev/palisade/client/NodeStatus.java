@@ -75,7 +75,7 @@ public final class NodeStatus {
     return ObservedHealth.of(response.getObserved());
   }
 
-  /** Whom this node reaches, and how busy its machine is. */
+  /** The members that this node reaches, and how busy its machine is. */
   public Surroundings surroundings() {
     return Surroundings.of(response.getObserved());
   }

@@ -7,7 +7,7 @@ import dev.palisade.client.Surroundings;
 import java.util.List;
 import java.util.Locale;
 
-/** Shows whom each node reaches, and how busy its machine is. */
+/** Shows which members each node reaches, and how busy its machine is. */
 public record SurroundingsView(List<NodeStatus> nodes) {
   /** Of the nodes that say it. */
   public static SurroundingsView of(List<NodeView> views) {

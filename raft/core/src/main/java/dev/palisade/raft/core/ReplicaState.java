@@ -42,7 +42,7 @@ final class ReplicaState {
   /** See {@link Event.TimeoutsAdvised}. */
   private long extraNanos;
 
-  /** The disk's deadline is no earlier, because this process did not run for a while. */
+  /** A pause of this process has moved the disk's deadline to this time. */
   private long diskExcusedUntilNanos = Long.MIN_VALUE;
 
   /** The last entry that was lost to damage; null if nothing is missing. */

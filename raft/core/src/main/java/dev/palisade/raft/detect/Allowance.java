@@ -15,7 +15,7 @@ final class Allowance {
   /** A collection of garbage stops a whole node, and is the longest such work. */
   static final int WAITS_OF_A_PAUSE = 150;
 
-  /** A longer wait excuses no more, so that no report can hide a failure for long. */
+  /** Caps the wait, so that no report can hide a failure for long. */
   private static final long MOST_WAIT_MICROS = 20_000;
 
   private static final long MOST_ROUND_TRIP_MICROS = 10_000_000;

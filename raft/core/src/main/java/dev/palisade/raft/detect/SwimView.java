@@ -143,7 +143,7 @@ final class SwimView {
     return wasAccused;
   }
 
-  /** Returns whether the accusation is new. Whoever brings an old one has missed the answer. */
+  /** Returns whether the accusation is new. The sender of an old one missed the answer. */
   private boolean refute(Update accusation) {
     boolean isNew = !ReportBook.isNewer(incarnation, accusation.incarnation());
     incarnation = isNew ? accusation.incarnation() + 1 : incarnation;
