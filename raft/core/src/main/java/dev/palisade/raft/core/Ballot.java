@@ -10,7 +10,7 @@ import java.util.TreeSet;
  */
 final class Ballot {
   private final ReplicaState state;
-  private final long deadlineNanos;
+  private long deadlineNanos;
   private final TreeSet<NodeId> granted = new TreeSet<>();
   private final TreeSet<NodeId> refused = new TreeSet<>();
 
@@ -21,6 +21,10 @@ final class Ballot {
 
   long deadlineNanos() {
     return deadlineNanos;
+  }
+
+  void endBy(long nanos) {
+    deadlineNanos = Math.min(deadlineNanos, nanos);
   }
 
   boolean isOverdue() {

@@ -1,5 +1,6 @@
 package dev.palisade.raft.core;
 
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 
 /**
@@ -12,6 +13,26 @@ final class CampaignDelay {
   private static final int TURNS = 10;
 
   private CampaignDelay() {}
+
+  /**
+   * A rival campaigns whom this voter has refused. If this voter is the better candidate, it does
+   * not wait for its timeout: the rival may be unable to win without it.
+   *
+   * @param isSplit whether both have voted for themselves in this term
+   */
+  static void outbid(ReplicaState state, Role role, NodeId rival, EntryId last, boolean isSplit) {
+    EntryId own = state.log().last();
+    boolean isBetter =
+        own.equals(last)
+            ? isSplit && state.self().compareTo(rival) < 0
+            : own.isAtLeastAsUpToDateAs(last);
+    boolean mayStillWin = role instanceof Candidate && !isSplit;
+    if (isBetter && !mayStillWin && state.config().timeouts().adapt() && !role.hearsLeader()) {
+      long third = Math.max(1, state.electionNanos() / TURNS / 3);
+      // After a split vote, a third voter may still decide.
+      role.campaignBy(state.nowNanos() + (isSplit ? 5 : 1) * third + state.draw(third));
+    }
+  }
 
   /** The time to campaign, before the election timeout ends. */
   static long drawDeadlineNanos(ReplicaState state, NodeId gone) {

@@ -53,6 +53,11 @@ final class Candidate implements Role {
   }
 
   @Override
+  public void campaignBy(long nanos) {
+    ballot.endBy(nanos);
+  }
+
+  @Override
   public Role timePassed() {
     return ballot.isOverdue() ? new Follower(state, null).campaign() : this;
   }

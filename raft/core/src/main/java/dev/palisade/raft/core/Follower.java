@@ -94,6 +94,12 @@ final class Follower implements Role {
   }
 
   @Override
+  public void campaignBy(long nanos) {
+    deadlineNanos = Math.min(deadlineNanos, nanos);
+    hasWaitedAgain = true; // Another voter has missed the leader too.
+  }
+
+  @Override
   public Role timePassed() {
     if (state.nowNanos() < deadlineNanos) {
       return this;

@@ -45,6 +45,11 @@ final class PreCandidate implements Role {
   }
 
   @Override
+  public void campaignBy(long nanos) {
+    ballot.endBy(nanos);
+  }
+
+  @Override
   public Role timePassed() {
     return ballot.isOverdue() ? new Follower(state, null).campaign() : this;
   }

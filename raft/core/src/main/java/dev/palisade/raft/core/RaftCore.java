@@ -281,6 +281,7 @@ public final class RaftCore {
     return switch (message) {
       case Message.PreVote request -> {
         voting.answer(from, request, role.hearsLeader());
+        CampaignDelay.outbid(state, role, from, request.lastEntry(), false);
         yield role;
       }
       case Message.Vote request -> voteRequested(from, request);
@@ -306,6 +307,9 @@ public final class RaftCore {
     }
     followLaterTerm(request.term());
     checkIsOfThisTerm(request);
+    if (role instanceof Candidate) {
+      CampaignDelay.outbid(state, role, from, request.lastEntry(), true);
+    }
     return voting.answer(from, request) ? new Follower(state, null) : role;
   }
 

@@ -42,6 +42,9 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   /** More became durable. */
   Role persisted();
 
+  /** Campaigns at this time at the latest, unless it leads or hears a leader by then. */
+  default void campaignBy(long nanos) {}
+
   /** This role ends because of another replica's term or leadership. */
   default void end() {}
 }

@@ -2,6 +2,7 @@ package dev.palisade.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -40,6 +41,30 @@ class AdaptiveTimeoutsTest {
     step(new Event.PeerGone(N2));
 
     assertThat(millisAs(RoleName.FOLLOWER, 20)).isLessThan(50);
+  }
+
+  @Test
+  void theBetterCandidateOfASplitVoteSoonTriesAgain() {
+    step(new Event.Started());
+    wake(0);
+    step(new Event.Received(N2, new Message.PreVoteReply(1, true)));
+    step(new Event.Persisted(1));
+
+    step(new Event.Received(N2, new Message.Vote(1, EntryId.ZERO, false)));
+
+    assertThat(millisAs(RoleName.CANDIDATE, 0)).isBetween(50L, 60L);
+    assertThat(core.status().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+  }
+
+  @Test
+  void aVoterWithTheLongerLogCampaignsInPlaceOfTheRivalThatItRefuses() {
+    lead();
+    step(new Event.Persisted(2));
+    millisAs(RoleName.LEADER, 0);
+
+    step(new Event.Received(N2, new Message.PreVote(2, EntryId.ZERO)));
+
+    assertThat(millisAs(RoleName.FOLLOWER, 0)).isBetween(10L, 20L);
   }
 
   @Test
