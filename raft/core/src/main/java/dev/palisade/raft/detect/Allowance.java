@@ -15,6 +15,12 @@ final class Allowance {
   /** A collection of garbage stops a whole node, and is the longest such work. */
   static final int WAITS_OF_A_PAUSE = 150;
 
+  /** The configured timeouts have room for this wait, which a JVM that compiles causes. */
+  private static final long COVERED_WAIT_MICROS = 3_000;
+
+  /** More than a pause, to make up for the covered wait on a starved machine. */
+  private static final int WAITS_OF_A_TIMEOUT = 250;
+
   /** Caps the wait, so that no report can hide a failure for long. */
   private static final long MOST_WAIT_MICROS = 20_000;
 
@@ -44,6 +50,7 @@ final class Allowance {
   static long extraTimeoutNanos(List<Report> concerned, long roundTrip) {
     // An election takes two round trips, and the winner's first heartbeat a third.
     long distance = 3 * Math.clamp(roundTrip - LOCAL_ROUND_TRIP_MICROS, 0, MOST_ROUND_TRIP_MICROS);
-    return 1_000 * (distance + micros(concerned, WAITS_OF_A_PAUSE));
+    long pause = WAITS_OF_A_TIMEOUT * Math.max(0, micros(concerned, 1) - COVERED_WAIT_MICROS);
+    return 1_000 * (distance + pause);
   }
 }
