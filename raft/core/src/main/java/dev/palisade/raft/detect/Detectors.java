@@ -76,6 +76,7 @@ public final class Detectors {
   private final QueueTrend queue = new QueueTrend();
 
   private final Lateness lateness = new Lateness();
+  private final Absences absences = new Absences();
   private final Probes probes;
   private boolean allProbe;
   private long extraTimeoutNanos;
@@ -117,6 +118,9 @@ public final class Detectors {
       ownFaultUntilNanos = nowNanos + AFTERMATH_NANOS;
       links.values().forEach(link -> link.discount(late));
       reports.discount(late);
+    }
+    if (late > 2 * BEAT_NANOS) {
+      absences.add(self, nowNanos);
     }
     dueNanos = nowNanos + TICK_NANOS;
     ticks++;
@@ -193,6 +197,7 @@ public final class Detectors {
       if (2 * fresh.size() > group.size()) {
         findings.addAll(probes.deadOutside(group));
       }
+      absences.explain(findings, now.nanos());
       verdicts
           .next(findings, now.nanos())
           .forEach(change -> changes.add(new Change(change.verdict(), change.holds())));

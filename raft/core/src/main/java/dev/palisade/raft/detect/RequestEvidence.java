@@ -29,6 +29,8 @@ final class RequestEvidence {
   /** In five seconds. A single failure ends both connections of a link. */
   private static final long ERRORS_FLOOR = 2;
 
+  private static final long OVERDUE_MILLIS = 300;
+
   private static final int LEAST_FAILED_CANARIES = 2;
 
   /** A canary fails on any node if commits take this long. */
@@ -109,8 +111,8 @@ final class RequestEvidence {
     for (Report report : reports.values()) {
       for (Link link : unexplainedLinks(report)) {
         long errors = link.requests().errors().count();
-        // Before the observer hears a peer that starts, its connections are refused for a reason.
-        boolean isHeard = link.roundTripMicros() > 0;
+        // A peer that starts, or has just ended, refuses connections for a reason.
+        boolean isHeard = link.roundTripMicros() > 0 && isHeardNow(link.peer());
         if (isHeard && errors > ERRORS_FLOOR && Outliers.isFar(errors, median, deviation)) {
           NodeId from = report.observer();
           String evidence =
@@ -121,6 +123,13 @@ final class RequestEvidence {
       }
     }
     findings.addAll(found);
+  }
+
+  /** Whether no report misses a beat of this node. */
+  private boolean isHeardNow(NodeId node) {
+    return reports.values().stream()
+        .flatMap(report -> report.links().stream())
+        .noneMatch(link -> link.peer().equals(node) && link.silentMillis() > OVERDUE_MILLIS);
   }
 
   /** Raft works and nothing else is wrong, but one node does not answer its own canary. */
