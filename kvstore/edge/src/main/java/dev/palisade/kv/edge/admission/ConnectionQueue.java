@@ -30,9 +30,15 @@ public final class ConnectionQueue {
   private final CoDel coDel = new CoDel();
   private boolean hasRefusedLately;
   private long refusedNanos;
+  private int sharers = 1;
 
   /** As of the last {@link #takeStale}. */
   private boolean isGettingLate;
+
+  /** So many queues of its party wait; together they may stand as long as one. */
+  void sharesTurnsWith(int queues) {
+    sharers = queues;
+  }
 
   boolean isEmpty() {
     return waiting.isEmpty();
@@ -48,7 +54,7 @@ public final class ConnectionQueue {
 
   /** Whether further operations would only be refused, at the cost of other clients. */
   boolean isBackedUp() {
-    return hasRefusedLately && waiting.size() > MOST_STANDING;
+    return hasRefusedLately && waiting.size() > MOST_STANDING / sharers;
   }
 
   /** Runs this once, before the next operation leaves. It must not use the queue. */

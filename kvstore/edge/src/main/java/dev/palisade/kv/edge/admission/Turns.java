@@ -50,6 +50,7 @@ final class Turns {
   void pass() {
     Party party = ring.removeFirst();
     ConnectionQueue flow = party.flows.removeFirst();
+    flow.sharesTurnsWith(1 + party.flows.size());
     if (!flow.isEmpty()) {
       party.flows.addLast(flow);
     }
