@@ -66,6 +66,7 @@ final class Memtables {
   private volatile long writtenBytes;
 
   private @Nullable Thread writer;
+  private long bytesAtTurn;
   private long filled;
   private long written;
   private @Nullable Exception failure;
@@ -102,6 +103,17 @@ final class Memtables {
     }
     for (long last = filled; written < last; ) {
       await();
+    }
+  }
+
+  /** Has the newest table written if it cannot grow again as it did since the last call. */
+  synchronized void flushIfSoonFull() {
+    long all = writtenBytes + bytes();
+    long growth = all - bytesAtTurn;
+    bytesAtTurn = all;
+    int used = tables[0].usedBytes();
+    if (tables.length == 1 && used > tableBytes / 3 && used + growth > tableBytes) {
+      begin(0);
     }
   }
 

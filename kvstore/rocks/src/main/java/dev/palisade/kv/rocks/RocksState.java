@@ -170,6 +170,16 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   }
 
   @Override
+  public void mergeInTurn(int rank, long wallMillis) {
+    store.mergeInTurn(rank, wallMillis);
+  }
+
+  @Override
+  public void flushIfSoonFull() {
+    store.flushIfSoonFull();
+  }
+
+  @Override
   public void reclaimSpace() {
     store.reclaim().wish();
   }

@@ -37,6 +37,7 @@ public final class RocksStore implements Store {
   private final TableFiles files;
   private final Memtables memtables;
   private final SpaceReclaim reclaim;
+  private final MergeTurns merges;
 
   /**
    * Opens the store in this directory, and creates the directory if it is missing.
@@ -70,6 +71,7 @@ public final class RocksStore implements Store {
         new Memtables(
             Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes), files::add);
     reclaim = new SpaceReclaim(db, files);
+    merges = new MergeTurns(db);
   }
 
   private static RocksDB live(Path directory, RocksOptions options)
@@ -231,6 +233,23 @@ public final class RocksStore implements Store {
     } catch (RocksDBException failure) {
       throw failed("take a checkpoint of", failure);
     }
+  }
+
+  /** See {@link MergeTurns#look}. Any one thread; closing the store waits for it. */
+  void mergeInTurn(int rank, long wallMillis) {
+    snapshots.begin();
+    try {
+      merges.look(rank, wallMillis);
+    } catch (RocksDBException failure) {
+      throw failed("schedule the merges of", failure);
+    } finally {
+      snapshots.ended();
+    }
+  }
+
+  /** See {@link Memtables#flushIfSoonFull}. */
+  void flushIfSoonFull() {
+    memtables.flushIfSoonFull();
   }
 
   /** What writes its memtables, for tests. */

@@ -100,6 +100,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final TimeSource time = new SystemTime();
   private final EdgeTimer timer = new EdgeTimer("clients-timer", this::halted);
   private final EdgeTimer canaryTimer = new EdgeTimer("canary", this::halted);
+  private final EdgeTimer choreTimer = new EdgeTimer("chores", this::halted);
   private final EventLoopGroup eventLoops = EventLoops.single("clients-0");
   private final Connections connections = new Connections(time);
   private final ClientLoop clients = new ClientLoop(eventLoops.next(), e -> halted("clients", e));
@@ -142,7 +143,7 @@ public final class PalisadeServer implements AutoCloseable {
             new RaftNode.Parts<>(
                 state,
                 nodeStorage.snapshots(),
-                nodeStorage.optionsOf(config),
+                config.snapshots(),
                 new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
                 this::halted));
     audit = config.security().audit().open(config.data()); // Not before: a start may fail.
@@ -420,6 +421,7 @@ public final class PalisadeServer implements AutoCloseable {
 
   private void end() throws IOException {
     canaryTimer.close();
+    choreTimer.close();
     evictions.close();
     node.close();
     clients.run();
@@ -473,6 +475,7 @@ public final class PalisadeServer implements AutoCloseable {
         new SpaceWatch(
             config, storage, () -> state.machine().compactedRevision(), edge.space(), node);
     timer.every(SpaceWatch.EVERY_MILLIS, space::look);
+    choreTimer.every(Chores.EVERY_MILLIS, new Chores(node.replica(), storage)::look);
     timer.every(AnomalyWatch.EVERY_MILLIS, anomalies::look);
     timer.every(HeadroomWatch.EVERY_MILLIS, new HeadroomWatch(figures, edge.space())::look);
     LOG.atInfo()

@@ -117,6 +117,13 @@ public final class Snapshotter {
     signal.run();
   }
 
+  /** Takes a snapshot now if three fifths of the log for the next one are applied. */
+  public void takeIfSoonDue() {
+    if (appliedBytes.get() >= options.logBytes() / 5 * 3) {
+      takeNow(_ -> {});
+    }
+  }
+
   /** The requests and answers of peers that wait for a turn. */
   public QueueUse queue() {
     return new QueueUse("snapshot_messages", waitingOfPeers.get(), MOST_WAITING_OF_PEERS);

@@ -1,0 +1,46 @@
+package dev.palisade.kv.server;
+
+import dev.palisade.kv.state.store.StateStorage;
+import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.replica.Replica;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the nodes do heavy work in turn. All apply the same entries, so they would all write their
+ * memtables and take snapshots at once. Instead, each does in its turn what would soon be due.
+ * Turns go by the wall clock; a wrong one costs only speed. One caller at a time.
+ */
+final class Chores {
+  static final long EVERY_MILLIS = 500;
+
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
+  private static final long TURN_MILLIS = 3_000;
+  private static final int TURNS = 3;
+
+  private final Replica<?> replica;
+  private final StateStorage storage;
+  private long round;
+
+  Chores(Replica<?> replica, StateStorage storage) {
+    this.replica = replica;
+    this.storage = storage;
+  }
+
+  void look() {
+    int rank = replica.membership().voters().indexOf(replica.self());
+    long wallMillis = System.currentTimeMillis();
+    long now = Math.floorDiv(wallMillis - rank * TURN_MILLIS, TURNS * TURN_MILLIS);
+    boolean beginsTurn = round != 0 && now != round;
+    round = now;
+    try {
+      if (beginsTurn) {
+        storage.flushIfSoonFull();
+        replica.snapshotter().takeIfSoonDue();
+      }
+      storage.mergeInTurn(rank, wallMillis);
+    } catch (StoreException e) {
+      LOG.debug("the state misses its turn: {}", e.getMessage()); // Its next write reports more.
+    }
+  }
+}
