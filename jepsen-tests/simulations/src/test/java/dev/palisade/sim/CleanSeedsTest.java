@@ -37,6 +37,7 @@ class CleanSeedsTest {
   @EnumSource(
       names = {
         "CALM",
+        "ARCHIVE",
         "NETWORK",
         "DISK",
         "CLOCKS",

@@ -22,6 +22,7 @@ import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Settings;
+import dev.palisade.sim.world.SimArchive;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.ArrayList;
@@ -136,6 +137,7 @@ public final class Simulation {
     switch (profile) {
       case GRAY -> new GrayFaults(world, plan.chaosNanos()).begin();
       case STARVED -> Hardship.starve(world);
+      case ARCHIVE -> world.archive(new SimArchive(world, plan.chaosNanos()));
       case ZONES -> Hardship.spread(world);
       default -> {}
     }
@@ -274,6 +276,16 @@ public final class Simulation {
     }
     ConvergenceCheck.requireEqualStates(world);
     ConvergenceCheck.requireOneMembership(world);
+    long last = world.oracles().applied().lastIndex();
+    world
+        .archive()
+        .ifPresent(
+            archive ->
+                await(
+                    Oracle.ARCHIVE,
+                    40 * SECOND,
+                    "the archive has everything",
+                    () -> archive.reaches(last)));
   }
 
   private boolean isNothingOwned() {

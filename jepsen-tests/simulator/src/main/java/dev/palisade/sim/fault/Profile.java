@@ -37,6 +37,8 @@ public enum Profile {
   STARVED(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links and processes, with 150 ms between three zones. */
   ZONES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /** Links and processes, while the cluster sends its log to an archive that fails too. */
+  ARCHIVE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** More load than a cluster can handle, and other triggers of an overload. */
   STORM(EnumSet.noneOf(Family.class)),
   /** Restarts and short outages, while clients come and go, and pass small limits many times. */

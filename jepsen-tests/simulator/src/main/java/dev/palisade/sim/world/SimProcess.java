@@ -118,6 +118,7 @@ final class SimProcess implements ReplicaListener {
     replica.start();
     roster.wake();
     edge.start();
+    world.archive().ifPresent(archive -> archive.serve(node, this));
     setTimer();
     if (monitor != null) {
       monitor.start();

@@ -29,12 +29,23 @@ final class SimSnapshots implements SnapshotStore {
   private final SimStore store;
   private final Rng rng;
   private final TreeMap<Long, Kept> kept = new TreeMap<>();
+  private long pinnedIndex = -1;
   private @Nullable Receiving receiving;
   private @Nullable Membership remembered;
 
   SimSnapshots(SimStore store, Rng rng) {
     this.store = store;
     this.rng = rng;
+  }
+
+  /** Keeps one snapshot, until the result runs. */
+  Runnable pin(Snapshot snapshot) {
+    pinnedIndex = snapshot.index();
+    return this::unpin;
+  }
+
+  void unpin() {
+    pinnedIndex = -1;
   }
 
   void losePower() {
@@ -154,7 +165,10 @@ final class SimSnapshots implements SnapshotStore {
     long newest = kept.isEmpty() ? 0 : kept.lastKey();
     kept.values()
         .removeIf(
-            each -> each.snapshot.index() < newest && !lent.contains(each.snapshot.reference()));
+            each ->
+                each.snapshot.index() < newest
+                    && each.snapshot.index() != pinnedIndex
+                    && !lent.contains(each.snapshot.reference()));
   }
 
   /** The state in an existing snapshot. */

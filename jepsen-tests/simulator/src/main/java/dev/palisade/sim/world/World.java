@@ -16,6 +16,7 @@ import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.sim.oracle.Oracles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class World {
   private final long seed;
   private final Settings settings;
+  private @Nullable SimArchive archive;
   private final Scheduler scheduler = new Scheduler();
   private final Trace trace;
   private Oracles oracles = newOracles();
@@ -389,5 +391,14 @@ public final class World {
                     });
           }
         });
+  }
+
+  /** Gives the cluster a continuous backup; before its nodes start. */
+  public void archive(SimArchive target) {
+    archive = target;
+  }
+
+  public Optional<SimArchive> archive() {
+    return Optional.ofNullable(archive);
   }
 }

@@ -320,11 +320,11 @@ final class LogMemory {
   }
 
   /** The index from which the entries up to {@code toIndex} take at most this many bytes. */
-  synchronized long firstOfNewest(long toIndex, long maxBytes) {
+  synchronized long firstOfNewest(long toIndex, long maxBytes, long maxEntries) {
     long from = Math.min(toIndex, table.lastIndex()) + 1;
     long bytes = 0;
     while (from > table.firstIndex()) {
-      bytes += Math.max(table.storedBytesAt(from - 1), maxBytes / Wal.KEPT_ENTRIES);
+      bytes += Math.max(table.storedBytesAt(from - 1), maxBytes / maxEntries);
       if (bytes > maxBytes) {
         break;
       }

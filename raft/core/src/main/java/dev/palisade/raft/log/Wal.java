@@ -284,7 +284,12 @@ public final class Wal implements AutoCloseable {
    * does no I/O.
    */
   public long firstOfNewest(long toIndex, long maxBytes) {
-    return memory.firstOfNewest(toIndex, maxBytes);
+    return firstOfNewest(toIndex, maxBytes, KEPT_ENTRIES);
+  }
+
+  /** The same with another number of entries. */
+  public long firstOfNewest(long toIndex, long maxBytes, long maxEntries) {
+    return memory.firstOfNewest(toIndex, maxBytes, maxEntries);
   }
 
   /**

@@ -261,6 +261,7 @@ final class CoreDriver<R> {
     taken = null;
     step(new Event.SnapshotTaken(snapshot));
     long kept = wal.firstOfNewest(snapshot.index(), keepLogBytes);
+    kept = snapshotter.keptForArchive(wal, snapshot, kept);
     logWriter.dropBefore(Math.min(kept, snapshotter.neededFrom()));
     listener.snapshotTaken(snapshot);
     return true;

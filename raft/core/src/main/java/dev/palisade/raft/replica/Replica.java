@@ -51,6 +51,7 @@ public final class Replica<R> {
   private final LogWriter logWriter;
   private final Snapshotter snapshotter;
   private final CoreDriver<R> driver;
+  private final Wal wal;
   private final NodeId self;
   private final Transport transport;
 
@@ -63,7 +64,7 @@ public final class Replica<R> {
   public Replica(ReplicaParts<R> parts) throws IOException {
     self = parts.config().self();
     transport = parts.transport();
-    Wal wal = parts.wal();
+    wal = parts.wal();
     StateMachine<R> stateMachine = parts.stateMachine();
     Signals signals = parts.signals();
     ReplicaRecovery recovery =
@@ -131,6 +132,21 @@ public final class Replica<R> {
 
   public Snapshotter snapshotter() {
     return snapshotter;
+  }
+
+  /**
+   * The applied entries from this index on: up to so many bytes, but at least one. Empty if the
+   * first is not applied, or no longer in the log. Waits for the disk; do not interrupt it.
+   */
+  public Optional<EntryBatch> readApplied(long from, int maxBytes) throws IOException {
+    long last = readableIndex();
+    return from > last ? Optional.empty() : wal.read(from, last + 1, maxBytes);
+  }
+
+  /** The index of the last entry that {@link #readApplied} can return. */
+  public long readableIndex() {
+    // While a snapshot is installed, the state is ahead of a log that may have wrong entries.
+    return Math.min(applier.appliedIndex(), status().commitIndex());
   }
 
   /** Finds the outcome of commands that another leader may have appended. */

@@ -8,6 +8,7 @@ import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Event;
 import dev.palisade.raft.core.Event.SnapshotEvent;
+import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.spi.SnapshotMessage;
 import dev.palisade.raft.replica.spi.SnapshotStore;
 import dev.palisade.raft.replica.spi.Transport;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,11 @@ public final class Snapshotter {
 
   /** The shortest time between two snapshots that somebody wished for. */
   private static final long BETWEEN_WISHES_NANOS = 1_000_000_000L;
+
+  /** Each entry in the log takes memory. */
+  private static final long MOST_ENTRIES_FOR_ARCHIVE = 2_000_000;
+
+  private record Backlog(LongSupplier from, long mostBytes) {}
 
   private sealed interface Input {
     record Fetch(NodeId from, Snapshot snapshot) implements Input {}
@@ -66,6 +73,7 @@ public final class Snapshotter {
   /** When a snapshot was last taken because of a wish. */
   private long wishedNanos;
 
+  private volatile Backlog backlog = new Backlog(() -> Long.MAX_VALUE, 0);
   private @Nullable SnapshotFetch fetch;
   private volatile long deadlineNanos = Long.MAX_VALUE;
 
@@ -170,6 +178,21 @@ public final class Snapshotter {
   public long neededFrom() {
     long lowest = retention.lowestIndex(time.monotonicNanos());
     return lowest == Long.MAX_VALUE ? lowest : lowest + 1;
+  }
+
+  /** Keeps the log from the index that an archive lacks, but at most so many bytes of it. */
+  public void keepForArchive(LongSupplier neededFrom, long mostBytes) {
+    backlog = new Backlog(neededFrom, mostBytes);
+  }
+
+  /** The first index to keep after this snapshot: the given one, or less for an archive. */
+  public long keptForArchive(Wal wal, Snapshot snapshot, long kept) {
+    long needed = backlog.from.getAsLong();
+    if (needed >= kept) {
+      return kept;
+    }
+    long bound = wal.firstOfNewest(snapshot.index(), backlog.mostBytes, MOST_ENTRIES_FOR_ARCHIVE);
+    return Math.clamp(bound, needed, kept);
   }
 
   /** Fetches this snapshot, and ends an earlier fetch. Only the replica calls it. */
