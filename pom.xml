@@ -103,6 +103,7 @@
     <guava.version>33.7.2-android</guava.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <aws.version>2.59.7</aws.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -271,11 +272,42 @@
         <artifactId>mysql-connector-j</artifactId>
         <version>8.4.0</version>
       </dependency>
+      <!-- Archives in buckets, over the JDK's HTTP connections. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws.version}</version>
+      </dependency>
+      <!-- Streams JSON for import and export, and knows the line of an error. -->
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>3.2.3</version>
+      </dependency>
       <!-- Signs the requests of the guard for objects in its test against an S3 server. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>http-auth-aws</artifactId>
-        <version>2.31.78</version>
+        <version>${aws.version}</version>
       </dependency>
       <!-- What the guard for topics and the adapters for locks adapt to. -->
       <dependency>

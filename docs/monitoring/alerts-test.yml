@@ -159,3 +159,16 @@ tests:
             value: 1
           - labels: '{alertname="PalisadeFileDescriptorsRunOut",instance="n2"}'
             value: 1
+
+  - interval: 1m
+    input_series:
+      - series: 'palisade_backup_age_seconds{job="palisade-etcd",instance="n1"}'
+        values: '60x10'
+      - series: 'palisade_backup_age_seconds{job="palisade-etcd",instance="n2"}'
+        values: '0+60x10'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PalisadeBackupIsOld",alertstate="firing"}) by (instance)
+        eval_time: 8m
+        exp_samples:
+          - labels: '{instance="n2"}'
+            value: 1

@@ -137,3 +137,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a quota of which {{ $value | humanizePercentage }} is used"
           description: "'palisade quota list' shows which. Delete keys below its prefix, or raise it."
+
+      - alert: PalisadeBackupIsOld
+        expr: palisade_backup_age_seconds > 120
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees no backup of the last {{ $value | humanizeDuration }}"
+          description: "'palisade health' says why. Check the target of backup-to."

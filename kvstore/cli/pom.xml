@@ -47,6 +47,10 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <!-- Only so that ArchitectureTest sees them. -->
     <dependency>
       <groupId>dev.palisade</groupId>
@@ -66,6 +70,14 @@
     <dependency>
       <groupId>dev.palisade</groupId>
       <artifactId>palisade-guard-spring</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- An S3 server, for ContinuousBackupIT. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-guard-objects</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <!-- DeployTest reads the manifests for Kubernetes with its types. -->
@@ -286,6 +298,9 @@
             <!-- Nodes and commands of these tests live for seconds: optimizing their code, or
                  compiling it in advance, costs more than it saves. -->
             <PALISADE_JVM>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</PALISADE_JVM>
+            <!-- Those of the S3 server that a test starts. -->
+            <AWS_ACCESS_KEY_ID>guard</AWS_ACCESS_KEY_ID>
+            <AWS_SECRET_ACCESS_KEY>only-for-tests</AWS_SECRET_ACCESS_KEY>
           </environmentVariables>
         </configuration>
       </plugin>

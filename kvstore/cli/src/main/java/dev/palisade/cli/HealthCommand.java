@@ -5,6 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.nodes.AdminPages;
+import dev.palisade.cli.nodes.BackupView;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.nodes.ObservedHealthView;
 import dev.palisade.cli.nodes.SurroundingsView;
@@ -67,7 +68,8 @@ final class HealthCommand implements Callable<Integer> {
                 + "\n"
                 + headroom.table()
                 + "\n"
-                + SurroundingsView.of(views).table());
+                + SurroundingsView.of(views).table()
+                + BackupView.of(views).text());
     observed.failures().forEach(options::note);
     headroom.warning().ifPresent(options::note);
     headroom.limitWarnings().forEach(options::note);
@@ -134,6 +136,7 @@ final class HealthCommand implements Callable<Integer> {
         .put("limit_warnings", headroom.limitWarnings())
         .put("failures", observed.failuresAsJson())
         .put("surroundings", SurroundingsView.of(views).json())
+        .put("backup", BackupView.of(views).json())
         .put("observed_nodes", observed.nodesAsJson())
         .put("observed_links", observed.linksAsJson());
   }

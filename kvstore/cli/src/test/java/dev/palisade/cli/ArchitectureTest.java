@@ -41,6 +41,7 @@ class ArchitectureTest {
   private static final String ROCKS = "dev.palisade.kv.rocks";
   static final String EDGE = "dev.palisade.kv.edge..";
   private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
+  private static final String ARCHIVE = "dev.palisade.kv.rocks.archive";
   private static final String ETCD = "dev.palisade.kv.etcd..";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
@@ -204,6 +205,10 @@ class ArchitectureTest {
       room(RECOVERY, ROCKS, STATE, RAFT, LOG, RUNTIME);
 
   @ArchTest
+  static final ArchRule archivesImportTheStoreAndTheLog =
+      room(ARCHIVE, ROCKS, STATE, RAFT, LOG, REPLICA);
+
+  @ArchTest
   static final ArchRule serverImportsTheEdgeTheNodeAndTheStore =
       room(
           SERVER,
@@ -219,6 +224,7 @@ class ArchitectureTest {
           STATE,
           EDGE,
           ROCKS,
+          ARCHIVE,
           TLS,
           PROTO_KV,
           ADMIN,

@@ -1,5 +1,6 @@
 package dev.palisade.client;
 
+import dev.palisade.proto.kv.BackupState;
 import dev.palisade.proto.kv.StatusResponse;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +79,27 @@ public final class NodeStatus {
   /** The members that this node reaches, and how busy its machine is. */
   public Surroundings surroundings() {
     return Surroundings.of(response.getObserved());
+  }
+
+  /**
+   * The continuous backup, as this node last saw it.
+   *
+   * @param restorable the newest moment that it can restore; empty if the node knows none
+   * @param age the time since then; without one, since the node started
+   * @param problem why the node cannot use the target; empty if it can
+   */
+  public record Backup(Optional<Hlc> restorable, Duration age, String problem) {}
+
+  /** Empty if the node has no continuous backup. */
+  public Optional<Backup> backup() {
+    if (!response.hasBackup()) {
+      return Optional.empty();
+    }
+    BackupState state = response.getBackup();
+    Optional<Hlc> moment =
+        Optional.of(new Hlc(state.getRestorableHlc())).filter(hlc -> hlc.bits() != 0);
+    return Optional.of(
+        new Backup(moment, Duration.ofMillis(state.getAgeMillis()), state.getProblem()));
   }
 
   /** How much of what the node needs is used; without saturations in its first seconds. */

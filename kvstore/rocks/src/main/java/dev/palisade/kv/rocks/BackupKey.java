@@ -65,7 +65,7 @@ public final class BackupKey {
   }
 
   /** The key of one backup. */
-  SecretKey derive(byte[] salt) {
+  public SecretKey derive(byte[] salt) {
     try {
       return KDF.getInstance("HKDF-SHA256")
           .deriveKey(
@@ -88,7 +88,7 @@ public final class BackupKey {
    *     unnoticed
    * @param header authenticated with each chunk
    */
-  static Cipher cipher(int mode, SecretKey key, long number, boolean isLast, byte[] header) {
+  public static Cipher cipher(int mode, SecretKey key, long number, boolean isLast, byte[] header) {
     byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(isLast ? 1 : 0).putLong(number).array();
     try {
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

@@ -25,14 +25,14 @@ public final class DurableFiles {
   private DurableFiles() {}
 
   /** Makes the content of a file, or the names in a folder, durable. */
-  static void sync(Path path) throws IOException {
+  public static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
 
   /** Creates a folder and its parents; their names survive a crash. */
-  static void createFolder(Path folder) throws IOException {
+  public static void createFolder(Path folder) throws IOException {
     Path parent = folder.toAbsolutePath().getParent();
     if (Files.isDirectory(folder)) {
       return;
@@ -101,7 +101,7 @@ public final class DurableFiles {
   }
 
   /** The names in a folder, ascending; none if the folder does not exist. */
-  static List<String> names(Path folder) throws IOException {
+  public static List<String> names(Path folder) throws IOException {
     try (Stream<Path> all = Files.list(folder)) {
       return all.map(each -> each.getFileName().toString()).sorted().toList();
     } catch (NoSuchFileException e) {

@@ -44,7 +44,11 @@ public final class StateBuilder {
    */
   public StateSummary unpack(BackupFile backup) throws IOException {
     backup.unpack(database);
-    SnapshotManifest manifest = backup.header().manifest();
+    return check(backup.header().manifest());
+  }
+
+  /** The same for the files of a snapshot that are already in the {@link #database}. */
+  public StateSummary check(SnapshotManifest manifest) throws IOException {
     try {
       Optional<String> oldHash = isOld() ? Optional.of(convert()) : Optional.empty();
       try (RocksStore view = RocksStore.view(database)) {

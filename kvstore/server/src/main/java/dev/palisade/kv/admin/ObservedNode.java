@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.QueueUse;
 import java.time.Instant;
 import java.util.List;
@@ -24,4 +25,9 @@ public interface ObservedNode {
 
   /** The last moment at which its certificate is valid; empty without TLS. */
   Optional<Instant> certificateExpiresAt();
+
+  /** Empty without a continuous backup. */
+  default Optional<BackupState> backup() {
+    return Optional.empty();
+  }
 }

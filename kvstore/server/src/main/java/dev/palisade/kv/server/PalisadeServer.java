@@ -7,6 +7,7 @@ import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
@@ -114,6 +115,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final ServerFigures figures;
   private final AnomalyWatch anomalies;
   private final Canary canary;
+  private final @Nullable ContinuousBackup backup;
   private final EvictionHook evictions;
   private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
   private final CompletableFuture<Damage> damaged = new CompletableFuture<>();
@@ -126,6 +128,7 @@ public final class PalisadeServer implements AutoCloseable {
     this.config = config;
     this.halt = halt;
     tls = CertificateWatch.open(config);
+    backup = config.backup() == null ? null : new ContinuousBackup(config, config.backup());
     leadership =
         new Leadership(
             config.initialMembership().addresses(),
@@ -280,6 +283,7 @@ public final class PalisadeServer implements AutoCloseable {
     Exposure.check(config);
     PalisadeServer started = new PalisadeServer(config, state, halt, diagnostics);
     try {
+      started.startBackup(state);
       started.serve(diagnostics);
     } catch (IOException e) {
       started.close();
@@ -423,6 +427,9 @@ public final class PalisadeServer implements AutoCloseable {
     canaryTimer.close();
     choreTimer.close();
     evictions.close();
+    if (backup != null) {
+      backup.close();
+    }
     node.close();
     clients.run();
     port.close();
@@ -487,6 +494,17 @@ public final class PalisadeServer implements AutoCloseable {
             config.clusterId(),
             reachedAt(config.own().clients(), config.listen().clients()),
             reachedAt(config.own().peers(), config.listen().peers()));
+  }
+
+  private void startBackup(NodeStorage nodeStorage) {
+    if (backup != null) {
+      backup.start(
+          node.replica(),
+          nodeStorage,
+          () -> state.machine().lineage().identity(),
+          () -> edge.space().level() == Space.Level.ENOUGH);
+      figures.backedUp(backup::state);
+    }
   }
 
   private static String reachedAt(InetSocketAddress told, InetSocketAddress listen) {

@@ -7,6 +7,7 @@ import dev.palisade.kv.admin.ObservedNode;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.QueueUse;
 import java.io.File;
 import java.time.Instant;
@@ -45,6 +46,11 @@ record ServedNode(PalisadeServer server, RocksState rocks, ServerConfig config)
   @Override
   public Optional<Instant> certificateExpiresAt() {
     return server.certificateExpiresAt();
+  }
+
+  @Override
+  public Optional<BackupState> backup() {
+    return server.figures().backup();
   }
 
   private StateReadings.Disk disk() {

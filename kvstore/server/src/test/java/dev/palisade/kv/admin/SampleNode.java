@@ -4,6 +4,7 @@ import dev.palisade.kv.edge.observe.BusyClients;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.observe.EdgeFigures.Share;
 import dev.palisade.kv.rocks.RocksFigures;
+import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
@@ -131,6 +132,11 @@ public final class SampleNode implements ObservedNode {
   @Override
   public Optional<Instant> certificateExpiresAt() {
     return Optional.of(Instant.parse("2030-01-01T00:00:00Z"));
+  }
+
+  @Override
+  public Optional<BackupState> backup() {
+    return Optional.of(BackupState.newBuilder().setAgeMillis(1_500).build());
   }
 
   /** From now on, the figures of its state cannot be read. */

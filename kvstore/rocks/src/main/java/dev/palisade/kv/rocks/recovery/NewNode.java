@@ -35,9 +35,20 @@ public record NewNode(
    * @return a summary of the backup
    */
   public StateSummary restore(BackupFile backup, Path folder) throws IOException {
+    return restoreFrom(state -> state.unpack(backup), folder);
+  }
+
+  /** Where a state comes from. */
+  @FunctionalInterface
+  public interface Source {
+    StateSummary fill(StateBuilder empty) throws IOException;
+  }
+
+  /** The same with any state. */
+  public StateSummary restoreFrom(Source source, Path folder) throws IOException {
     try (FolderDraft draft = FolderDraft.begin(folder)) {
       StateBuilder state = StateBuilder.in(draft.path().resolve("state"));
-      StateSummary found = state.unpack(backup);
+      StateSummary found = source.fill(state);
       finish(state, 0, draft);
       return found;
     }

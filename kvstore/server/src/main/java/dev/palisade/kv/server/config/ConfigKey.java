@@ -153,6 +153,24 @@ public enum ConfigKey {
       "0",
       "the size that the state may have on disk; from 85 % on, the leader refuses new data; 0 for"
           + " no limit but the disk; give all nodes the same; at most 1125899906842624"),
+  BACKUP_TO(
+      "backup-to",
+      "",
+      "where the cluster keeps a continuous backup: a folder that all nodes share, or"
+          + " s3://BUCKET/PREFIX; give all nodes the same; empty for none"),
+  BACKUP_KEY_FILE(
+      "backup-key-file",
+      "",
+      "file with the key that encrypts the continuous backup, 64 hexadecimal digits; empty for none"),
+  BACKUP_KEEP_SECONDS(
+      "backup-keep-seconds",
+      "259200",
+      "how far back the continuous backup can restore; 10 to 31536000"),
+  BACKUP_BACKLOG_BYTES(
+      "backup-backlog-bytes",
+      "1073741824",
+      "how much log a node keeps while the target of backup-to is away, in at most 2000000"
+          + " entries; 0 to 1099511627776"),
   COMPARE_STATES_SECONDS(
       "compare-states-seconds",
       "10",

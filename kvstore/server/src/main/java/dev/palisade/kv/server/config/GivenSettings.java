@@ -2,6 +2,8 @@ package dev.palisade.kv.server.config;
 
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
+import dev.palisade.kv.rocks.archive.ArchiveTarget;
+import dev.palisade.kv.rocks.archive.S3Address;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
 import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
@@ -79,6 +81,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         compareEveryNanos(),
         traces(),
         number(ConfigKey.MAX_STATE_BYTES, 0, 1L << 50),
+        backup(),
         new Logs(format(), level()),
         ShownSettings.of(key -> get(key).value()));
   }
@@ -91,6 +94,28 @@ record GivenSettings(Map<ConfigKey, Given> given) {
       return number(ConfigKey.KEEP_SECONDS, 0, 31_536_000);
     }
     return get(ConfigKey.KEEP_REVISIONS).source().equals("the default") ? 600 : 0;
+  }
+
+  private @Nullable BackupSettings backup() {
+    String target = get(ConfigKey.BACKUP_TO).value().strip();
+    if (ArchiveTarget.isAddress(target)) {
+      try {
+        S3Address.parse(target);
+      } catch (IllegalArgumentException e) {
+        throw wrong(ConfigKey.BACKUP_TO, "is invalid: " + e.getMessage());
+      }
+    } else if (!target.isEmpty() && !path(ConfigKey.BACKUP_TO).isAbsolute()) {
+      throw wrong(ConfigKey.BACKUP_TO, "is neither a full path nor a bucket");
+    }
+    BackupSettings settings =
+        new BackupSettings(
+            target,
+            get(ConfigKey.BACKUP_KEY_FILE).value().isBlank()
+                ? null
+                : path(ConfigKey.BACKUP_KEY_FILE),
+            number(ConfigKey.BACKUP_KEEP_SECONDS, 10, 31_536_000),
+            number(ConfigKey.BACKUP_BACKLOG_BYTES, 0, 1L << 40));
+    return target.isEmpty() ? null : settings;
   }
 
   private FailureSettings failures() {

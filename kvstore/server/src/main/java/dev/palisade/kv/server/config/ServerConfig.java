@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param compareEveryNanos the time between two comparisons of the members' states; {@link
  *     Long#MAX_VALUE} for never
  * @param maxStateBytes the size that the state may have on disk; 0 for no limit but the disk
+ * @param backup null for no continuous backup
  * @param shown all settings as lines {@code key=value}, without secrets
  */
 public record ServerConfig(
@@ -49,6 +50,7 @@ public record ServerConfig(
     long compareEveryNanos,
     Traces traces,
     long maxStateBytes,
+    @Nullable BackupSettings backup,
     Logs logs,
     String shown) {
 

@@ -37,6 +37,9 @@ final class ShownSettings {
       String[] words = value.strip().split(" +", 2);
       return words.length == 1 ? words[0] : words[0] + " " + LEFT_OUT;
     }
+    if (key == ConfigKey.BACKUP_TO && value.contains("://")) { // Secrets may have slashes.
+      return value.replaceAll("(?<=://).*@|(?<=[?&])(?!endpoint=|region=).+", LEFT_OUT);
+    }
     return LOGIN.matcher(value).replaceAll(LEFT_OUT + "@");
   }
 }

@@ -14,6 +14,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.keys.Quota;
+import dev.palisade.proto.kv.BackupState;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
@@ -39,6 +40,7 @@ public final class ServerFigures {
   private final List<LoopProbe> loops;
   private final Supplier<ClientTraffic> traffic;
   private volatile String adminEndpoint = "";
+  private volatile Optional<Supplier<BackupState>> backup = Optional.empty();
   private volatile Headroom headroom = Headroom.UNKNOWN;
   private volatile Optional<HealthCheck> certificate = Optional.empty();
   private volatile List<LimitUse> limits = List.of();
@@ -56,6 +58,15 @@ public final class ServerFigures {
     this.events = events;
     this.loops = loops;
     this.traffic = traffic;
+  }
+
+  public void backedUp(Supplier<BackupState> how) {
+    backup = Optional.of(how);
+  }
+
+  /** Empty without a continuous backup. */
+  public Optional<BackupState> backup() {
+    return backup.map(Supplier::get);
   }
 
   public void administeredAt(String endpoint) {

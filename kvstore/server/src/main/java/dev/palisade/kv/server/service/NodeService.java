@@ -305,6 +305,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     leadership
         .leadsSinceNanos()
         .ifPresent(since -> response.setLeadingMillis((System.nanoTime() - since) / 1_000_000));
+    figures.backup().ifPresent(response::setBackup);
     StateComparison compared = replica.lastComparison();
     if (compared != null && status.role() == RoleName.LEADER) {
       response.setCompared(wire(compared));

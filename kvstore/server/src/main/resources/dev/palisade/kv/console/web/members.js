@@ -33,7 +33,23 @@ export function Members() {
       })),
       h("p", { class: "small muted" }, h("code", null, "palisade member --help"), " lists the commands",
         " that change the members.")),
-    h(Probes), h(Work), h(Watches));
+    h(Backup), h(Probes), h(Work), h(Watches));
+}
+
+/** How far the continuous backup reaches, as each node last saw it. */
+function Backup() {
+  const shown = nodes().filter((node) => node.answers);
+  if (!shown.some((node) => node.status.backup)) return null;
+  return h(Panel, { title: "Continuous backup", id: "backup" },
+    h(Table, {
+      label: "Continuous backup",
+      heads: [["Node"], ["Newest restorable moment", "number"], ["Problem"]],
+    }, shown.map(({ id, endpoint, status: { backup = { problem: "it has no backup-to" } } }) =>
+      h("tr", { key: endpoint },
+        h("td", null, h(Node, { id })),
+        h("td", { class: "number" }, Number(backup.restorableHlc ?? 0)
+          ? `${duration(Number(backup.ageMillis ?? 0) / 1000)} ago` : "none"),
+        h("td", null, backup.problem ? h("span", { class: "bad" }, backup.problem) : "none")))));
 }
 
 /** Whom each node reaches, and how busy its machine is. */
