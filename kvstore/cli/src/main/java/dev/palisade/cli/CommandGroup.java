@@ -23,7 +23,8 @@ record CommandGroup(String heading, List<String> commands) {
               "Monitor a cluster",
               List.of("status", "health", "top", "console", "explain", "audit", "debug")),
           new CommandGroup(
-              "Back up and repair", List.of("snapshot", "recover", "inspect", "convert")),
+              "Back up and repair",
+              List.of("snapshot", "rewind", "export", "import", "recover", "inspect", "convert")),
           new CommandGroup("Test and measure", List.of("demo", "bench", "sim", "chaos", "check")),
           new CommandGroup("Get help", List.of("help", "completion")));
 

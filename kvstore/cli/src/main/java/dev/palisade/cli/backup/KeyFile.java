@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where the key of encrypted backups is. */
-final class KeyFile {
+public final class KeyFile {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",

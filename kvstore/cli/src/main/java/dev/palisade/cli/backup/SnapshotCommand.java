@@ -5,6 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.kv.PastOptions;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
@@ -197,6 +198,36 @@ public final class SnapshotCommand implements Runnable {
   }
 
   @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Show which moments the archive of a continuous backup can restore.")
+  int list(
+      @Parameters(paramLabel = "ARCHIVE", description = "A folder, or s3://BUCKET/PREFIX.")
+          String name,
+      @Mixin KeyFile keyFile)
+      throws IOException {
+    try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+      archive.list();
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "from-etcd",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Save the keys and leases of a running etcd as a backup.",
+        "",
+        "It reads one revision, and keeps each key's revisions, version and lease. It first lists"
+            + " what exceeds Palisade's limits, and finally compares the number and a hash of the keys"
+            + " with etcd's. Users, roles and older revisions are not copied."
+      })
+  int fromEtcd(@Mixin EtcdMove move, @Mixin KeyFile keyFile) throws IOException {
+    move.run(options, keyFile.read(options));
+    return ExitCode.OK;
+  }
+
+  @Command(
       name = "verify",
       mixinStandardHelpOptions = true,
       description = {
@@ -207,10 +238,19 @@ public final class SnapshotCommand implements Runnable {
             + " same one after 'snapshot restore'. Exits with 1 if anything is damaged."
       })
   int verify(
-      @Parameters(paramLabel = "FILE", description = "The backup.") String name,
+      @Parameters(
+              paramLabel = "FILE",
+              description = "The backup, or the folder or bucket of an archive.")
+          String name,
       @Option(names = "--deep", description = "Recompute the hash of the state.") boolean deep,
       @Mixin KeyFile keyFile)
       throws IOException {
+    if (NamedArchive.isOne(options, name)) {
+      try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+        archive.verify(deep);
+      }
+      return ExitCode.OK;
+    }
     Path file = options.environment().path(name);
     try (BackupFile backup = BackupFile.open(file, keyFile.read(options))) {
       List<String> defects = backup.verify();
@@ -241,7 +281,10 @@ public final class SnapshotCommand implements Runnable {
             + " since. The folder must be empty or not exist."
       })
   int restore(
-      @Parameters(paramLabel = "FILE", description = "The backup.") String name,
+      @Parameters(
+              paramLabel = "FILE",
+              description = "The backup, or the folder or bucket of an archive.")
+          String name,
       @Option(
               names = "--data",
               required = true,
@@ -266,42 +309,90 @@ public final class SnapshotCommand implements Runnable {
               paramLabel = "MEMBERS",
               description = "As for 'palisade server': ID=PEER_HOST:PORT,CLIENT_HOST:PORT;…")
           String members,
+      @Mixin PastOptions past,
       @Mixin KeepRevisions revisions,
       @Mixin KeyFile keyFile)
       throws IOException {
-    Path file = options.environment().path(name);
     Path folder = options.environment().path(data);
     NewCluster cluster = new NewCluster(clusterId, nodeId, members, revisions.continuation());
-    try (BackupFile backup = BackupFile.open(file, keyFile.read(options))) {
-      BackupHeader header = backup.header();
-      if (header.clusterId() == clusterId) {
+    revisions.warn(options);
+    Restored restored =
+        NamedArchive.isOne(options, name)
+            ? fromArchive(name, keyFile, past, cluster.node(), folder)
+            : fromFile(name, keyFile, past, cluster.node(), folder);
+    StateSummary state = restored.state();
+    warnOfClock(state.lastHlc());
+    options.show(
+        () ->
+            restored
+                .source()
+                .put("content_hash", state.contentHash())
+                .put("folder", folder.toString())
+                .put("new_cluster_id", clusterId)
+                .put("node", nodeId)
+                .put("keeps_revisions", revisions.isKept()),
+        () ->
+            "restored revision %d (content hash %s) into %s%n"
+                    .formatted(state.revision(), state.contentHash(), folder)
+                + cluster.fate()
+                + "%nwhen all nodes are restored, start it with:%n  ".formatted()
+                + cluster.startLine(folder)
+                + "\n");
+    return ExitCode.OK;
+  }
+
+  private record Restored(StateSummary state, Json source) {}
+
+  private Restored fromFile(
+      String name, KeyFile keyFile, PastOptions past, NewNode node, Path folder)
+      throws IOException {
+    if (past.point().isPresent()) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "--at-time and --at-revision need an archive, and " + name + " is no folder or bucket");
+    }
+    try (BackupFile backup =
+        BackupFile.open(options.environment().path(name), keyFile.read(options))) {
+      requireAnotherId(backup.header().clusterId(), node);
+      return new Restored(node.restore(backup, folder), json(backup.header()));
+    }
+  }
+
+  private Restored fromArchive(
+      String name, KeyFile keyFile, PastOptions past, NewNode node, Path folder)
+      throws IOException {
+    try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
+      if (past.point().isEmpty()) { // The newest moment may change between two nodes.
         throw new CommandFailed(
             ExitCode.USAGE,
-            "--cluster-id "
-                + clusterId
-                + " is the id of the old cluster; choose another one, so that nodes of the two"
-                + " never talk to each other");
+            "give every node the same --at-time or --at-revision; " + archive.reach());
       }
-      revisions.warn(options);
-      warnOfClock(header.manifest().state().hlc());
-      StateSummary state = cluster.node().restore(backup, folder);
-      options.show(
-          () ->
-              json(header)
-                  .put("content_hash", state.contentHash())
-                  .put("folder", folder.toString())
-                  .put("new_cluster_id", clusterId)
-                  .put("node", nodeId)
-                  .put("keeps_revisions", revisions.isKept()),
-          () ->
-              "restored revision %d (content hash %s) into %s%n"
-                      .formatted(state.revision(), state.contentHash(), folder)
-                  + cluster.fate()
-                  + "%nwhen all nodes are restored, start it with:%n  ".formatted()
-                  + cluster.startLine(folder)
-                  + "\n");
+      StateSummary state =
+          node.restoreFrom(
+              empty -> {
+                StateSummary found = archive.restore(past.point().orElseThrow(), empty);
+                requireAnotherId(archive.clusterId(), node);
+                return found;
+              },
+              folder);
+      return new Restored(
+          state,
+          Json.object()
+              .put("cluster_id", archive.clusterId())
+              .put("revision", state.revision())
+              .put("time", HlcText.show(state.lastHlc())));
     }
-    return ExitCode.OK;
+  }
+
+  private static void requireAnotherId(long oldId, NewNode node) {
+    if (oldId == node.clusterId()) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "--cluster-id "
+              + oldId
+              + " is the id of the old cluster; choose another one, so that nodes of the two"
+              + " never talk to each other");
+    }
   }
 
   /** The first tokens of the new cluster depend on its clocks. */

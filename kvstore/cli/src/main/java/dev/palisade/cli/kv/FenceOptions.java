@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The tokens that a write, a read or a watch carries. */
-final class FenceOptions {
+public final class FenceOptions {
   @Option(
       names = "--fence",
       paramLabel = "NAME:TOKEN",
@@ -20,7 +20,7 @@ final class FenceOptions {
       description = "Only if this token of the fence is live. May be repeated.")
   private List<FenceToken> tokens = new ArrayList<>();
 
-  List<FenceToken> tokens() {
+  public List<FenceToken> tokens() {
     return tokens;
   }
 

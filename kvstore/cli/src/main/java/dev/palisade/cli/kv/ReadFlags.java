@@ -65,7 +65,7 @@ final class ReadFlags {
     public Hlc convert(String text) {
       int plus = text.indexOf('+', text.indexOf('T') + 1);
       try {
-        if (plus < 0) {
+        if (plus < 0 || text.indexOf(':', plus) > 0) { // The offset of a time zone has a colon.
           return Hlc.endOf(Instant.parse(text));
         }
         int counter = Integer.parseInt(text.substring(plus + 1));

@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Random;
 
 /** A single node of the installed etcd. Several nodes of version 3.4 may disagree. */
-final class RealEtcd implements AutoCloseable {
+public final class RealEtcd implements AutoCloseable {
   private final Process process;
   private final String address;
 
   /** Starts it, or skips the test if etcd is not installed. */
-  RealEtcd(Path parent) throws IOException {
+  public RealEtcd(Path parent) throws IOException {
     assumeTrue(Programs.find("etcd").isPresent(), "etcd is not installed");
     Path folder = Files.createTempDirectory(parent, "etcd");
     List<Integer> ports = FreePorts.choose(2, new Random());
@@ -48,7 +48,7 @@ final class RealEtcd implements AutoCloseable {
     }
   }
 
-  String address() {
+  public String address() {
     return address;
   }
 

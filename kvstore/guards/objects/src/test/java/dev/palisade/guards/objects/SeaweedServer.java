@@ -24,7 +24,7 @@ import software.amazon.awssdk.http.auth.spi.signer.SignedRequest;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /** SeaweedFS as an S3 server for tests, on the loopback interface. It wants signed requests. */
-final class SeaweedServer implements AutoCloseable {
+public final class SeaweedServer implements AutoCloseable {
   private static final String IDENTITIES =
       """
       {"identities": [{"name": "guard", "actions": ["Admin", "Read", "Write", "List"],
@@ -41,7 +41,7 @@ final class SeaweedServer implements AutoCloseable {
   }
 
   /** Starts a server with an empty bucket. Where none is installed, the test is skipped. */
-  static SeaweedServer start(Path folder) throws IOException {
+  public static SeaweedServer start(Path folder) throws IOException {
     List<String> command = new ArrayList<>(List.of(program(), "server", "-filer", "-s3"));
     command.addAll(List.of("-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"));
     command.addAll(List.of("-master.volumeSizeLimitMB=16", "-volume.max=32", "-dir=" + folder));
@@ -98,8 +98,12 @@ final class SeaweedServer implements AutoCloseable {
   }
 
   /** The URL of a path that is already encoded. */
-  URI url(String path) {
+  public URI url(String path) {
     return URI.create("http://127.0.0.1:" + port + path);
+  }
+
+  public long pid() {
+    return process.pid();
   }
 
   /** A signed request without a body. */

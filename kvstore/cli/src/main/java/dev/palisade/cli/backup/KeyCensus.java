@@ -1,0 +1,90 @@
+package dev.palisade.cli.backup;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Counts and hashes keys, and finds what exceeds the limits. Not thread-safe. */
+final class KeyCensus {
+  private record Attached(long keys, long keyBytes) {
+    Attached plus(Attached other) {
+      return new Attached(keys + other.keys, keyBytes + other.keyBytes);
+    }
+  }
+
+  private final Hasher hasher = Hashing.sha256().newHasher();
+  private final Map<Long, Attached> leases = new TreeMap<>();
+  private final List<String> tooLarge = new ArrayList<>();
+  private long keys;
+
+  void add(KeyValue pair) {
+    keys++;
+    hasher
+        .putInt(pair.key().length)
+        .putBytes(pair.key())
+        .putInt(pair.value().length)
+        .putBytes(pair.value());
+    hasher
+        .putLong(pair.createRevision())
+        .putLong(pair.modRevision())
+        .putLong(pair.version())
+        .putLong(pair.lease());
+    if (pair.key().length > Limits.KEY_BYTES || pair.value().length > Limits.LARGEST_VALUE_BYTES) {
+      tooLarge.add(
+          "key %s has %,d bytes and a value of %,d; the limits are %,d and %,d"
+              .formatted(
+                  Keys.show(pair.key()),
+                  pair.key().length,
+                  pair.value().length,
+                  Limits.KEY_BYTES,
+                  Limits.LARGEST_VALUE_BYTES));
+    }
+    if (pair.lease() != 0) {
+      leases.merge(pair.lease(), new Attached(1, pair.key().length), Attached::plus);
+    }
+  }
+
+  void addLease(long id) {
+    leases.putIfAbsent(id, new Attached(0, 0));
+  }
+
+  long keys() {
+    return keys;
+  }
+
+  Set<Long> leases() {
+    return leases.keySet();
+  }
+
+  /** Of all keys with their values and numbers. Call it once, at the end. */
+  String sha256() {
+    return hasher.hash().toString();
+  }
+
+  List<String> excesses() {
+    List<String> all = new ArrayList<>(tooLarge);
+    leases.forEach(
+        (id, has) -> {
+          if (has.keys > Limits.DELETED_KEYS || has.keyBytes > Limits.DELETED_KEY_BYTES) {
+            all.add(
+                "lease %x has %,d keys of %,d bytes; the limits are %,d and %,d"
+                    .formatted(
+                        id, has.keys, has.keyBytes, Limits.DELETED_KEYS, Limits.DELETED_KEY_BYTES));
+          }
+        });
+    if (leases.size() > Bounds.STANDARD.leases()) {
+      all.add(
+          "there are %,d leases; the limit is %,d"
+              .formatted(leases.size(), Bounds.STANDARD.leases()));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,149 @@
+package dev.palisade.cli.transfer;
+
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Failures;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.OverloadedException;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.Txn;
+import dev.palisade.client.TxnResult;
+import dev.palisade.kv.state.command.Limits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Makes many changes, in transactions of which a few are in flight. Changes of one key keep their
+ * order. Not thread-safe.
+ */
+final class BulkWriter {
+  /** Below the size from which a node counts an operation as large. */
+  private static final int BATCH_BYTES = 96 << 10;
+
+  private static final int MOST_KEYS = 2_048;
+  private static final int MOST_BYTES = 1 << 20;
+  private static final int MOST_REFUSALS = 8;
+
+  private record Sent(List<Change> changes, int refusals, CompletableFuture<TxnResult> answer) {}
+
+  private final PalisadeClient client;
+  private final List<FenceToken> tokens;
+  private final boolean isDry;
+  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+  private final Set<Bytes> openKeys = new HashSet<>();
+  private List<Change> batch = new ArrayList<>();
+  private int batchBytes;
+  private int openBytes;
+  private long made;
+  private long unmet;
+
+  /**
+   * @param isDry whether to test only the conditions
+   */
+  BulkWriter(PalisadeClient client, List<FenceToken> tokens, boolean isDry) {
+    this.client = client;
+    this.tokens = tokens;
+    this.isDry = isDry;
+  }
+
+  /** How many changes were acknowledged. */
+  long made() {
+    return made;
+  }
+
+  /** How many were left out, because their key was not as expected. */
+  long unmet() {
+    return unmet;
+  }
+
+  void add(Change change) {
+    if (openKeys.contains(change.key())) {
+      finish();
+    }
+    if (batch.size() == Limits.TXN_OPERATIONS || batchBytes + change.bytes() > BATCH_BYTES) {
+      sendBatch();
+    }
+    openKeys.add(change.key());
+    batch.add(change);
+    batchBytes += change.bytes();
+    openBytes += change.bytes();
+    while (!sent.isEmpty() && (openKeys.size() > MOST_KEYS || openBytes > MOST_BYTES)) {
+      await(sent.removeFirst());
+    }
+  }
+
+  /** Waits for all changes so far. */
+  void finish() {
+    sendBatch();
+    while (!sent.isEmpty()) {
+      await(sent.removeFirst());
+    }
+  }
+
+  /** Adds to a failure how much was written before it. */
+  CommandFailed stoppedBy(Exception cause) {
+    for (Sent each : sent) {
+      Optional<TxnResult> result = each.answer.handle((ok, _) -> Optional.ofNullable(ok)).join();
+      made += result.filter(TxnResult::succeeded).isPresent() ? each.changes.size() : 0;
+    }
+    CommandFailed failure = Failures.of(cause);
+    return isDry
+        ? failure
+        : new CommandFailed(
+            failure.exitCode(),
+            "%s; %,d changes were confirmed, and you can run the command again"
+                .formatted(failure.getMessage(), made),
+            failure.evidence());
+  }
+
+  private void sendBatch() {
+    if (!batch.isEmpty()) {
+      send(batch, 0);
+      batch = new ArrayList<>();
+      batchBytes = 0;
+    }
+  }
+
+  private void send(List<Change> changes, int refusals) {
+    Txn txn = client.txn();
+    if (isDry) {
+      changes.forEach(change -> txn.ifModRevisionEquals(change.key(), change.modRevision()));
+    } else {
+      tokens.forEach(txn::withFence);
+      changes.forEach(change -> change.addTo(txn));
+    }
+    sent.add(new Sent(changes, refusals, txn.commitAsync()));
+  }
+
+  private void await(Sent oldest) {
+    boolean succeeded;
+    try {
+      succeeded = oldest.answer.join().succeeded();
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof OverloadedException overload)
+          || oldest.refusals == MOST_REFUSALS) {
+        throw e;
+      }
+      LockSupport.parkNanos(overload.retryAfter().toNanos() / (1 + sent.size()));
+      send(oldest.changes, oldest.refusals + 1);
+      return;
+    }
+    if (!succeeded && oldest.changes.size() > 1) {
+      oldest.changes.forEach(change -> send(List.of(change), 0));
+      return;
+    }
+    made += succeeded ? oldest.changes.size() : 0;
+    unmet += succeeded ? 0 : 1;
+    for (Change change : oldest.changes) {
+      openKeys.remove(change.key());
+      openBytes -= change.bytes();
+    }
+  }
+}

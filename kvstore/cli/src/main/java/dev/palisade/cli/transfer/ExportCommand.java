@@ -1,0 +1,87 @@
+package dev.palisade.cli.transfer;
+
+import com.google.common.base.Utf8;
+import dev.palisade.cli.base.Connection;
+import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.kv.PastOptions;
+import dev.palisade.cli.output.BytesText;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.KeyValue;
+import dev.palisade.client.PalisadeClient;
+import java.io.PrintStream;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+
+/** Prints keys as JSON lines. */
+@Command(
+    name = "export",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Print all keys, or those with a prefix, as JSON lines of one revision.",
+      "",
+      "Each line has the fields key and value. Bytes that are not UTF-8 are in key_base64 or"
+          + " value_base64 instead. A key with a lease also has the field lease."
+    })
+public final class ExportCommand implements Callable<Integer> {
+  private final GlobalOptions options;
+
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keys that begin with this.")
+  private String prefix = "";
+
+  @Mixin private PastOptions past = new PastOptions();
+
+  public ExportCommand(GlobalOptions options) {
+    this.options = options;
+  }
+
+  @Override
+  public Integer call() {
+    JsonFactory factory =
+        JsonFactory.builder()
+            .rootValueSeparator("")
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .build();
+    PrintStream out = options.environment().out();
+    Progress progress = new Progress(options, "exported");
+    try (PalisadeClient client = Connection.open(options);
+        JsonGenerator lines = factory.createGenerator(ObjectWriteContext.empty(), out)) {
+      Pages pages =
+          new Pages(client, Bytes.wrap(BytesText.ESCAPED.parse(prefix)), past.readOptions());
+      while (pages.hasNext() && (progress.keys() % 1_024 != 0 || !out.checkError())) {
+        write(pages.next(), lines);
+        progress.next();
+      }
+      lines.flush();
+      if (out.checkError()) {
+        return ExitCode.ERROR;
+      }
+      options.note("exported %,d keys of revision %d".formatted(progress.keys(), pages.revision()));
+    }
+    return ExitCode.OK;
+  }
+
+  private static void write(KeyValue pair, JsonGenerator line) {
+    line.writeStartObject();
+    write("key", pair.key().toByteArray(), line);
+    write("value", pair.value().toByteArray(), line);
+    if (pair.lease() != 0) {
+      line.writeStringProperty("lease", Long.toString(pair.lease())); // jq would round a number.
+    }
+    line.writeEndObject().writeRaw('\n');
+  }
+
+  private static void write(String name, byte[] bytes, JsonGenerator line) {
+    if (Utf8.isWellFormed(bytes)) {
+      line.writeName(name).writeUTF8String(bytes, 0, bytes.length);
+    } else {
+      line.writeBinaryProperty(name + "_base64", bytes);
+    }
+  }
+}

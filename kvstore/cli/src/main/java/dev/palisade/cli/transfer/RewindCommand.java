@@ -1,0 +1,164 @@
+package dev.palisade.cli.transfer;
+
+import com.google.common.collect.Iterators;
+import dev.palisade.cli.backup.KeyFile;
+import dev.palisade.cli.backup.NamedArchive;
+import dev.palisade.cli.backup.Scratch;
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Connection;
+import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.kv.FenceOptions;
+import dev.palisade.cli.kv.PastOptions;
+import dev.palisade.cli.output.BytesText;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.CompactedException;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.ReadOptions;
+import dev.palisade.kv.rocks.RocksStore;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.rocks.archive.RestorePoint;
+import dev.palisade.kv.state.keys.StoredKeys;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Puts a prefix of the running cluster back to an earlier moment. */
+@Command(
+    name = "rewind",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Put the keys with a prefix back to how they were at a time or a revision.",
+      "",
+      "It shows what it would restore, revert and delete, and asks. The changes are ordinary writes:"
+          + " watches see them, and a protected prefix needs --fence. It leaves alone keys with a"
+          + " lease, and keys that somebody changes meanwhile; for those it exits with 3."
+    })
+public final class RewindCommand implements Callable<Integer> {
+  private final GlobalOptions options;
+
+  @Parameters(paramLabel = "PREFIX", description = "Keys that begin with this; '' for all.")
+  private String prefixText = "";
+
+  @Option(
+      names = "--archive",
+      paramLabel = "ARCHIVE",
+      description = "Read the moment from this folder or bucket. Default: the cluster's history.")
+  private @Nullable String archive;
+
+  @Option(names = "--keep-new", description = "Do not delete keys that were created since.")
+  private boolean keepsNew;
+
+  @Option(names = "--show", paramLabel = "N", description = "List so many changes. Default: 50.")
+  private int mostShown = 50;
+
+  @Option(names = "--yes", description = "Make the changes without asking.")
+  private boolean yes;
+
+  @Mixin private PastOptions past = new PastOptions();
+  @Mixin private FenceOptions fences = new FenceOptions();
+  @Mixin private KeyFile keyFile = new KeyFile();
+
+  public RewindCommand(GlobalOptions options) {
+    this.options = options;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    RestorePoint point =
+        past.point()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "name the moment with --at-time or --at-revision"));
+    Bytes prefix = Bytes.wrap(BytesText.ESCAPED.parse(prefixText));
+    try (PalisadeClient client = Connection.open(options);
+        Scratch scratch = new Scratch(options)) {
+      RewindPlan plan = new RewindPlan(scratch.resolve("changes"), keepsNew, mostShown);
+      if (archive == null) {
+        plan.compare(
+            history(client, prefix), new Pages(client, prefix, ReadOptions.linearizable()));
+      } else {
+        StateBuilder state = StateBuilder.in(scratch.resolve("state"));
+        try (NamedArchive named = new NamedArchive(options, archive, keyFile)) {
+          named.restore(point, state);
+        }
+        try (RocksStore store = RocksStore.view(state.database());
+            StoredKeys keys = new StoredKeys(store, prefix.toByteArray())) {
+          plan.compare(
+              Iterators.transform(
+                  keys,
+                  each ->
+                      new Pair(
+                          Bytes.wrap(each.key()), Bytes.wrap(each.value()), each.lease() != 0)),
+              new Pages(client, prefix, ReadOptions.linearizable()));
+        }
+      }
+      if (!options.wantsJson()) {
+        options.show(plan::json, plan::text);
+      }
+      if (plan.size() == 0 || isConfirmed()) {
+        return apply(plan, new BulkWriter(client, fences.tokens(), false));
+      }
+      options.show(
+          () -> plan.json().put("changed", 0),
+          () -> "nothing was changed; --yes makes these changes\n");
+      return ExitCode.OK;
+    }
+  }
+
+  private Iterator<Pair> history(PalisadeClient client, Bytes prefix) {
+    try {
+      return Iterators.transform(new Pages(client, prefix, past.readOptions()), Pair::of);
+    } catch (CompactedException e) {
+      throw new CommandFailed(
+          ExitCode.ERROR,
+          "the cluster's history no longer has this moment; name its continuous backup with --archive");
+    }
+  }
+
+  private boolean isConfirmed() throws IOException {
+    if (yes || !options.environment().isTerminal() || options.wantsJson()) {
+      return yes;
+    }
+    options.environment().err().print("Type 'yes' to make these changes: ");
+    options.environment().err().flush();
+    String typed =
+        new BufferedReader(
+                new InputStreamReader(options.environment().in(), StandardCharsets.UTF_8))
+            .readLine();
+    return typed != null && typed.strip().equals("yes");
+  }
+
+  private int apply(RewindPlan plan, BulkWriter writer) {
+    Progress progress = new Progress(options, "changed");
+    try {
+      plan.forEach(
+          change -> {
+            writer.add(change);
+            progress.next();
+          });
+      writer.finish();
+    } catch (IOException | RuntimeException e) {
+      throw writer.stoppedBy(e);
+    }
+    options.show(
+        () -> plan.json().put("changed", writer.made()),
+        () -> "changed %,d keys%n".formatted(writer.made()));
+    if (writer.unmet() > 0) {
+      throw new CommandFailed(
+          ExitCode.NOT_FOUND,
+          "%,d keys were written meanwhile, and are left alone; run the command again to see them"
+              .formatted(writer.unmet()));
+    }
+    return ExitCode.OK;
+  }
+}

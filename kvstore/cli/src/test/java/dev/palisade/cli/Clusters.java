@@ -1,0 +1,58 @@
+package dev.palisade.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.cli.local.ClusterFile;
+import dev.palisade.cli.local.LocalCluster;
+import dev.palisade.cli.local.TemporaryCluster;
+import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.client.PalisadeClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Starts and restores local clusters, and runs commands against them. */
+final class Clusters {
+  private Clusters() {}
+
+  static LocalCluster start(TemporaryCluster temporary) throws Exception {
+    LocalClusterStart.startAll(temporary.cluster());
+    LocalClusterStart.awaitLeader(temporary.cluster(), Duration.ofSeconds(120));
+    return temporary.cluster();
+  }
+
+  static PalisadeClient client(LocalCluster cluster) {
+    return PalisadeClient.builder()
+        .endpoints(cluster.file().clientEndpoints())
+        .timeout(Duration.ofSeconds(30))
+        .build();
+  }
+
+  static Run run(Run.Place place, LocalCluster cluster, String... words) {
+    return run(place, List.of(words), "--dir=" + cluster.folder(), "--timeout=30s");
+  }
+
+  static Run run(Run.Place place, List<String> words, String... more) {
+    return place.palisade(Stream.concat(words.stream(), Stream.of(more)).toArray(String[]::new));
+  }
+
+  /** Restores the only node of a cluster that has not started. */
+  static void restore(Run.Place place, LocalCluster cluster, String... source) {
+    ClusterFile.Node node = cluster.file().node(1);
+    List<String> words =
+        List.of(
+            "snapshot",
+            "restore",
+            "--data=" + cluster.folder().resolve("node-1/data"),
+            "--node-id=1",
+            "--cluster-id=" + cluster.file().clusterId(),
+            "--members=1=" + node.peerEndpoint() + "," + node.clientEndpoint());
+    ok(run(place, words, source));
+  }
+
+  /** The output of a run that must succeed. */
+  static String ok(Run run) {
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return run.out();
+  }
+}

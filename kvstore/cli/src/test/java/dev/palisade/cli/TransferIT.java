@@ -1,0 +1,198 @@
+package dev.palisade.cli;
+
+import static dev.palisade.cli.Clusters.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.differential.RealEtcd;
+import dev.palisade.cli.local.TemporaryCluster;
+import dev.palisade.cli.output.HlcText;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.RangeQuery;
+import dev.palisade.harness.net.Programs;
+import dev.palisade.kv.state.command.Limits;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Export, import, rewind and the move from etcd, with a real node. */
+@Timeout(300)
+@Tag("slow")
+class TransferIT {
+  @TempDir static Path folder;
+  private static TemporaryCluster temporary;
+  private static PalisadeClient client;
+
+  @BeforeAll
+  static void start() throws Exception {
+    temporary = TemporaryCluster.create(1);
+    temporary.configure("backup-to=" + Files.createDirectory(folder.resolve("archive")));
+    client = Clusters.client(Clusters.start(temporary));
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> run("health").out().contains("backup: restorable up to"));
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    temporary.close();
+  }
+
+  @Test
+  void anyBytesSurviveARoundTrip() throws IOException {
+    Random random = new Random(1);
+    for (int size : new int[] {0, 1, 300, 700_000, Limits.LARGEST_VALUE_BYTES}) {
+      byte[] value = new byte[size];
+      random.nextBytes(value);
+      client
+          .txn()
+          .whole()
+          .thenPut(Bytes.wrap(new byte[] {'b', 0, -1, (byte) (size % 251)}), Bytes.wrap(value))
+          .commit();
+    }
+    client.put("b \"ü\"\n", "😀\r\n\0\\");
+    Map<Bytes, Bytes> before = content("b");
+    Files.writeString(folder.resolve("b.jsonl"), ok(run("export", "--prefix=b")));
+    client.delete(KeyRange.prefix("b"));
+
+    assertThat(ok(run("import", "b.jsonl", "--dry-run"))).isEqualTo("would write 6 keys\n");
+    assertThat(content("b")).isEmpty();
+    assertThat(ok(run("import", "b.jsonl"))).isEqualTo("wrote 6 keys\n");
+    assertThat(content("b")).isEqualTo(before);
+  }
+
+  @Test
+  void aBadLineStopsAnImportBeforeItWrites() throws IOException {
+    Files.writeString(folder.resolve("c.jsonl"), lines("c/", 5_000) + "{\"key\": \"c\"}\n");
+
+    assertThat(run("import", "c.jsonl").err()).contains("line 5001", "nothing was written");
+    assertThat(content("c/")).isEmpty();
+  }
+
+  @Test
+  void existingKeysStayUnlessTheyAreOverwritten() {
+    client.put("d/7", "mine");
+    Run.Place pipe =
+        Run.in(folder)
+            .typing(lines("d/", 300) + "{\"key\":\"d/lock\",\"value\":\"\",\"lease\":\"5\"}");
+
+    assertThat(ok(Clusters.run(pipe, temporary.cluster(), "import")))
+        .contains("wrote 299 keys", "1 exist", "1 had a lease");
+    assertThat(content("d/")).hasSize(300).containsEntry(Bytes.of("d/7"), Bytes.of("mine"));
+    ok(Clusters.run(pipe, temporary.cluster(), "import", "--overwrite"));
+    assertThat(content("d/")).containsEntry(Bytes.of("d/7"), Bytes.of("v"));
+  }
+
+  @Test
+  void aRewindShowsItsChangesFirstAndRespectsFences() {
+    client.put("e/deleted", "1");
+    String at = "--at-time=" + HlcText.show(client.put("e/changed", "1").hlc().bits() & ~0xffffL);
+    Map<Bytes, Bytes> before = content("e/");
+    FenceToken token = client.fences().grant("owner", "me");
+    client.delete("e/deleted");
+    client.put("e/changed", "2");
+    client.put("e/new", "2");
+    ok(run("fence", "protect", "e/", "owner"));
+    Map<Bytes, Bytes> spoilt = content("e/");
+
+    assertThat(ok(run("rewind", "e/", at)))
+        .contains("restore e/deleted", "revert  e/changed", "delete  e/new");
+    assertThat(run("rewind", "e/", at, "--yes").exitCode()).isEqualTo(ExitCode.FENCED);
+    assertThat(content("e/")).isEqualTo(spoilt);
+    ok(run("rewind", "e/", at, "--yes", "--fence=owner:" + token.token()));
+    assertThat(content("e/")).isEqualTo(before);
+  }
+
+  @Test
+  void aRewindBeyondTheHistoryReadsTheArchive() {
+    String at = "--at-revision=" + client.put("f/1", "old").revision();
+    client.delete("f/1");
+    client.compact(client.put("f/2", "new").revision());
+
+    assertThat(run("rewind", "f/", at).err()).contains("--archive");
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(
+            () -> ok(run("rewind", "f/", at, "--archive=archive", "--keep-new", "--yes")));
+    assertThat(content("f/").values()).containsExactly(Bytes.of("old"), Bytes.of("new"));
+  }
+
+  @Test
+  void keysOfEtcdKeepTheirRevisionsAndLeases() throws Exception {
+    assumeTrue(Programs.find("etcdctl").isPresent(), "etcdctl is not installed");
+    try (RealEtcd etcd = new RealEtcd(folder);
+        TemporaryCluster moved = TemporaryCluster.create(1)) {
+      String old = etcd.address();
+      String lease = etcdctl(old, "lease", "grant", "600").split(" ", -1)[1];
+      etcdctl(old, "put", "g/leased", "1", "--lease=" + lease);
+      etcdctl(old, "put", "g/twice", "1");
+      etcdctl(old, "put", "g/twice", "");
+      etcdctl(old, "put", "g".repeat(5_000), "1");
+      assertThat(run("snapshot", "from-etcd", "etcd.backup", "--etcd=" + old).err())
+          .contains("5,000 bytes", "nothing was saved");
+      etcdctl(old, "del", "g".repeat(5_000));
+      String before = etcdctl(old, "get", "--prefix", "g/", "-w", "json");
+
+      assertThat(ok(run("snapshot", "from-etcd", "etcd.backup", "--etcd=" + old)))
+          .contains("revision 6, 2 keys, 1 leases");
+      Clusters.restore(Run.in(folder), moved.cluster(), "etcd.backup", "--keep-revisions");
+      String now = Clusters.start(moved).file().node(1).etcdEndpoint().orElseThrow();
+      assertThat(etcdctl(now, "get", "--prefix", "g/", "-w", "json"))
+          .endsWith(before.substring(before.indexOf("\"kvs\"")));
+      etcdctl(now, "lease", "revoke", lease);
+      assertThat(etcdctl(now, "get", "--prefix", "g/", "-w", "json"))
+          .contains("\"revision\":7", "\"count\":1");
+
+      ok(Clusters.run(Run.in(folder).typing(before), temporary.cluster(), "import"));
+      assertThat(content("g/")).isEqualTo(Map.of(Bytes.of("g/twice"), Bytes.EMPTY));
+    }
+  }
+
+  private static String etcdctl(String endpoint, String... words) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "etcdctl", "--command-timeout=30s", "--dial-timeout=30s", "--endpoints=" + endpoint);
+    builder.command().addAll(List.of(words));
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return ok(new Run(process.waitFor(), output, output));
+  }
+
+  private static String lines(String prefix, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> "{\"key\":\"" + prefix + i + "\",\"value\":\"v\"}\n")
+        .collect(Collectors.joining());
+  }
+
+  private static Map<Bytes, Bytes> content(String prefix) {
+    Map<Bytes, Bytes> all = new TreeMap<>();
+    client
+        .rangePages(RangeQuery.over(KeyRange.prefix(prefix)))
+        .forEach(pair -> all.put(pair.key(), pair.value()));
+    return all;
+  }
+
+  private static Run run(String... words) {
+    return Clusters.run(Run.in(folder), temporary.cluster(), words);
+  }
+}
