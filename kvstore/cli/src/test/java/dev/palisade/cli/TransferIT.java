@@ -138,6 +138,21 @@ class TransferIT {
   }
 
   @Test
+  void anArchiveThatSomebodyEmptiedBeginsAgain() throws IOException {
+    Path archive = folder.resolve("archive");
+    Files.move(archive, folder.resolve("lost"));
+    Files.createDirectory(archive);
+
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(120))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () ->
+                client.put("h", "").revision() > 0
+                    && run("snapshot", "verify", "archive").exitCode() == ExitCode.OK);
+  }
+
+  @Test
   void keysOfEtcdKeepTheirRevisionsAndLeases() throws Exception {
     assumeTrue(Programs.find("etcdctl").isPresent(), "etcdctl is not installed");
     try (RealEtcd etcd = new RealEtcd(folder);

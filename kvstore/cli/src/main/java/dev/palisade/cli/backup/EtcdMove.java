@@ -95,9 +95,13 @@ final class EtcdMove {
                 .formatted(later));
       }
     } catch (StatusRuntimeException e) {
+      boolean isDenied =
+          String.valueOf(e.getMessage()).matches(".*(user name|permission denied).*");
+      String advice = isDenied ? "; give --user-file for a user that may read all keys" : "";
       String cause = e.getCause() == null ? "" : ": " + Reasons.of(e.getCause());
       throw new CommandFailed(
-          ExitCode.ERROR, "cannot read etcd at " + etcd.url() + ": " + e.getMessage() + cause);
+          ExitCode.ERROR,
+          "cannot read etcd at " + etcd.url() + ": " + e.getMessage() + cause + advice);
     }
   }
 

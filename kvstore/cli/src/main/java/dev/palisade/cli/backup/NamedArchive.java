@@ -35,6 +35,11 @@ public final class NamedArchive implements AutoCloseable {
 
   public NamedArchive(GlobalOptions options, String name, KeyFile keyFile) throws IOException {
     this.options = options;
+    if (Files.isRegularFile(options.environment().path(name))) {
+      throw new IllegalArgumentException(
+          name
+              + " is a file, and an archive is a folder or a bucket; 'snapshot verify' shows a file");
+    }
     BackupKey key = keyFile.read(options);
     String place =
         ArchiveTarget.isAddress(name) ? name : options.environment().path(name).toString();
@@ -150,7 +155,7 @@ public final class NamedArchive implements AutoCloseable {
 
   private static String reach(Catalog catalog) {
     return catalog.bases().isEmpty()
-        ? "the archive can restore nothing"
+        ? "the archive has no usable snapshot, and can restore nothing"
         : catalog.spans().stream()
             .map(span -> "from " + exact(span.base().hlc()) + " to " + exact(span.lastHlc()))
             .collect(Collectors.joining(", and ", "the archive can restore every moment ", ""));

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,9 +65,9 @@ public final class ImportCommand implements Callable<Integer> {
       }
       BulkWriter writer = new BulkWriter(client, fences.tokens(), isDry);
       Progress progress = new Progress(options, isDry ? "compared" : "imported");
-      long withFlags;
+      List<String> warnings;
       try {
-        withFlags =
+        warnings =
             read(
                 pair -> {
                   add(pair, writer);
@@ -75,7 +77,7 @@ public final class ImportCommand implements Callable<Integer> {
       } catch (IOException | RuntimeException e) {
         throw writer.stoppedBy(e);
       }
-      show(writer, withFlags);
+      show(writer, warnings);
     }
     return ExitCode.OK;
   }
@@ -95,7 +97,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  private long read(Consumer<Pair> each) throws IOException {
+  private List<String> read(Consumer<Pair> each) throws IOException {
     if (name.equals("-")) {
       return PairReader.read(options.environment().in(), "standard input", each);
     }
@@ -112,7 +114,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  private void show(BulkWriter writer, long withFlags) {
+  private void show(BulkWriter writer, List<String> warnings) {
     long kept = overwrites ? 0 : writer.unmet();
     long written = writer.made() + writer.unmet() - kept;
     options.show(
@@ -122,13 +124,15 @@ public final class ImportCommand implements Callable<Integer> {
                 .put("written", written)
                 .put("kept", kept)
                 .put("leased_left_out", leased)
-                .put("flags_dropped", withFlags),
+                .put("warnings", warnings),
         () ->
             "%s %,d keys%n".formatted(isDry ? "would write" : "wrote", written)
-                + lineIfAny(writer.unmet() - kept, "of them exist, and would be replaced")
-                + lineIfAny(kept, "exist and keep their value; --overwrite replaces them")
-                + lineIfAny(leased, "had a lease and are left out; --with-leased writes them")
-                + lineIfAny(withFlags, "had flags, which Palisade does not store"));
+                + lineIfAny(writer.unmet() - kept, "of them would replace an existing key")
+                + lineIfAny(kept, "existed already; --overwrite replaces such keys")
+                + lineIfAny(leased, "had a lease; only --with-leased writes such keys")
+                + warnings.stream()
+                    .map(each -> "warning: " + each + "\n")
+                    .collect(Collectors.joining()));
   }
 
   private static String lineIfAny(long count, String what) {

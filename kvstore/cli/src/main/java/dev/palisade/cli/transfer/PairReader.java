@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class PairReader {
                   .build())
           .build();
   private static final Set<String> TEXTS = Set.of("key", "key_base64", "value", "value_base64");
-  private static final Set<String> NUMBERS = Set.of("lease", "flags");
+  private static final Set<String> MARKS = Set.of("lease", "flags", "more");
 
   private enum Dialect {
     OWN,
@@ -53,7 +54,8 @@ final class PairReader {
   private int line = 1;
 
   private long pairs;
-  private long withFlags;
+  private boolean hasValues;
+  private final Set<String> warnings = new TreeSet<>();
 
   private PairReader(String source, JsonParser parser, Consumer<Pair> each) {
     this.source = source;
@@ -65,14 +67,17 @@ final class PairReader {
    * Passes on every key, up to the first bad one.
    *
    * @param source names the input in messages
-   * @return how many keys had Consul's flags, which are dropped
+   * @return warnings about what the input lacks, or what of it is dropped
    * @throws CommandFailed with the number of the bad line
    */
-  static long read(InputStream in, String source, Consumer<Pair> each) throws IOException {
+  static List<String> read(InputStream in, String source, Consumer<Pair> each) throws IOException {
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), unpacked(in))) {
       PairReader reader = new PairReader(source, parser, each);
       reader.readAll();
-      return reader.withFlags;
+      if (reader.pairs > 0 && !reader.hasValues) {
+        reader.warnings.add("all values are empty, as with etcdctl's --keys-only");
+      }
+      return List.copyOf(reader.warnings);
     } catch (JacksonException e) {
       throw new IOException("cannot read " + source + ": " + e.getOriginalMessage());
     }
@@ -104,7 +109,9 @@ final class PairReader {
         throw bad("it is cut off or unreadable: " + Reasons.of(broken));
       }
       throw bad(
-          "invalid JSON: " + e.getOriginalMessage().replaceFirst(" \\((start marker|for ).*", ""));
+          "invalid JSON"
+              + (pairs == 0 ? " (etcdctl needs -w json): " : ": ")
+              + e.getOriginalMessage().replaceFirst(" \\((start marker|for ).*", ""));
     }
   }
 
@@ -130,13 +137,16 @@ final class PairReader {
         throw bad("kvs without etcd's header before it; expected all of 'etcdctl get -w json'");
       } else if (TEXTS.contains(name) && token != JsonToken.VALUE_STRING) {
         throw bad(name + " is not a string; put it in quotes, or convert it with jq's tojson");
-      } else if (TEXTS.contains(name) || (NUMBERS.contains(name) && token.isScalarValue())) {
+      } else if (TEXTS.contains(name) || (MARKS.contains(name) && token.isScalarValue())) {
         if (fields.put(name, parser.getString()) != null) {
           throw bad(name + " occurs twice");
         }
       } else {
         parser.skipChildren();
       }
+    }
+    if (isOfEtcd && isSet(fields.get("more"))) {
+      warnings.add("etcd has more keys than etcdctl printed; leave out its --limit");
     }
     if (!isOfEtcd || fields.keySet().stream().anyMatch(TEXTS::contains)) {
       each.accept(pairOf(fields, dialect));
@@ -163,7 +173,10 @@ final class PairReader {
           "the value of %s has %,d bytes; the limit is %,d"
               .formatted(Keys.show(key), value.length, Limits.LARGEST_VALUE_BYTES));
     }
-    withFlags += isSet(fields.get("flags")) ? 1 : 0;
+    hasValues |= value.length > 0;
+    if (isSet(fields.get("flags"))) {
+      warnings.add("Consul's flags are dropped");
+    }
     return new Pair(Bytes.wrap(key), Bytes.wrap(value), isSet(fields.get("lease")));
   }
 

@@ -43,6 +43,7 @@ final class RewindPlan {
   private final List<Shown> shown = new ArrayList<>();
   private long size;
   private long leased;
+  private boolean wasEmpty;
 
   RewindPlan(Path file, boolean keepsNew, int mostShown) {
     this.file = file;
@@ -54,6 +55,7 @@ final class RewindPlan {
   void compare(Iterator<Pair> earlier, Iterator<KeyValue> today) throws IOException {
     PeekingIterator<Pair> then = Iterators.peekingIterator(earlier);
     PeekingIterator<KeyValue> now = Iterators.peekingIterator(today);
+    wasEmpty = !then.hasNext();
     try (DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
       while (then.hasNext() || now.hasNext()) {
@@ -115,6 +117,10 @@ final class RewindPlan {
   String text() {
     StringBuilder text = new StringBuilder();
     shown.forEach(each -> text.append("%-7s %s%n".formatted(nameOf(each.action), show(each.key))));
+    if (wasEmpty) {
+      text.append(
+          "warning: the prefix had no keys at that moment; check the prefix and the time\n");
+    }
     if (size > shown.size()) {
       text.append("… and %,d more; --show N lists more%n".formatted(size - shown.size()));
     }
