@@ -8,7 +8,6 @@ import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
 import dev.palisade.client.TxnResult;
-import dev.palisade.kv.state.command.Limits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,10 +24,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class BulkWriter {
   /** Below the size from which a node counts an operation as large. */
-  private static final int BATCH_BYTES = 96 << 10;
+  private static final int BATCH_BYTES = 112 << 10;
 
-  private static final int MOST_KEYS = 2_048;
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MOST_BYTES = 2 << 20;
   private static final int MOST_REFUSALS = 8;
 
   private record Sent(List<Change> changes, int refusals, CompletableFuture<TxnResult> answer) {}
@@ -67,14 +65,15 @@ final class BulkWriter {
     if (openKeys.contains(change.key())) {
       finish();
     }
-    if (batch.size() == Limits.TXN_OPERATIONS || batchBytes + change.bytes() > BATCH_BYTES) {
+    if (batchBytes + change.bytes() > BATCH_BYTES) {
       sendBatch();
     }
     openKeys.add(change.key());
     batch.add(change);
     batchBytes += change.bytes();
     openBytes += change.bytes();
-    while (!sent.isEmpty() && (openKeys.size() > MOST_KEYS || openBytes > MOST_BYTES)) {
+    int most = change.bytes() > BATCH_BYTES ? MOST_BYTES / 2 : MOST_BYTES;
+    while (!sent.isEmpty() && openBytes > most) {
       await(sent.removeFirst());
     }
   }

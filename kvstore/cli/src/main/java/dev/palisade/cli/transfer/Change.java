@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 record Change(Bytes key, @Nullable Bytes value, long modRevision) {
   static final long ALWAYS = -1;
 
+  /** As a node counts it: with 512 bytes each for its condition and its operation. */
   int bytes() {
-    return key.size() + (value == null ? 0 : value.size());
+    return 1_024 + key.size() + (value == null ? 0 : value.size());
   }
 
   void addTo(Txn txn) {

@@ -146,15 +146,21 @@ public final class RocksStore implements Store {
    * single read, which does report failures, confirms each null.
    */
   private List<byte @Nullable []> readAll(List<byte[]> keys) {
-    List<byte @Nullable []> values;
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    // New keys come in runs. This test reads no file, and says no only if the cache proves it.
+    while (values.size() < keys.size() && !db.keyMayExist(keys.get(values.size()), null)) {
+      values.add(null);
+    }
+    int absent = values.size();
     try {
-      // A copy, because the type of RocksDB's list does not allow nulls although it has some.
-      values = keys.isEmpty() ? List.of() : new ArrayList<>(db.multiGetAsList(keys));
+      if (absent < keys.size()) {
+        values.addAll(db.multiGetAsList(keys.subList(absent, keys.size())));
+      }
     } catch (RocksDBException failure) {
       throw failed("read", failure);
     }
-    for (int i = 0; i < values.size(); i++) {
-      if (values.get(i) == null) {
+    for (int i = absent; i < values.size(); i++) {
+      if (values.get(i) == null && db.keyMayExist(keys.get(i), null)) {
         values.set(i, read(keys.get(i), null));
       }
     }

@@ -6,6 +6,7 @@ import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Step;
+import java.util.Arrays;
 import java.util.List;
 
 /** Finds the single keys that a command names and will look up. */
@@ -25,7 +26,15 @@ public final class TouchedKeys {
                 case Compare.Number number -> number.key();
               });
         }
-        txn.success().forEach(op -> addTo(keys, op));
+        for (int i = 0; i < txn.success().size(); i++) {
+          boolean isCompared =
+              i < txn.compares().size()
+                  && txn.success().get(i) instanceof Command.TxnOp.Put put
+                  && Arrays.equals(put.key(), txn.compares().get(i).key());
+          if (!isCompared) {
+            addTo(keys, txn.success().get(i));
+          }
+        }
       }
       case Command.WholeTxn txn -> addTo(keys, txn.root());
       case Command.Compact _,
