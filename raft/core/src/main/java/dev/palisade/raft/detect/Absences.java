@@ -10,8 +10,8 @@ import java.util.TreeMap;
  * thread-safe.
  */
 final class Absences {
-  /** As long as a lost beat counts. */
-  private static final long REMEMBERED_NANOS = 11_000_000_000L;
+  /** A lost beat counts for ten seconds, and connections need a few to return. */
+  private static final long REMEMBERED_NANOS = 15_000_000_000L;
 
   private final TreeMap<NodeId, Long> lastNanos = new TreeMap<>();
 
@@ -31,7 +31,7 @@ final class Absences {
   private boolean explains(Finding finding) {
     NodeId to = finding.to();
     return switch (finding.kind()) {
-      case LINK, APPLY, REPLICATION ->
+      case LINK, APPLY, WORK, REPLICATION ->
           lastNanos.containsKey(finding.node()) || (to != null && lastNanos.containsKey(to));
       default -> false;
     };

@@ -156,6 +156,7 @@ public final class Detectors {
     Long known = beat.known().get(self);
     if (known != null && ReportBook.isNewer(known, version)) {
       version = known; // Others may still have reports of the process before a restart.
+      absences.add(self, at.nanos());
     }
   }
 

@@ -24,7 +24,7 @@ class AbsencesTest {
 
     absences.explain(new ArrayList<>(List.of(finding(Verdict.Kind.DOWN, N1, null))), 0);
     absences.explain(soon, 10 * SECOND);
-    absences.explain(later, 12 * SECOND);
+    absences.explain(later, 16 * SECOND);
 
     assertThat(soon).containsExactly(elsewhere, disk);
     assertThat(later).contains(toIt);

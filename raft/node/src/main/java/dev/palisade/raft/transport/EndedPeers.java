@@ -30,6 +30,9 @@ final class EndedPeers implements AutoCloseable {
    */
   private static final int[] PAUSES_MILLIS = {0, 3, 5, 10, 20, 40, 80};
 
+  private static final int LOOKS_AT_STREAMS = 40;
+  private static final int LOOK_MILLIS = 4;
+
   /** If a port neither accepts nor refuses for this long, it proves nothing. */
   private static final int CONNECT_MILLIS = 250;
 
@@ -70,7 +73,7 @@ final class EndedPeers implements AutoCloseable {
         if (closed || address == null) {
           return;
         }
-        if (refuses(address) && !hasStreams.test(peer)) {
+        if (refuses(address) && streamsEnd(peer)) {
           LOG.info("the process of {} has ended: {} refuses connections", peer, address);
           gone.accept(peer);
           return;
@@ -81,6 +84,17 @@ final class EndedPeers implements AutoCloseable {
     } finally {
       suspected.remove(peer);
     }
+  }
+
+  /** A node that is catching up reads much before it finds the end of a stream. */
+  private boolean streamsEnd(NodeId peer) throws InterruptedException {
+    for (int look = 0; look < LOOKS_AT_STREAMS && !closed; look++) {
+      if (!hasStreams.test(peer)) {
+        return true;
+      }
+      Thread.sleep(LOOK_MILLIS);
+    }
+    return false;
   }
 
   private static boolean refuses(InetSocketAddress address) {
