@@ -15,8 +15,8 @@ final class CampaignDelay {
   private CampaignDelay() {}
 
   /**
-   * A rival campaigns whom this voter has refused. If this voter is the better candidate, it does
-   * not wait for its timeout: the rival may be unable to win without it.
+   * Another node campaigns. If this voter is the better candidate, it does not wait for its
+   * timeout: the rival may be unable to win without it.
    *
    * @param isSplit whether both have voted for themselves in this term
    */

@@ -41,7 +41,7 @@ public record Base(long index, long hlc) {
   /**
    * What the object of a base holds.
    *
-   * @param description of the state, for whoever restores it
+   * @param description the manifest of the snapshot
    */
   public record Contents(ByteBuffer description, List<StoredFile> files) {
     public long bytes() {
