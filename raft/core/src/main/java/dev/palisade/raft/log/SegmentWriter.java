@@ -30,6 +30,9 @@ final class SegmentWriter {
    */
   private static final int MAX_ENTRIES = 131_072;
 
+  /** So a segment has room for 16 MiB, in case larger entries follow. */
+  private static final int LEAST_ENTRY_BYTES = 128;
+
   private final Disk disk;
   private final WalOptions options;
   private final Segments segments;
@@ -41,8 +44,8 @@ final class SegmentWriter {
   private LogPosition durable;
   private LogPosition marked;
 
-  /** Whether the next segment is being prepared; this starts when the current one is half full. */
-  private boolean isNextPrepared;
+  /** The size of the next segment, which is prepared once the current one is half full; else 0. */
+  private long nextBytes;
 
   // The summary of the records up to `end`.
   private HardState hardState;
@@ -187,10 +190,16 @@ final class SegmentWriter {
     long entries = lastIndex - segment.header().state().last().index();
     if (needed > segment.bytes() || entries >= MAX_ENTRIES) {
       roll(bytes);
-    } else if (!isNextPrepared && (needed > segment.bytes() / 2 || entries >= MAX_ENTRIES / 2)) {
-      isNextPrepared = true;
-      disk.prepare(options.segmentBytes());
+    } else if (nextBytes == 0 && (needed > segment.bytes() / 2 || entries >= MAX_ENTRIES / 2)) {
+      nextBytes = bytesForEntriesOf(needed / Math.max(1, entries));
+      disk.prepare(nextBytes);
     }
+  }
+
+  /** Short entries would leave most of a whole segment unused, and its zeros cost time to write. */
+  private long bytesForEntriesOf(long meanBytes) {
+    return Math.min(
+        options.segmentBytes(), Math.max(LEAST_ENTRY_BYTES, meanBytes + 1) * MAX_ENTRIES);
   }
 
   private void roll(int firstRecordBytes) throws IOException {
@@ -205,13 +214,14 @@ final class SegmentWriter {
             summary(),
             end);
     long needed = SegmentHeader.BLOCK_BYTES + 2 * SyncMark.BYTES + (long) firstRecordBytes;
-    segment = Segment.create(disk, header, Math.max(options.segmentBytes(), needed));
+    long bytes = nextBytes >= needed ? nextBytes : Math.max(options.segmentBytes(), needed);
+    segment = Segment.create(disk, header, bytes);
     segments.add(segment);
     end = SegmentHeader.BLOCK_BYTES;
     durable = new LogPosition(number, end);
     // The header already says this.
     marked = durable;
-    isNextPrepared = false;
+    nextBytes = 0;
   }
 
   private void put(ByteBuffer record) throws IOException {

@@ -6,7 +6,8 @@ import dev.palisade.raft.log.format.SegmentHeader;
 /**
  * The options for opening a log.
  *
- * @param segmentBytes size of a segment file; a larger record gets a larger segment
+ * @param segmentBytes size of a segment file; short entries get a smaller one, and a larger record
+ *     a larger one
  * @param tailCacheBytes how many bytes of the newest records stay in memory; records that are not
  *     durable always stay
  * @param saltSeed any number that clients of the cluster cannot know: marks contain it, so that no

@@ -152,6 +152,9 @@ class WalTest {
       wal.flush();
     }
     assertThat(disk.list()).as("one segment more").hasSize(before + 1);
+    try (DiskFile next = disk.open("0000000000000002.log")) {
+      assertThat(next.size()).as("no larger than such entries need").isEqualTo(16 << 20);
+    }
 
     wal.truncatePrefix(entries);
 

@@ -125,7 +125,7 @@ public enum ConfigKey {
   SEGMENT_BYTES(
       "segment-bytes",
       "67108864",
-      "size of each log file, a multiple of 4096; 1048576 to 1073741824"),
+      "size of a log file unless its entries are short, a multiple of 4096; 1048576 to 1073741824"),
   SNAPSHOT_LOG_BYTES(
       "snapshot-log-bytes",
       "268435456",
