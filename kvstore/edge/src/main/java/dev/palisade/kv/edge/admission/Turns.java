@@ -6,13 +6,40 @@ import java.util.function.Consumer;
 
 /**
  * The queues of one class that are not empty. Parties take turns, and so do the connections of each
- * party. So more connections buy no larger share. Only turns that serve clients use it.
+ * party. So more connections buy no larger share.
+ *
+ * <p>A client that waits for its answers often has an empty queue, and a flood never has. So a
+ * party makes up for the turns that it has lately missed. Only turns that serve clients use it.
  */
 final class Turns {
-  private record Party(String name, ArrayDeque<ConnectionQueue> flows) {}
+  static final int MOST_MISSED = 4_096;
+
+  /** The others wait for at most so many operations of a party that is behind. */
+  static final int MOST_IN_A_ROW = 8;
+
+  /** Beyond so many parties without a queue, their missed turns are forgotten. */
+  static final int MOST_ABSENT = 1_024;
+
+  private static final class Party {
+    final String name;
+    final ArrayDeque<ConnectionQueue> flows = new ArrayDeque<>(1);
+
+    /** The round up to which it has had its turns. */
+    long round;
+
+    Party(String name, long round) {
+      this.name = name;
+      this.round = round;
+    }
+  }
 
   private final ArrayDeque<Party> ring = new ArrayDeque<>();
   private final TreeMap<String, Party> named = new TreeMap<>();
+
+  /** That of the party that is furthest ahead. */
+  private long round;
+
+  private int inARow;
 
   boolean isEmpty() {
     return ring.isEmpty();
@@ -26,11 +53,16 @@ final class Turns {
   void add(ConnectionQueue flow, String name) {
     Party party = named.get(name);
     if (party == null) {
-      party = new Party(name, new ArrayDeque<>(1));
-      ring.addLast(party);
+      if (named.size() - ring.size() >= MOST_ABSENT) {
+        named.values().removeIf(each -> each.flows.isEmpty());
+      }
+      party = new Party(name, round - 1);
       if (!name.isEmpty()) {
         named.put(name, party);
       }
+    }
+    if (party.flows.isEmpty()) {
+      ring.addLast(party);
     }
     party.flows.addLast(flow);
   }
@@ -54,7 +86,15 @@ final class Turns {
     if (!flow.isEmpty()) {
       party.flows.addLast(flow);
     }
-    keep(party);
+    party.round = Math.max(party.round, round - MOST_MISSED) + 1;
+    round = Math.max(round, party.round);
+    boolean isBehind = party.round < round - 1;
+    if (isBehind && !party.flows.isEmpty() && ++inARow < MOST_IN_A_ROW) {
+      ring.addFirst(party);
+    } else {
+      inARow = 0;
+      keep(party);
+    }
   }
 
   /** Lets the action remove operations from each queue; the order stays. */
@@ -68,9 +108,7 @@ final class Turns {
   }
 
   private void keep(Party party) {
-    if (party.flows.isEmpty()) {
-      named.remove(party.name);
-    } else {
+    if (!party.flows.isEmpty()) {
       ring.addLast(party);
     }
   }
