@@ -23,11 +23,21 @@ final class SendWindow {
 
   private static final long LATELY_NANOS = 1_000_000_000;
 
+  /**
+   * The window keeps room for the calls that the leader has lately accepted in this time, which a
+   * busy leader takes for one call. Otherwise, a short stall would leave it idle for seconds.
+   */
+  private static final long BUSY_TRIP_NANOS = 30_000_000;
+
+  private long countedSinceNanos;
+  private int accepted;
+  private double callsOfATrip;
   private double calls = MOST;
   private long shrunkNanos;
 
   SendWindow(long nowNanos) {
     shrunkNanos = nowNanos - LATELY_NANOS;
+    countedSinceNanos = nowNanos;
   }
 
   int calls() {
@@ -42,15 +52,28 @@ final class SendWindow {
   void refused(int sent, long nowNanos) {
     if (nowNanos - shrunkNanos >= PAUSE_NANOS) {
       shrunkNanos = nowNanos;
-      calls = Math.max(LEAST, SHRINK * Math.min(calls, Math.max(sent, LEAST)));
+      measure(nowNanos);
+      double least = Math.max(LEAST, Math.min(calls, callsOfATrip));
+      calls = Math.max(least, SHRINK * Math.min(calls, Math.max(sent, LEAST)));
     }
   }
 
   /** The leader accepted a call. */
   void accepted(long nowNanos) {
+    accepted++;
+    measure(nowNanos);
     if (calls < MOST) {
       calls =
           Math.min(MOST, calls + (hasShrunkLately(nowNanos) ? CAREFUL_GROWTH : GROWTH_PER_ANSWER));
+    }
+  }
+
+  private void measure(long nowNanos) {
+    long nanos = nowNanos - countedSinceNanos;
+    if (nanos >= LATELY_NANOS) {
+      callsOfATrip = (double) accepted * BUSY_TRIP_NANOS / nanos;
+      accepted = 0;
+      countedSinceNanos = nowNanos;
     }
   }
 

@@ -268,4 +268,15 @@ class BacklogTest {
     IntStream.range(0, 640).forEach(answer -> window.accepted(1_000_000_000));
     assertThat(window.calls()).isEqualTo(880);
   }
+
+  @Test
+  void aStallLeavesTheWindowRoomForWhatTheLeaderJustManaged() {
+    long milli = 1_000_000;
+    SendWindow window = new SendWindow(0);
+    IntStream.rangeClosed(1, 20_000).forEach(answer -> window.accepted(answer * milli / 20));
+    IntStream.range(1_000, 1_900).forEach(at -> window.refused(window.calls(), at * milli));
+    assertThat(window.calls()).isEqualTo(600);
+    IntStream.range(1_900, 3_000).forEach(at -> window.refused(window.calls(), at * milli));
+    assertThat(window.calls()).as("the stall lasts").isEqualTo(SendWindow.LEAST);
+  }
 }

@@ -29,6 +29,7 @@ import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.ReplicaFigures;
 import dev.palisade.raft.replica.ReplicaParts;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.raft.replica.spi.ReplicaListener;
@@ -270,5 +271,9 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
     public void ended(EndedCall call) {
       ended.add(call);
     }
+  }
+
+  public ReplicaFigures replicaFigures() {
+    return replica.figures();
   }
 }

@@ -34,6 +34,7 @@ public final class Pipeline {
   private final long[] endedBefore = new long[CLASSES];
   private final long[] nanosBefore = new long[CLASSES];
   private final BaseTimes base = new BaseTimes();
+  private final BestRate best = new BestRate();
   private long adaptNanos;
   private long stuckNanos;
 
@@ -102,14 +103,19 @@ public final class Pipeline {
     if (nowNanos - adaptNanos < 0) {
       return false;
     }
+    int writes = WorkClass.WRITE.ordinal();
+    best.measure(ended.get(writes) - endedBefore[writes], nowNanos - adaptNanos + INTERVAL_NANOS);
     adaptNanos = nowNanos + INTERVAL_NANOS;
+    // Delay also comes from other work on the processors. Smaller batches would not shorten that,
+    // and would cost more for each write just when processors are scarce.
+    long least = best.writesIn(PipelineLimit.SLACK_NANOS);
     ReplicaFigures replica = figures.get();
-    boolean isShort = Math.max(limit, used()) <= PipelineLimit.FIRST;
+    boolean isShort = Math.max(limit, used()) <= Math.max(PipelineLimit.FIRST, least);
     base.measure(replica.toDurable(), replica.toCommitted(), isShort);
     stuckNanos = hasMoved() || used() == 0 ? 0 : stuckNanos + INTERVAL_NANOS;
     boolean full = wasFull;
     wasFull = false;
-    limit =
+    long next =
         PipelineLimit.next(
             limit,
             new PipelineLimit.Measured(
@@ -118,6 +124,7 @@ public final class Pipeline {
                 base.durableNanos(),
                 base.distanceNanos(),
                 full));
+    limit = Math.max(least, next);
     return true;
   }
 
