@@ -134,9 +134,11 @@ final class RequestEvidence {
 
   /** Raft works and nothing else is wrong, but one node does not answer its own canary. */
   private void findFailingCanaries() {
+    // A starved node misses a few, and a restart would not help it.
+    long least = LEAST_FAILED_CANARIES + pauseMicros / SLOW_COMMIT_MICROS;
     List<Report> failing =
         reports.values().stream()
-            .filter(report -> report.vitals().failedCanaries() >= LEAST_FAILED_CANARIES)
+            .filter(report -> report.vitals().failedCanaries() >= least)
             .toList();
     if (!findings.isEmpty() || 2 * failing.size() >= reports.size()) {
       return;

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.LinkErrors.Cause;
 import dev.palisade.raft.detect.Verdict.Kind;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
@@ -122,5 +124,26 @@ class RequestEvidenceTest {
     assertThat(busy.micros()).isEqualTo(300 * idle.micros()).isEqualTo(busy.usualMicros());
     Report.Duration slow = watch.nextBySize(new Sample.Work(30, 30_200, 10 * 120_200_000L, 0));
     assertThat(slow.micros()).isGreaterThan(100 * slow.usualMicros());
+  }
+
+  @Test
+  void starvedNodesMayMissMoreCanaries() {
+    assertThat(findingsWhileStarved(2)).isEmpty();
+    assertThat(findingsWhileStarved(8)).extracting(Finding::kind).containsExactly(Kind.CANARY);
+  }
+
+  private List<Finding> findingsWhileStarved(int missedByLeader) {
+    Report.Duration none = Report.Duration.NONE;
+    TreeMap<NodeId, Report> reports = new TreeMap<>();
+    for (NodeId node : ring.members) {
+      boolean leads = node.equals(N1);
+      Report.Vitals vitals =
+          new Report.Vitals(
+              leads, none, none, none, 0, Report.Queue.EMPTY, leads ? missedByLeader : 0, 50_000);
+      reports.put(node, new Report(node, 1, vitals, List.of()));
+    }
+    List<Finding> findings = new ArrayList<>();
+    new RequestEvidence(reports.size(), reports, findings).find();
+    return findings;
   }
 }

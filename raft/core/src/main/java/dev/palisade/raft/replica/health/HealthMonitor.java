@@ -5,6 +5,7 @@ import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.detect.Detectors;
@@ -26,6 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * thread may call the other methods.
  */
 public final class HealthMonitor {
+  /** Admission keeps the applier closer than this; if it stands still, its own detector says so. */
+  private static final long ENTRIES_OF_A_REPLAY = 10_000;
+
   private final Replica<?> replica;
   private final Transport transport;
   private final TimeSource time;
@@ -76,9 +80,12 @@ public final class HealthMonitor {
     failedCanaries.set(0);
   }
 
-  /** Such a check got no answer in time. */
+  /** Such a check got no answer in time. It does not count while the node replays its log. */
   public void canaryTimedOut() {
-    failedCanaries.incrementAndGet();
+    Status status = replica.status();
+    if (status.commitIndex() - status.appliedIndex() < ENTRIES_OF_A_REPLAY) {
+      failedCanaries.incrementAndGet();
+    }
   }
 
   /** The beats that wait for a turn, counted by the links in their reports. */
