@@ -187,6 +187,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    * to it only when the replica has a message for it.
    */
   private void greeted(NodeId node, String address) {
+    PeerLinks known = peers.get(node);
+    if (known != null) {
+      known.peerIsUp();
+    }
     if (!peers.containsKey(node) && Endpoint.defectOf(address) == null) {
       strangers.greeted(node, address);
     }

@@ -19,6 +19,7 @@ import io.grpc.stub.ClientResponseObserver;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +91,7 @@ final class PeerLink {
 
   private final AtomicLong framesHeard = new AtomicLong();
 
+  private @Nullable Future<?> nextAttempt;
   private boolean readingDisk;
   private boolean closed;
 
@@ -104,7 +106,7 @@ final class PeerLink {
   }
 
   synchronized void connect() {
-    if (closed) {
+    if (closed || current != null) {
       return;
     }
     Stream stream = new Stream();
@@ -125,6 +127,17 @@ final class PeerLink {
       // gRPC throws if a call starts while the channel enters idle on another thread.
       LOG.info("could not open a link to {}: {}; trying again", peer, e.toString());
       ended(stream, e.toString()); // Catch everything: a link that ends is opened again.
+    }
+  }
+
+  /**
+   * The peer has connected to this node. If its port was closed, it has just started, and would get
+   * no answer until the pause before the next attempt is over.
+   */
+  synchronized void peerIsUp() {
+    Future<?> paused = nextAttempt;
+    if (!closed && paused != null && errors().cause() == Cause.REFUSED && paused.cancel(false)) {
+      shared.timer().execute(this::connect);
     }
   }
 
@@ -377,7 +390,7 @@ final class PeerLink {
     }
     failure = reason;
     long delay = attempts.failed(stream.cause);
-    shared.timer().schedule(this::connect, delay, TimeUnit.MILLISECONDS);
+    nextAttempt = shared.timer().schedule(this::connect, delay, TimeUnit.MILLISECONDS);
   }
 
   private void drop() {

@@ -48,6 +48,12 @@ record PeerLinks(
     calls.link().connect();
   }
 
+  void peerIsUp() {
+    replicate.peerIsUp();
+    heartbeat.peerIsUp();
+    calls.link().peerIsUp();
+  }
+
   void close() {
     replicate.close();
     heartbeat.close();
