@@ -1,6 +1,7 @@
 package dev.palisade.cli.failover;
 
 import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
@@ -73,6 +74,15 @@ public final class FailoverCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}). A node that was killed needs longer to warm up.")
   private int settleMillis;
 
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description =
+          "Puts before the first fault of each cluster (default: none). New JVMs keep a"
+              + " small machine busy for about 30s, and timeouts grow meanwhile.")
+  private Duration warmUp = Duration.ZERO;
+
   @Option(names = "--json", description = "The same as -o json.")
   private boolean json;
 
@@ -104,6 +114,7 @@ public final class FailoverCommand implements Callable<Integer> {
     ClusterSetup setup = fault == LeaderFault.cut ? system.setup().proxied() : system.setup();
     try (RigCluster cluster = setup.start();
         SteadyPuts puts = new SteadyPuts(system.connect(cluster.endpoints(), DEADLINE))) {
+      Thread.sleep(warmUp);
       while (gaps.size() < kills) {
         gaps.add(lose(cluster, puts, fault));
         options.progress(

@@ -178,7 +178,7 @@ public final class StormCommand implements Callable<Integer> {
     }
     return StormResult.table(results).text()
         + "\nCalls per second. MADE: during the trigger. BEFORE, DURING, AFTER: answered within 500 ms.\n"
-        + "P99 MS: without load, and of the calls that were answered in time during the trigger.\n"
+        + "P99 MS: without load, and of the calls that were answered in time before and during the trigger.\n"
         + reasons;
   }
 

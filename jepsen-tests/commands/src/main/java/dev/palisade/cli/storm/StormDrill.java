@@ -122,6 +122,7 @@ final class StormDrill {
           kind,
           rates(capacity, rate),
           unloaded,
+          puts.p99Millis(MEASURE, TRIGGER),
           puts.p99Millis(TRIGGER, endNanos),
           new StormResult.Harm(extra, holders.lost(), renewedShare()),
           nodes);

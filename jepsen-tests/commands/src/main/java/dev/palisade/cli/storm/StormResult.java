@@ -11,6 +11,7 @@ import java.util.function.Function;
  * What one drill measured.
  *
  * @param unloadedP99Millis of single puts before the drill
+ * @param usualP99Millis of the puts that were answered in time before the trigger
  * @param p99Millis of the puts that were answered in time during the trigger
  * @param nodes empty if the system has no such figures, or its nodes did not answer
  */
@@ -19,6 +20,7 @@ record StormResult(
     ClientKind clients,
     Rates rates,
     double unloadedP99Millis,
+    double usualP99Millis,
     double p99Millis,
     Harm harm,
     Optional<Nodes> nodes) {
@@ -178,8 +180,14 @@ record StormResult(
         .field("recovery_ms", each -> each.rates.recoveryMillis())
         .column(
             "p99 ms",
-            each -> Math.round(each.unloadedP99Millis) + " → " + Math.round(each.p99Millis))
+            each ->
+                Math.round(each.unloadedP99Millis)
+                    + " → "
+                    + Math.round(each.usualP99Millis)
+                    + " → "
+                    + Math.round(each.p99Millis))
         .field("unloaded_p99_ms", StormResult::unloadedP99Millis)
+        .field("before_p99_ms", StormResult::usualP99Millis)
         .field("p99_ms", StormResult::p99Millis)
         .field("answered_by_second", each -> each.bySecond(Goodput.Second::answered))
         .field("p99_ms_by_second", each -> each.bySecond(Goodput.Second::p99Millis))

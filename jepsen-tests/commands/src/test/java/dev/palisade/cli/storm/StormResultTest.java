@@ -24,7 +24,7 @@ class StormResultTest {
   }
 
   private static StormResult result(Trigger trigger, Rates rates, Harm harm, Nodes nodes) {
-    return new StormResult(trigger, ClientKind.OURS, rates, 5, 20, harm, Optional.of(nodes));
+    return new StormResult(trigger, ClientKind.OURS, rates, 5, 10, 20, harm, Optional.of(nodes));
   }
 
   private static StormResult overload(Rates rates) {
