@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.sim.fault.Profile;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameTraceTest {
@@ -32,6 +33,7 @@ class SameSeedSameTraceTest {
 
   /** The client's locks and elections use futures, which must not bring in other threads. */
   @Test
+  @Tag("slow")
   void applicationsBehaveTheSameEachTime() {
     for (long seed = 1; seed <= 2; seed++) {
       assertThat(Simulation.run(seed, Profile.APPLICATIONS, null))

@@ -63,6 +63,7 @@ class ChaosReportTest {
   }
 
   @Test
+  @Tag("slow")
   void theTipOfAChartShowsTheOperationAndTheFaults() throws Exception {
     Path page = page(BAD);
     String dom = browse(page, "#t=37.1,37.3&at=fence-0&place=0.62,0.925");

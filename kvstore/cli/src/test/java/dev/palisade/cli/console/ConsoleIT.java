@@ -331,6 +331,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Tag("slow")
   void everyPageIsAccessibleInBothColoursAndAsWideAsAPhone() throws Exception {
     client.put("greeting", "hello");
     client.fences().grant("report", "worker-c");

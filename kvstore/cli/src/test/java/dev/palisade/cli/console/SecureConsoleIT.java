@@ -38,6 +38,7 @@ class SecureConsoleIT {
   }
 
   @Test
+  @Tag("slow")
   void eachPrincipalSeesInTheConsoleWhatItMayRead(
       @TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
