@@ -71,6 +71,7 @@ final class HealthCommand implements Callable<Integer> {
                 + SurroundingsView.of(views).table()
                 + BackupView.of(views).text());
     observed.failures().forEach(options::note);
+    SurroundingsView.of(views).warning().ifPresent(options::note);
     headroom.warning().ifPresent(options::note);
     headroom.limitWarnings().forEach(options::note);
     List<String> unready =
