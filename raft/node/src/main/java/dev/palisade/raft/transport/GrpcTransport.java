@@ -47,8 +47,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** If a peer does not answer for this long, it gets a new connection. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long HEARD = 0;
-
   /** Links to a node that is not a peer are closed this long after its last message. */
   private static final long STRANGER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -164,7 +162,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
                   new PeerLink(
                       node, PeerLink.Kind.CALLS, channels.to(node, address, traffic), shared)),
               new SnapshotLink(node, channels.to(node, address, traffic), identity),
-              new AtomicLong(),
+              new Silence(SILENCE_NANOS),
               new AtomicLong(System.nanoTime()),
               traffic);
     } catch (RuntimeException e) {
@@ -264,7 +262,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     PeerLinks peer = peers.get(from);
     if (peer != null) {
       if (message instanceof Message.Answer) {
-        peer.silentSince().lazySet(HEARD);
+        peer.silence().answered();
       }
       peer.heardAt().lazySet(System.nanoTime());
       if (message instanceof Message.HeartbeatReply) {
@@ -311,8 +309,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         message instanceof Message.Append
             || message instanceof Message.Heartbeat
             || message instanceof Message.PreVote;
-    if (isAnswered && peer.silentSince().get() == HEARD) {
-      peer.silentSince().lazySet(System.nanoTime());
+    if (isAnswered) {
+      peer.silence().asked(System.nanoTime());
     }
     boolean isHeartbeat =
         message instanceof Message.Heartbeat
@@ -397,10 +395,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     long now = System.nanoTime();
     peers.forEach(
         (node, peer) -> {
-          long silentSince = peer.silentSince().get();
-          if (silentSince != HEARD && now - silentSince > SILENCE_NANOS) {
-            peer.silentSince().set(HEARD);
-            reset(node, peer, TimeUnit.NANOSECONDS.toMillis(now - silentSince));
+          long silentNanos = peer.silence().takeOverdueNanos(now);
+          if (silentNanos > 0) {
+            reset(node, peer, TimeUnit.NANOSECONDS.toMillis(silentNanos));
           }
           checkCalls(node, peer, now);
         });

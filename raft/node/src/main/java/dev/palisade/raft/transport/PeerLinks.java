@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The links to a peer.
  *
- * @param silentSince the time of the first message without an answer; 0 if it has answered since
  * @param heardAt the time of its last message
  * @param traffic what these links send, and what the peer sends
  */
@@ -17,7 +16,7 @@ record PeerLinks(
     PeerLink heartbeat,
     CallLink calls,
     SnapshotLink snapshots,
-    AtomicLong silentSince,
+    Silence silence,
     AtomicLong heardAt,
     PeerTraffic traffic) {
   PeerFigures figures() {
