@@ -109,6 +109,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final AuditLog audit;
   private final Passwords passwords;
   private final Edge edge;
+  private final SpaceWatch space;
   private final SnapshotService snapshots;
   private final ClientPort port;
   private final @Nullable EtcdPort etcd;
@@ -153,7 +154,10 @@ public final class PalisadeServer implements AutoCloseable {
     passwords = new Passwords(this::policy);
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
-    edge = openEdge(new CallEvents(observers));
+    PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
+    edge = openEdge(new CallEvents(observers), peers);
+    space = measureSpace();
+    peers.serve(edge);
     canary = new Canary(edge, clients, events.canaries());
     evictions =
         new EvictionHook(
@@ -210,13 +214,19 @@ public final class PalisadeServer implements AutoCloseable {
     return etcd == null ? traffic : traffic.plus(etcd.traffic());
   }
 
-  private Edge openEdge(CallEvents calls) {
+  private Edge openEdge(CallEvents calls, PeerCalls peers) {
     node.gatherCallsOf(eventLoops.next());
-    PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
     Ports ports = new Ports(time, connections, clients, longReads, audit, calls, peers);
-    Edge opened = new Edge(node.replica(), state::machine, leadership, ports, config.edge());
-    peers.serve(opened);
-    return opened;
+    return new Edge(node.replica(), state::machine, leadership, ports, config.edge());
+  }
+
+  /** The edge knows no limit until this has run, so no client or peer may reach it before. */
+  private SpaceWatch measureSpace() {
+    SpaceWatch watch =
+        new SpaceWatch(
+            config, storage, () -> state.machine().compactedRevision(), edge.space(), node);
+    watch.look();
+    return watch;
   }
 
   /** The roles as of the last applied entry. */
@@ -478,9 +488,6 @@ public final class PalisadeServer implements AutoCloseable {
           1_000 * config.failures().canarySeconds(),
           () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
     }
-    SpaceWatch space =
-        new SpaceWatch(
-            config, storage, () -> state.machine().compactedRevision(), edge.space(), node);
     timer.every(SpaceWatch.EVERY_MILLIS, space::look);
     choreTimer.every(Chores.EVERY_MILLIS, new Chores(node.replica(), storage)::look);
     timer.every(AnomalyWatch.EVERY_MILLIS, anomalies::look);

@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,7 +52,7 @@ class FullStateTest {
 
   @Test
   void aNodeWhoseStateIsFullAcceptsPutsAgainOnceKeysAreDeletedAndCompacted() throws IOException {
-    NodeSupervisor node = new NodeSupervisor(config(), (_, cause) -> halts.add(cause));
+    NodeSupervisor node = new NodeSupervisor(config(LIMIT_BYTES), (_, cause) -> halts.add(cause));
     node.start();
     try {
       await("a leader").ignoreExceptions().until(() -> accepts(put(KEYS, 1)));
@@ -82,7 +83,28 @@ class FullStateTest {
     }
   }
 
-  private ServerConfig config() throws IOException {
+  /** Only in a warm JVM does the put arrive before the first periodic measurement. */
+  @RepeatedTest(3)
+  void theLimitHoldsFromTheFirstPutOn() throws IOException {
+    NodeSupervisor node =
+        new NodeSupervisor(config(VALUE_BYTES / 2), (_, cause) -> halts.add(cause));
+    node.start();
+    try {
+      boolean isAccepted =
+          await("a leader")
+              .pollInterval(Duration.ofMillis(1))
+              .ignoreExceptions()
+              .until(() -> accepts(put(0, VALUE_BYTES)), _ -> true);
+
+      assertThat(isAccepted).as("a put of twice the limit is accepted").isFalse();
+      assertThat(halts).isEmpty();
+    } finally {
+      channel.shutdownNow();
+      node.stop();
+    }
+  }
+
+  private ServerConfig config(long limitBytes) throws IOException {
     String members = "1=127.0.0.1:" + LoopbackPorts.next() + ",127.0.0.1:" + port;
     return ServerConfig.load(
         Map.of(
@@ -99,7 +121,7 @@ class FullStateTest {
             "segment-bytes",
             "" + (4 << 20),
             "max-state-bytes",
-            "" + LIMIT_BYTES),
+            "" + limitBytes),
         Map.of(),
         Optional.empty());
   }
