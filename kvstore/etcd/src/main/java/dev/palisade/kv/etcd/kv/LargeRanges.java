@@ -92,6 +92,7 @@ final class LargeRanges {
         pending = null;
         add(piece);
       } else if (piece != null) {
+        call.release(); // Its client cannot read the piece yet, and must not count as stalled.
         while (!overdue.isEmpty()) {
           overdue.removeFirst().disconnect();
         }
