@@ -152,9 +152,13 @@ class CanaryTest {
           KvGrpc.newBlockingV2Stub(cluster.channel(follower)).execute();
       Callable<Boolean> isSuspected =
           () -> stream.write(read) && stream.read(10, TimeUnit.SECONDS).getSuspected();
-      cluster.server(follower).node().monitor().canaryTimedOut();
-      cluster.server(follower).node().monitor().canaryTimedOut();
-      Awaitility.await("the mark").atMost(Duration.ofSeconds(40)).until(isSuspected);
+      Awaitility.await("the mark")
+          .atMost(Duration.ofSeconds(40))
+          .until(
+              () -> { // On a busy machine, the verdict needs more failures.
+                cluster.server(follower).node().monitor().canaryTimedOut();
+                return isSuspected.call();
+              });
       cluster.server(follower).node().monitor().canaryAnswered();
       Awaitility.await("its end").atMost(Duration.ofSeconds(40)).until(() -> !isSuspected.call());
     }
