@@ -37,6 +37,19 @@ if jdk=$(cd "$(dirname "$0")" && fail() { exit 1; } && . ./scripts/jdk && find_j
   export JAVA_HOME MAVEN_OPTS
 fi
 
+# Nor is this: a failed test stops no module if the last one, which reports it, is sure to run.
+verifies=no
+for word in "$@"; do
+  case $word in
+  verify) verifies=yes ;;
+  clean | -[DPT]?* | -[BUeoq] | -ntp) ;;
+  *) verifies=no && break ;;
+  esac
+done
+if [ $verifies = yes ] && [ -d jepsen-tests/results ] && [ -z "${MAVEN_ARGS-}" ]; then
+  set -- -Dtests.failLast "$@"
+fi
+
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
 

@@ -67,6 +67,7 @@
     <module>kvstore/guards/boot</module>
     <module>kvstore/guards/examples</module>
     <module>jepsen-tests/compatibility</module>
+    <module>jepsen-tests/results</module>
   </modules>
 
   <properties>
@@ -851,7 +852,20 @@
         <excludedGroups>slow</excludedGroups>
       </properties>
     </profile>
-    <!-- Also what does not fit into a quarter of an hour on two cores; see CONTRIBUTING.md. -->
+    <!-- Maven skips every module that needs a failed one. So where ./mvnw verifies all modules, a
+         failed test fails only the last module, jepsen-tests/results. -->
+    <profile>
+      <id>all-modules</id>
+      <activation>
+        <property>
+          <name>tests.failLast</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.failure.ignore>true</maven.test.failure.ignore>
+      </properties>
+    </profile>
+    <!-- Also the longer runs of each guarantee, and the tests of tools; see CONTRIBUTING.md. -->
     <profile>
       <id>full</id>
       <properties>

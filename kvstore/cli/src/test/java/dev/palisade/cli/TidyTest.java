@@ -208,6 +208,14 @@ class TidyTest {
         .anyMatch(source -> source.getValue().contains(" void " + method + "("));
   }
 
+  /** Otherwise a test could fail after the results were judged, and the build would pass. */
+  @Test
+  void theResultsWaitForEveryModuleThatHasTests() {
+    assertThat(tree.modules().keySet())
+        .filteredOn(module -> Files.exists(Repository.root().resolve(module + "/src/test")))
+        .isSubsetOf(tree.modules().get("jepsen-tests/results"));
+  }
+
   @Test
   void noTableDescribesAThingTwice() throws IOException {
     List<String> found = new ArrayList<>();

@@ -1,0 +1,79 @@
+package dev.palisade.results;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestResultsTest {
+  private static final Instant BEGAN = Instant.parse("2020-01-01T00:00:00Z");
+
+  @TempDir private Path root = Path.of("");
+
+  @BeforeEach
+  void twoModules() throws IOException {
+    write("pom.xml", "<project><module>a</module><module>b/c</module></project>");
+  }
+
+  @Test
+  void theFailuresOfAllModulesFailTheBuildTogether() throws IOException {
+    report("a/target/surefire-reports", "OneTest", "<failure message='1 is&#10;not 2'/>");
+    report("b/c/target/failsafe-reports", "TwoIT", "<error>NoLeader\n at x</error>");
+
+    assertThatThrownBy(this::judge)
+        .hasMessageEndingWith("\na: OneTest.holds: 1 is not 2\nb/c: TwoIT.holds: NoLeader\n");
+  }
+
+  @Test
+  void aJvmThatEndedAmidItsTestsFailsTheBuild() throws IOException {
+    write(
+        "a/target/failsafe-reports/failsafe-summary.xml",
+        "<failsafe-summary><failureMessage>The VM ended</failureMessage></failsafe-summary>");
+
+    assertThatThrownBy(this::judge).hasMessageContaining("a: The VM ended");
+  }
+
+  @Test
+  void aReportThatIsCutShortFailsTheBuild() throws IOException {
+    write("a/target/surefire-reports/TEST-OneTest.xml", "<testsuite><testcase");
+
+    assertThatThrownBy(this::judge).hasMessageContainingAll("cannot read", "TEST-OneTest.xml");
+  }
+
+  @Test
+  void skippedTestsSayWhyAndEarlierBuildsDoNotCount() throws IOException {
+    Path old = report("a/target/surefire-reports", "RemovedTest", "<failure/>");
+    Files.setLastModifiedTime(old, FileTime.from(BEGAN.minusSeconds(1)));
+    report("a/target/surefire-reports", "OneTest", "");
+    report(
+        "a/target/failsafe-reports", "TwoIT", "<skipped>X: Assumption failed: no etcd</skipped>");
+
+    judge();
+
+    assertThat(TestResults.read(root, BEGAN).summary())
+        .containsExactly("Skipped in TwoIT: no etcd", "Tests: 1 passed, 0 failed, 1 skipped");
+  }
+
+  private void judge() throws IOException {
+    TestResults.read(root, BEGAN).requireNoFailure();
+  }
+
+  private Path report(String folder, String type, String outcome) throws IOException {
+    return write(
+        folder + "/TEST-" + type + ".xml",
+        "<testsuite><testcase classname='x.%s' name='holds'>%s</testcase></testsuite>"
+            .formatted(type, outcome));
+  }
+
+  private Path write(String file, String text) throws IOException {
+    Files.createDirectories(root.resolve(file).getParent());
+    return Files.writeString(root.resolve(file), text);
+  }
+}
