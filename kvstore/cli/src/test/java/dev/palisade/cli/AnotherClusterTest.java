@@ -57,12 +57,10 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client lives on while its cluster is replaced by one with the very same settings. */
-@Tag("slow")
 class AnotherClusterTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

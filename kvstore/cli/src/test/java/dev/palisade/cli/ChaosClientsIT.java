@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * servers. Their operations succeed, and the run is verified.
  */
 @Timeout(300)
-@Tag("slow")
 class ChaosClientsIT {
   private static final Set<String> REGISTER = Set.of("read", "write", "cas");
   private static final Set<String> LOCK = Set.of("acquire", "release");
@@ -62,6 +61,7 @@ class ChaosClientsIT {
   }
 
   @Test
+  @Tag("slow")
   void eachFunctionOfEachWorkloadSucceedsOnEtcd() throws Exception {
     try (EtcdSystem etcd = new EtcdSystem()) {
       assumeTrue(etcd.unavailableReason().isEmpty(), () -> etcd.unavailableReason().orElseThrow());

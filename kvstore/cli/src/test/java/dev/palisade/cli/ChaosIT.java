@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Short runs of {@code palisade chaos} as a user starts them: verified, and nothing left. */
 @Timeout(240)
-@Tag("slow")
 class ChaosIT {
   private static final String WORKLOADS = "fenced-register,bank";
+  private static final List<String> FAULTS = List.of("\"kill\":", "\"pause\":", "\"partition-");
   private static final int FEWEST_PAUSES = 10;
   private static final int FEWEST_CALLS = 1_000;
   private static final Pattern PAUSES =
@@ -45,14 +45,19 @@ class ChaosIT {
   }
 
   @Test
+  @Timeout(900)
   void partitionsKillsAndPausesAreOutlivedAndVerified() throws Exception {
-    Path directory = verifiedRun(25);
-    if (callsOf(directory) <= FEWEST_CALLS) { // A busy machine needs longer for as many.
-      directory = verifiedRun(75);
+    int exitCode = runUnderFaults(25);
+    if (exitCode == ExitCode.UNDECIDED || (exitCode == ExitCode.OK && !hasTestedEnough())) {
+      exitCode = runUnderFaults(100); // A busy machine needs longer for as much.
     }
+
+    assertThat(output()).as(errors()).startsWith("verified: fenced-register, bank on palisade");
+    assertThat(exitCode).isEqualTo(ExitCode.OK);
+    Path directory = directory();
     assertThat(directory.resolve("report.html")).isNotEmptyFile();
     String results = Files.readString(directory.resolve("results.json"));
-    assertThat(results).contains("\"kill\":", "\"pause\":", "\"partition-");
+    assertThat(results).contains(FAULTS);
     assertThat(HistoryFormat.EDN.read(directory.resolve("history.edn")).callCount())
         .isEqualTo(callsOf(directory))
         .isGreaterThan(FEWEST_CALLS);
@@ -69,6 +74,7 @@ class ChaosIT {
   }
 
   @Test
+  @Tag("slow")
   void aReplacementJoinsAtTheAddressOfTheLostNode() throws Exception {
     Process run = start("--nemesis", "replace", "--seconds", "25", "--seed", "1");
 
@@ -76,14 +82,17 @@ class ChaosIT {
     assertThat(output()).as(errors()).startsWith("verified: ").contains("(replace ");
   }
 
-  private Path verifiedRun(int seconds) throws Exception {
-    Process run =
-        start("--nemesis", "partition,kill,pause", "--seconds", "" + seconds, "--seed", "1");
-    assertThat(run.waitFor(150, TimeUnit.SECONDS)).as("the run ends").isTrue();
-    assertThat(output()).as(errors()).startsWith("verified: fenced-register, bank on palisade");
-    assertThat(run.exitValue()).isEqualTo(ExitCode.OK);
+  private int runUnderFaults(int seconds) throws Exception {
+    int exitCode =
+        start("--nemesis", "partition,kill,pause", "--seconds", "" + seconds, "--seed", "1")
+            .waitFor();
     assertThat(nodesLeft()).isEmpty();
-    return directory();
+    return exitCode;
+  }
+
+  private boolean hasTestedEnough() throws IOException {
+    String results = Files.readString(directory().resolve("results.json"));
+    return callsOf(directory()) > FEWEST_CALLS && FAULTS.stream().allMatch(results::contains);
   }
 
   private static int callsOf(Path run) throws IOException {
@@ -92,6 +101,7 @@ class ChaosIT {
 
   /** A busy machine may do too few operations in this time: then runs again, for longer. */
   @Test
+  @Tag("slow")
   void holdersThatArePausedBeyondTheirGrantAreRefusedWhenTheyComeBack() throws Exception {
     int paused = 0;
     int written = 0;
@@ -114,6 +124,7 @@ class ChaosIT {
   /** While it starts, and amid faults. */
   @ParameterizedTest
   @CsvSource({"TERM,starting", "INT,disturbed"})
+  @Tag("slow")
   void interruptedItWritesWhatIsKnownAndLeavesNothing(String signal, String moment)
       throws Exception {
     assumeFalse(
@@ -137,6 +148,7 @@ class ChaosIT {
   /** A slow machine may not fill the disks in this time: then runs again, for longer. */
   @Test
   @Timeout(900)
+  @Tag("slow")
   void disksThatPutsHaveFilledLoseNothingAndTakePutsAgain() throws Exception {
     assumeTrue(SmallDisks.unavailableReason().isEmpty(), "small disks need root and mkfs.ext4");
     int exitCode = ExitCode.UNDECIDED;

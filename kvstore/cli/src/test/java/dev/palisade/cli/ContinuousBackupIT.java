@@ -50,7 +50,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Destroys a cluster after faults of its leaders and its target, and restores it. */
-@Tag("slow")
 @Timeout(900)
 class ContinuousBackupIT {
   private static final int AWAY_SECONDS = Integer.getInteger("backup.away.seconds", 4);
@@ -64,15 +63,36 @@ class ContinuousBackupIT {
     AutoCloseable begin() throws Exception;
   }
 
+  private interface Faults {
+    /** Returns the time before which the archive must have everything. */
+    long inflict(PalisadeClient client, LocalCluster cluster) throws Exception;
+  }
+
   @TempDir Path folder;
   private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
   private final List<Seen> seen = new CopyOnWriteArrayList<>();
   private volatile boolean isOver;
 
   @Test
+  void everyMomentThatTheClusterCallsRestorableIsRestored() throws Exception {
+    trial(
+        Files.createDirectory(folder.resolve("archive")).toString(),
+        (client, cluster) -> {
+          awaitRounds(MOMENTS);
+          awaitBackup(client, cluster);
+          killLeader(client, cluster);
+          awaitRounds(MOMENTS);
+          long shippedNanos = System.nanoTime();
+          awaitBackup(client, cluster);
+          return shippedNanos;
+        });
+  }
+
+  @Test
+  @Tag("slow")
   void inAFolder() throws Exception {
     Path target = Files.createDirectory(folder.resolve("archive"));
-    trial(
+    trialWithAnOutage(
         target.toString(),
         () -> {
           Path away = Files.move(target, folder.resolve("away"));
@@ -81,9 +101,10 @@ class ContinuousBackupIT {
   }
 
   @Test
+  @Tag("slow")
   void inABucket() throws Exception {
     try (SeaweedServer s3 = SeaweedServer.start(Files.createDirectory(folder.resolve("s3")))) {
-      trial(
+      trialWithAnOutage(
           "s3://bucket/a b?region=us-east-1&endpoint=" + s3.url(""),
           () -> {
             signal("STOP", s3.pid());
@@ -97,9 +118,28 @@ class ContinuousBackupIT {
         .isZero();
   }
 
-  private void trial(String target, Outage outage) throws Exception {
+  private void trialWithAnOutage(String target, Outage outage) throws Exception {
+    trial(
+        target,
+        (client, cluster) -> {
+          int paused = leader(client, cluster).node();
+          cluster.pause(paused);
+          awaitLoad(4);
+          cluster.resume(paused);
+          try (var _ = outage.begin()) {
+            killLeader(client, cluster);
+            awaitLoad(AWAY_SECONDS);
+          }
+          awaitBackup(client, cluster);
+          killLeader(client, cluster);
+          awaitLoad(10);
+          return System.nanoTime() - TimeUnit.SECONDS.toNanos(5);
+        });
+  }
+
+  private void trial(String target, Faults faults) throws Exception {
     Path key = Files.writeString(folder.resolve("key"), "ab".repeat(32));
-    long safeNanos = liveAndDie(target, key, outage) - TimeUnit.SECONDS.toNanos(5);
+    long safeNanos = liveAndDie(target, key, faults);
     long newest;
     try (Archive archive =
         ClusterArchive.find(ArchiveTarget.open(target, System.getenv()), BackupKey.read(key))) {
@@ -134,8 +174,8 @@ class ContinuousBackupIT {
     }
   }
 
-  /** Returns when the nodes were killed. */
-  private long liveAndDie(String target, Path key, Outage outage) throws Exception {
+  /** Kills all nodes after the faults, and returns the time that those give. */
+  private long liveAndDie(String target, Path key, Faults faults) throws Exception {
     try (TemporaryCluster old = TemporaryCluster.create(3);
         ExecutorService threads = Executors.newSingleThreadExecutor();
         PalisadeClient client = Clusters.client(old.cluster())) {
@@ -149,21 +189,10 @@ class ContinuousBackupIT {
       awaitBackup(client, cluster);
       Future<?> load = threads.submit(() -> load(client));
       try {
-        int paused = leader(client, cluster).node();
-        cluster.pause(paused);
-        awaitLoad(4);
-        cluster.resume(paused);
-        try (var _ = outage.begin()) {
-          killLeader(client, cluster);
-          awaitLoad(AWAY_SECONDS);
-        }
-        awaitBackup(client, cluster);
-        killLeader(client, cluster);
-        awaitLoad(10);
+        long safeNanos = faults.inflict(client, cluster);
         assertThat(load).isNotDone();
-        long end = System.nanoTime();
         cluster.killAll();
-        return end;
+        return safeNanos;
       } finally {
         isOver = true;
       }
@@ -195,6 +224,11 @@ class ContinuousBackupIT {
         .until(
             () -> leader(client, cluster).backup().orElseThrow(),
             backup -> backup.restorable().filter(hlc -> hlc.compareTo(written) >= 0).isPresent());
+  }
+
+  private void awaitRounds(int more) {
+    int rounds = seen.size() + more;
+    Awaitility.await("rounds of the load").atMost(PATIENCE).until(seen::size, now -> now >= rounds);
   }
 
   /** Returns once the cluster serves a client so many seconds from now. */

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real node with default settings does not start on an empty folder once its id has run. */
-@Tag("slow")
 class EmptyFolderIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -61,6 +60,7 @@ class EmptyFolderIT {
   }
 
   @Test
+  @Tag("slow")
   void aTypoInDataStopsTheLeaderAndAFollowerUntilItIsCorrected() throws Exception {
     LocalClusterStart.startAll(cluster);
     int leader = LocalClusterStart.awaitLeader(cluster, PATIENCE);
@@ -103,6 +103,7 @@ class EmptyFolderIT {
   }
 
   @Test
+  @Tag("slow")
   void aRecreatedVolumeOfTheLeaderIsNoticedByANodeThatStartedLate() throws Exception {
     cluster.start(3);
     cluster.start(1);

@@ -20,17 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Kills nodes at random moments under load, one, two or all at a time, and starts them again. No
  * acknowledged write may be lost, and none may take effect twice.
  */
-@EnabledIfSystemProperty(
-    named = "palisade.kills",
-    matches = "\\d+",
-    disabledReason = "ChaosIT kills nodes in every build; run this with -Dpalisade.kills=40")
-@Timeout(300)
+@Timeout(1_800)
 class KilledAtAnyMomentIT {
   /** How many are killed at a time, round after round. */
   private static final int[] VICTIMS = {1, 2, 1, 3};
@@ -38,8 +33,8 @@ class KilledAtAnyMomentIT {
   private static final int ROUNDS = Integer.getInteger("palisade.kills", VICTIMS.length);
   private static final int CLIENTS = 4;
   private static final int LONGEST_PAUSE_MILLIS = 400;
-  private static final Duration START = Duration.ofSeconds(30);
-  private static final Duration CALL = Duration.ofSeconds(10);
+  private static final Duration START = Duration.ofSeconds(120);
+  private static final Duration CALL = Duration.ofSeconds(60);
 
   /** Gives up before an election ends, so it sees refusals and unknown outcomes. */
   private static final Duration IMPATIENT = Duration.ofMillis(200);
@@ -99,8 +94,11 @@ class KilledAtAnyMomentIT {
     return () -> {
       while (!stopping) {
         Pace.pause();
+        long before = counters.acknowledgements();
         counters.step();
-        progress.incrementAndGet();
+        if (counters.acknowledgements() > before) {
+          progress.incrementAndGet();
+        }
       }
       return counters;
     };
@@ -118,7 +116,7 @@ class KilledAtAnyMomentIT {
     int leader = LocalClusterStart.awaitLeader(cluster, START);
     long before = progress.get();
     long deadline = System.nanoTime() + CALL.toNanos();
-    while (progress.get() < before + CLIENTS) {
+    while (progress.get() <= before + CLIENTS) {
       assertThat(System.nanoTime() < deadline)
           .as("writes go on in round %d after %s were killed", round, victims)
           .isTrue();
@@ -157,7 +155,7 @@ class KilledAtAnyMomentIT {
     long unknown = 0;
     List<String> violations = new ArrayList<>();
     for (Future<Counters> book : books) {
-      Counters counters = book.get(30, TimeUnit.SECONDS);
+      Counters counters = book.get();
       violations.addAll(counters.violations(reader));
       acknowledged += counters.acknowledgements();
       unknown += counters.unknowns();

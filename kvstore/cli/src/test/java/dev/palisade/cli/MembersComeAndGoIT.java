@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * writes all the time. No call fails, and each takes effect once.
  */
 @Timeout(360)
-@Tag("slow")
 class MembersComeAndGoIT {
   private static final long PROGRESS_MILLIS = 60_000;
 
@@ -57,8 +56,7 @@ class MembersComeAndGoIT {
     up(3);
     LocalCluster cluster = cluster();
     try (ExecutorService threads = Executors.newSingleThreadExecutor();
-        PalisadeClient client =
-            PalisadeClient.builder().endpoints(cluster.file().clientEndpoints()).build()) {
+        PalisadeClient client = Clusters.client(cluster)) {
       FenceToken stale = client.fences().grant("job", "first holder");
       FenceToken live = client.fences().grant("job", "second holder");
       Future<?> load = threads.submit(() -> writeUntilStopped(client, live));
@@ -103,12 +101,12 @@ class MembersComeAndGoIT {
       named = "palisade.members",
       matches = "5",
       disabledReason = "takes a minute; run it with -Dpalisade.members=5")
+  @Tag("slow")
   void fiveNodesBecomeThreeAndFiveAgainUnderAFencedLoad() throws Exception {
     up(5);
     LocalCluster cluster = cluster();
     try (ExecutorService threads = Executors.newSingleThreadExecutor();
-        PalisadeClient client =
-            PalisadeClient.builder().endpoints(cluster.file().clientEndpoints()).build()) {
+        PalisadeClient client = Clusters.client(cluster)) {
       FenceToken live = client.fences().grant("job", "holder");
       Future<?> load = threads.submit(() -> writeUntilStopped(client, live));
       awaitWrites(load);

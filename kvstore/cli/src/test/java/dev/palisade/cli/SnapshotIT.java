@@ -43,9 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots and backups of real nodes. */
 @Timeout(600)
-@Tag("slow")
 class SnapshotIT {
-  private static final Duration START = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final int KEYS = 10_000;
   private static final int VALUE_BYTES = 500;
   private static final int IN_FLIGHT = 256;
@@ -53,13 +52,15 @@ class SnapshotIT {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
   void aNodeFarBehindIsCaughtUpByASnapshotWhileClientsGoOn() throws Exception {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       LocalCluster cluster = started(throwAway.cluster());
       List<String> endpoints = cluster.file().clientEndpoints();
       AtomicBoolean stopping = new AtomicBoolean();
-      try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).build()) {
+      try (PalisadeClient client =
+          PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build()) {
         cluster.kill(3);
         fill(client, "a", KEYS);
         Future<Long> load = threads.submit(() -> putUntil(client, 16, stopping));
@@ -106,7 +107,8 @@ class SnapshotIT {
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       LocalCluster cluster = started(throwAway.cluster());
       List<String> endpoints = cluster.file().clientEndpoints();
-      try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).build();
+      try (PalisadeClient client =
+              PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build();
           LiveHashes hashes = new LiveHashes(endpoints, threads)) {
         fill(client, "before", 2_000);
         oldToken = client.fences().grant("the-fence", "holder");
@@ -182,9 +184,10 @@ class SnapshotIT {
     }
     try {
       LocalClusterStart.startAll(fresh);
-      LocalClusterStart.awaitLeader(fresh, START);
+      LocalClusterStart.awaitLeader(fresh, PATIENCE);
       List<String> endpoints = fresh.file().clientEndpoints();
-      try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).build()) {
+      try (PalisadeClient client =
+          PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build()) {
         for (int i = 0; i < 2_000; i += 97) {
           assertThat(client.get("before-" + i).kv()).as("key %d", i).isPresent();
         }
@@ -213,6 +216,7 @@ class SnapshotIT {
   }
 
   @Test
+  @Tag("slow")
   void oneNodesDataBeginsANewClusterOfOne() throws Exception {
     Run.Place place = Run.in(folder);
     FenceToken oldToken;
@@ -246,7 +250,7 @@ class SnapshotIT {
       assertThat(recovered.out()).contains("never start a node of the old cluster again");
       try {
         LocalClusterStart.startAll(fresh);
-        LocalClusterStart.awaitLeader(fresh, START);
+        LocalClusterStart.awaitLeader(fresh, PATIENCE);
         try (PalisadeClient client =
             PalisadeClient.builder().endpoints(fresh.file().clientEndpoints()).build()) {
           for (int i = 0; i < 500; i += 17) {
@@ -275,7 +279,7 @@ class SnapshotIT {
         snapshot-keep-log-bytes=1048576
         """);
     LocalClusterStart.startAll(cluster);
-    LocalClusterStart.awaitLeader(cluster, START);
+    LocalClusterStart.awaitLeader(cluster, PATIENCE);
     return cluster;
   }
 

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Export, import, rewind and the move from etcd, with a real node. */
 @Timeout(300)
-@Tag("slow")
 class TransferIT {
   @TempDir static Path folder;
   private static TemporaryCluster temporary;
@@ -138,6 +137,7 @@ class TransferIT {
   }
 
   @Test
+  @Tag("slow")
   void anArchiveThatSomebodyEmptiedBeginsAgain() throws IOException {
     Path archive = folder.resolve("archive");
     Files.move(archive, folder.resolve("lost"));

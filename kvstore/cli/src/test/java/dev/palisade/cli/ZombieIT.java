@@ -3,13 +3,11 @@ package dev.palisade.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A holder that is really stopped, and every place that must refuse it afterwards. */
-@Tag("slow")
 @Timeout(180)
 class ZombieIT {
   @TempDir private Path folder = Path.of("");

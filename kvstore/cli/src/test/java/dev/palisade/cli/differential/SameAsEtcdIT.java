@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * requests. {@code -Dpalisade.compare=HOST:PORT,HOST:PORT} names a running etcd and another store
  * instead of starting them; the test deletes all their keys, leases and history.
  */
-@Tag("slow")
 @Timeout(7_200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SameAsEtcdIT {

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * {@code -Dpalisade.home}, commands start servers from it, which then lack a safety mechanism. The
  * product does not contain this class.
  */
-final class MutantHome {
+public final class MutantHome {
   /** The system property with the folder from which a command starts servers. */
-  static final String PROPERTY = "palisade.home";
+  public static final String PROPERTY = "palisade.home";
 
   private static final String SERVER_JAR = "lib/palisade-cli-server.jar";
 
@@ -49,7 +49,7 @@ final class MutantHome {
   }
 
   /** The same with changed classes from a directory. */
-  static Path of(Path changed, Path folder) throws IOException {
+  public static Path of(Path changed, Path folder) throws IOException {
     Path product = ORIGINAL.resolve(SERVER_JAR);
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");

@@ -2,6 +2,7 @@ package dev.palisade.cli.rim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.cli.mutant.MutantHome;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,9 @@ class RimMutantsIT {
 
   @TempDir private Path changed = Path.of("");
 
+  /** The nodes that a test starts from here have the changed classes too. */
+  @TempDir private Path home = Path.of("");
+
   static List<RimMutant> asked() throws IOException {
     List<String> asked = Arrays.asList(System.getProperty(PROPERTY, "").split(",", -1));
     return RimMutant.all().stream()
@@ -50,6 +54,7 @@ class RimMutantsIT {
   @ParameterizedTest
   @MethodSource("asked")
   void isSeenByTheTestThatItNames(RimMutant each) throws Exception {
+    MutantHome.of(changed, home);
     assertVerdict(each, OneTest.PASSED, "passes without");
     compile(each);
     assertVerdict(each, OneTest.FAILED, "fails with");
@@ -76,6 +81,7 @@ class RimMutantsIT {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
+                "-D" + MutantHome.PROPERTY + "=" + home,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath(each),

@@ -24,12 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plain gRPC clients of real nodes need not know who leads. */
-@Tag("slow")
 class AnyNodeTest {
   private static final long PATIENCE_SECONDS = 60;
 

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store has 70 values of 1,000,000 bytes; 67 of them fit into one answer. */
-@Tag("slow")
 class EtcdLargeRangesTest {
   private static final int VALUES = 70;
   private static final List<String> KEYS =
@@ -120,6 +119,7 @@ class EtcdLargeRangesTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatDoesNotReadMakesWayForOthers() throws Exception {
     ManagedChannel stalled =
         NettyChannelBuilder.forTarget(cluster.endpoint(cluster.nodes().leader()))

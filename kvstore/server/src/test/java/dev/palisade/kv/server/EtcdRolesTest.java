@@ -62,7 +62,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,7 +73,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * are holes that etcd had in 2026, and have their names. In a request, a text in angle brackets
  * stands for its Base64.
  */
-@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
 class EtcdRolesTest {

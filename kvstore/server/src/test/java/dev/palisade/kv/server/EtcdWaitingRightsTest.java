@@ -20,12 +20,10 @@ import dev.palisade.proto.etcd.WatchResponse;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches, locks and elections of etcd's clients have their caller's rights, and lose them too. */
-@Tag("slow")
 class EtcdWaitingRightsTest {
   private static final String DENIED =
       "rpc error: code = PermissionDenied desc = etcdserver: permission denied";

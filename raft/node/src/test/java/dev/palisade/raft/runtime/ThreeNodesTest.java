@@ -17,12 +17,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes on real sockets and real files. */
-@Tag("slow")
 class ThreeNodesTest {
   private static final int PAYLOAD_BYTES = 500_000;
 
