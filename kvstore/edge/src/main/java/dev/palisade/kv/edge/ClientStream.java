@@ -45,6 +45,7 @@ public final class ClientStream implements Reply {
   private boolean awaitsQueue;
   private int unanswered;
   private volatile boolean wantsRedirect;
+  private volatile boolean isEarlyClient;
 
   ClientStream(
       Connection connection,
@@ -153,8 +154,13 @@ public final class ClientStream implements Reply {
   }
 
   @Override
-  public boolean isStream() {
-    return true;
+  public void sentEarlyField() {
+    isEarlyClient = true;
+  }
+
+  @Override
+  public boolean isEarlyClient() {
+    return isEarlyClient;
   }
 
   @Override

@@ -59,7 +59,11 @@ final class Operations {
     for (Operation operation : operations) {
       calls.count(operation, reply);
       try {
-        take(EarlyRequests.translate(operation), arrival);
+        Operation translated = EarlyRequests.translate(operation);
+        if (translated.hasOnce() && !operation.hasOnce()) {
+          reply.sentEarlyField();
+        }
+        take(translated, arrival);
       } catch (IllegalArgumentException e) {
         calls.refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), reply);
       }

@@ -36,8 +36,11 @@ public interface Reply {
     return true;
   }
 
-  /** Whether its operations arrive on a stream, and not each in a unary call. */
-  default boolean isStream() {
+  /** One of its operations had a field that only clients from before 0.1.0 send. */
+  default void sentEarlyField() {}
+
+  /** Whether an earlier operation on the same stream has shown a client from before 0.1.0. */
+  default boolean isEarlyClient() {
     return false;
   }
 

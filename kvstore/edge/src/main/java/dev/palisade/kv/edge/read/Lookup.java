@@ -37,7 +37,7 @@ final class Lookup extends Reading {
     super(operation, arrival, reads);
     this.lookups = lookups;
     this.lookup = lookup;
-    needsWholeList = arrival.reply().isStream() && EarlyRequests.needsWholeListOnStream(operation);
+    needsWholeList = arrival.reply().isEarlyClient() && EarlyRequests.asksForWholeList(operation);
   }
 
   @Override

@@ -87,11 +87,10 @@ public final class EarlyRequests {
   }
 
   /**
-   * Whether a caller on a stream may take the first page of fences for all of them. The early Java
-   * client asks on the stream without a limit; later ones always give one. A unary call without a
-   * limit is how a program for 0.1.0 asks for the first page, so it gets that page.
+   * Whether this is how an early client lists fences; it would take the first page for all of them.
+   * Later programs ask for the first page with the same bytes, so only its other requests tell.
    */
-  public static boolean needsWholeListOnStream(Operation operation) {
+  public static boolean asksForWholeList(Operation operation) {
     ListFencesRequest list = operation.getListFences();
     return operation.hasListFences()
         && list.getLimit() == 0

@@ -13,6 +13,7 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ListFencesRequest;
+import dev.palisade.proto.kv.ListFencesResponse;
 import dev.palisade.proto.kv.Once;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
@@ -172,7 +173,7 @@ class EarlyRequestsTest {
   }
 
   @Test
-  void aListOnTheStreamWithoutALimitIsWholeOrRefused() throws IOException {
+  void aListWithoutALimitGetsAPageUnlessItsClientKnowsNoPages() throws IOException {
     Operation.Builder all = parse(new Early(15, ""), 0, 0);
     for (int from = 0; from < 10_000; from += 100) {
       client.send(
@@ -184,6 +185,14 @@ class EarlyRequestsTest {
     assertThat(ask(Way.STREAM, all).getListFences().getFencesCount()).isEqualTo(10_000);
 
     ask(Way.STREAM, grant(10_000));
+
+    ListFencesResponse first = ask(Way.STREAM, all).getListFences();
+    assertThat(first.getMore()).isTrue();
+    Operation.Builder next = Operation.newBuilder();
+    next.getListFencesBuilder().setAfterFence(first.getFencesList().getLast().getFence());
+    assertThat(ask(Way.STREAM, next).getListFences().getFencesCount()).isEqualTo(1);
+
+    assertThat(ask(Way.STREAM, parse(PUT, session, 1)).hasError()).isFalse();
 
     assertThat(ask(Way.STREAM, all).getError().getMessage()).contains("upgrade a client");
     assertThat(ask(Way.UNARY, all).getListFences().getMore()).isTrue();
