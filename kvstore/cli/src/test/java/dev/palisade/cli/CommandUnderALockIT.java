@@ -137,7 +137,7 @@ class CommandUnderALockIT {
     String daemon = " -- sh -c 'setsid sleep 240 & echo $! > orphan; exit 3'";
     assertThat(exitCode(start("$P lock $L" + daemon))).isEqualTo(3);
     assertThat(Path.of("/proc/" + text("orphan"))).doesNotExist();
-    assertThat(text("out")).contains("left behind");
+    assertThat(text("out")).contains("left behind", "--allow-detached");
 
     assertThat(exitCode(start("$P lock $L --allow-detached" + daemon))).isEqualTo(3);
     assertThat(Path.of("/proc/" + pid("orphan"), "exe")).exists();
@@ -253,11 +253,19 @@ class CommandUnderALockIT {
     until("the candidate leads", () -> text("candidate").contains("elected"));
   }
 
+  /** As on macOS, the watchdog cannot adopt orphans. */
   @Test
-  void aTimeToLiveThatLeavesNoTimeToEndTheCommandIsRefused() {
-    Run refused = Run.in(home).palisade("lock", lock, "--ttl=200ms", "--", "true");
-    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(refused.err()).contains("200 ms", "at least 1s");
+  void aSystemThatCannotFollowProcessesRunsTheCommandWithAWarning() throws Exception {
+    String refusing =
+        "strace -DD -f --seccomp-bpf -o /dev/null -e trace=prctl -e inject=prctl:error=EINVAL ";
+    assumeTrue(exitCode(start(refusing + "true")) == 0, "strace makes the system call fail");
+    String daemon = " -- sh -c 'sleep 240 & echo $! > orphan; sleep 1; exit 3'";
+
+    assertThat(exitCode(start(refusing + "$P lock $L --ttl 1m" + daemon)))
+        .as(text("out"))
+        .isEqualTo(3);
+    assertThat(Path.of("/proc/" + pid("orphan"), "exe")).exists();
+    assertThat(text("out")).contains("cannot follow", "--allow-detached");
   }
 
   /** A zombie has no program any more. */

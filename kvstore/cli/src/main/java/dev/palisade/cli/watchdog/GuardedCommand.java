@@ -40,10 +40,10 @@ public final class GuardedCommand implements AutoCloseable {
     ALLOWED
   }
 
-  private static final Duration LEAST_TTL = Duration.ofSeconds(1);
+  private static final Duration LEAST_ADVISED_TTL = Duration.ofSeconds(1);
   private static final Duration MOST_GRACE = Duration.ofSeconds(2);
   private static final Duration MOST_TIME_TO_DIE = Duration.ofSeconds(1);
-  private static final long LOOK_MILLIS = 50;
+  private static final Duration MOST_LOOK_INTERVAL = Duration.ofMillis(50);
   private static final int AF_UNIX = 1;
   private static final int SOCK_STREAM = 1;
 
@@ -52,6 +52,7 @@ public final class GuardedCommand implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final GlobalOptions options;
   private final Duration timeToDie;
+  private final Duration lookInterval;
   private final Detached detached;
   private final Line watchdog;
 
@@ -67,11 +68,18 @@ public final class GuardedCommand implements AutoCloseable {
    */
   public GuardedCommand(GlobalOptions options, Duration ttl, Detached detached)
       throws InterruptedException {
-    requireSafe(ttl);
+    requireSupportedSystem();
     this.options = options;
     this.detached = detached;
     timeToDie = shorter(ttl.dividedBy(10), MOST_TIME_TO_DIE);
-    watchdog = startWatchdog(shorter(ttl.dividedBy(5), MOST_GRACE));
+    Duration grace = shorter(ttl.dividedBy(5), MOST_GRACE);
+    lookInterval = shorter(ttl.dividedBy(20), MOST_LOOK_INTERVAL);
+    if (ttl.isPositive() && ttl.compareTo(LEAST_ADVISED_TTL) < 0) {
+      options.warn(
+          "with a time to live of %d ms, one slow renewal ends the command, which then has %d ms to finish; prefer 1s or more"
+              .formatted(ttl.toMillis(), grace.toMillis()));
+    }
+    watchdog = startWatchdog(grace);
     watchdog.listen(messages::add);
     try {
       requireReady(messages.take());
@@ -85,13 +93,7 @@ public final class GuardedCommand implements AutoCloseable {
     return Stream.of(one, other).min(Comparator.naturalOrder()).orElseThrow();
   }
 
-  private static void requireSafe(Duration ttl) {
-    if (ttl.compareTo(LEAST_TTL) < 0) {
-      throw new CommandFailed(
-          ExitCode.USAGE,
-          "--ttl of %d ms leaves no time to end the command before the lock ends; give at least 1s"
-              .formatted(ttl.toMillis()));
-    }
+  private static void requireSupportedSystem() {
     String system = System.getProperty("os.name", "");
     if (!Libc.IS_LINUX && !system.startsWith("Mac")) {
       throw unsafe("it is not supported on " + system + "; use Linux or macOS");
@@ -172,9 +174,9 @@ public final class GuardedCommand implements AutoCloseable {
       throw unsafe("its watchdog reads another clock than this process; use a HotSpot JVM");
     }
     if (detached == Detached.ENDED && !Boolean.parseBoolean(message.get(2))) {
-      throw unsafe(
-          "this system cannot follow processes that detach from the command; use Linux, or give"
-              + " --allow-detached if the command starts none");
+      options.warn(
+          "this system cannot follow processes that the command detaches or leaves behind, so they"
+              + " may outlive the lock; use Linux, or give --allow-detached to accept that");
     }
   }
 
@@ -197,7 +199,7 @@ public final class GuardedCommand implements AutoCloseable {
       watchdog.send(launch.toMessage());
       String error = "";
       while (true) {
-        List<String> message = messages.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        List<String> message = messages.poll(lookInterval.toNanos(), TimeUnit.NANOSECONDS);
         if (lock.safeUntil() != told && lock.isHeld()) {
           told = tellDeadline(lock);
         }
@@ -245,9 +247,7 @@ public final class GuardedCommand implements AutoCloseable {
               "lock '%s' was lost (%s); %s the command"
                   .formatted(lock, loss, exitCode < 0 ? "did not start" : "ended"));
       case "left" ->
-          options.note(
-              "palisade: ended processes that the command left behind; --allow-detached keeps"
-                  + " them");
+          options.warn("ended processes that the command left behind; --allow-detached keeps them");
       default -> {}
     }
     return exitCode;

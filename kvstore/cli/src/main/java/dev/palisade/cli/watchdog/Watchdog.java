@@ -168,8 +168,10 @@ final class Watchdog {
     }
   }
 
+  /** Where processes can get away, chance would decide which of those left behind are ended. */
   private boolean mayLeaveTheRest() {
-    return detached == GuardedCommand.Detached.ALLOWED && outcome.equals("exited");
+    return (detached == GuardedCommand.Detached.ALLOWED || !descendants.isExact())
+        && outcome.equals("exited");
   }
 
   private void handle(List<String> message) {

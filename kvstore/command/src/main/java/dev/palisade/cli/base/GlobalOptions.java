@@ -245,6 +245,14 @@ public final class GlobalOptions {
     }
   }
 
+  /** Writes a warning to standard error. Unlike a note, it also reaches a caller who wants JSON. */
+  public void warn(String text) {
+    environment.out().flush();
+    environment
+        .err()
+        .println(wantsJson() ? Json.object().put("warning", text) : "palisade: " + text);
+  }
+
   /** Writes a line about progress, if there is a terminal. */
   public void progress(String line) {
     if (environment.isTerminal()) {
