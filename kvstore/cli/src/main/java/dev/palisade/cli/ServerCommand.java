@@ -97,6 +97,7 @@ final class ServerCommand implements Callable<Integer> {
     Optional<Path> settings = Optional.ofNullable(file).map(options.environment()::path);
     ServerConfig config = ServerConfig.load(flags, options.environment().variables(), settings);
     Logging.forServer(config.logs());
+    config.warnings().forEach(each -> LOG.warn("check the settings: {}", each));
     NodeSupervisor node = new NodeSupervisor(config, new NodeHalt());
     ServiceNotice service = ServiceNotice.of(options.environment().variables());
     Runtime.getRuntime()

@@ -28,21 +28,45 @@ record NodeIdentity(CertificateName name, String host) {
 
   private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([^,+]+)");
 
+  /** Who refuses a certificate. */
+  enum RefusedBy {
+    EVERYBODY,
+    PEERS,
+    /** Clients that dial another name of the node accept it. */
+    CLIENTS_OF_THE_HOST
+  }
+
+  record Flaw(RefusedBy refusedBy, String text) {
+    boolean preventsServing(boolean hasPeers) {
+      return refusedBy == RefusedBy.EVERYBODY || (refusedBy == RefusedBy.PEERS && hasPeers);
+    }
+  }
+
   /** Why others would refuse these credentials, which are valid now; empty if they would not. */
-  List<String> flawsOf(Credentials credentials) {
-    List<String> flaws = new ArrayList<>();
+  List<Flaw> flawsOf(Credentials credentials) {
+    List<Flaw> flaws = new ArrayList<>();
     X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
     try {
       if (!CertificateName.of(credentials.own()).equals(Optional.of(name))) {
-        flaws.add("the certificate lacks the URI of this node, " + name);
+        flaws.add(new Flaw(RefusedBy.PEERS, "the certificate lacks the URI of this node, " + name));
       }
       if (!hasHost(credentials.own())) {
-        flaws.add("the certificate lacks the host " + host + ", to which clients are sent");
+        flaws.add(
+            new Flaw(
+                RefusedBy.CLIENTS_OF_THE_HOST,
+                "the certificate lacks the host " + host + ", to which clients are sent"));
       }
       credentials.authorities().checkServerTrusted(chain, ANY_KEY);
+    } catch (CertificateException e) {
+      flaws.add(
+          new Flaw(
+              RefusedBy.EVERYBODY, "the certificate must serve as a server's: " + e.getMessage()));
+    }
+    try {
       credentials.authorities().checkClientTrusted(chain, ANY_KEY);
     } catch (CertificateException e) {
-      flaws.add("the certificate must serve as a server's and as a client's: " + e.getMessage());
+      flaws.add(
+          new Flaw(RefusedBy.PEERS, "the certificate must serve as a client's: " + e.getMessage()));
     }
     return List.copyOf(flaws);
   }

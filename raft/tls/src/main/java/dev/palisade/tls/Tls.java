@@ -1,5 +1,6 @@
 package dev.palisade.tls;
 
+import dev.palisade.tls.NodeIdentity.Flaw;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.netty.handler.ssl.ClientAuth;
@@ -58,7 +59,7 @@ public final class Tls implements AutoCloseable {
   private final @Nullable NodeIdentity node;
 
   /** Why others refuse the certificate in use, apart from its dates and its revocation. */
-  private volatile List<String> flaws = List.of();
+  private volatile List<Flaw> flaws = List.of();
 
   private final AcceptedConnections accepted;
 
@@ -247,7 +248,19 @@ public final class Tls implements AutoCloseable {
 
   /** Why others refuse this program's certificate at this time; empty if they do not. */
   public Optional<String> problem(Instant now) {
-    return flaws.stream().findFirst().or(() -> lapseOf(current, now));
+    return flaws.stream().map(Flaw::text).findFirst().or(() -> lapseOf(current, now));
+  }
+
+  /**
+   * As {@link #problem}, but only if it keeps this node from serving. Clients may reach a node
+   * under another name than its host, and a node without peers need not prove anything to them.
+   */
+  public Optional<String> blockingProblem(Instant now, boolean hasPeers) {
+    return flaws.stream()
+        .filter(flaw -> flaw.preventsServing(hasPeers))
+        .map(Flaw::text)
+        .findFirst()
+        .or(() -> lapseOf(current, now));
   }
 
   /** Whether the folder has changed, so that the next handshakes may end differently. Reads it. */
@@ -264,7 +277,7 @@ public final class Tls implements AutoCloseable {
     return isAnonymous() ? TlsFolder.readAuthorities(folder) : TlsFolder.read(folder);
   }
 
-  private List<String> flawsOf(Credentials credentials) {
+  private List<Flaw> flawsOf(Credentials credentials) {
     return node == null ? List.of() : node.flawsOf(credentials);
   }
 
@@ -384,7 +397,7 @@ public final class Tls implements AutoCloseable {
     try {
       Credentials changed =
           isAnonymous() ? Credentials.anonymous(contents) : Credentials.of(contents);
-      List<String> changedFlaws = flawsOf(changed);
+      List<Flaw> changedFlaws = flawsOf(changed);
       requireNoWorse(changed, changedFlaws, now);
       use(changed);
       flaws = changedFlaws;
@@ -409,7 +422,7 @@ public final class Tls implements AutoCloseable {
   }
 
   /** A flaw that the files in use have too must not keep a node from renewing its certificate. */
-  private void requireNoWorse(Credentials changed, List<String> changedFlaws, Instant now)
+  private void requireNoWorse(Credentials changed, List<Flaw> changedFlaws, Instant now)
       throws IOException {
     if (node == null) {
       return;
@@ -417,6 +430,7 @@ public final class Tls implements AutoCloseable {
     Optional<String> worse =
         changedFlaws.stream()
             .filter(flaw -> !flaws.contains(flaw))
+            .map(Flaw::text)
             .findFirst()
             .or(() -> lapseOf(current, now).isPresent() ? Optional.empty() : lapseOf(changed, now));
     if (worse.isPresent()) {

@@ -41,6 +41,14 @@ class NodeIdentityTest {
   }
 
   @Test
+  void aMissingHostDoesNotHideThatTheCertificateHasExpired() throws IOException {
+    Tls node = open("elsewhere.example");
+    assertThat(node.blockingProblem(Instant.now(), true)).isEmpty();
+    assertThat(node.blockingProblem(node.expiresAt().plusSeconds(1), false).orElseThrow())
+        .contains("expired at");
+  }
+
+  @Test
   void filesOfAnotherHolderOrWithoutTheHostAreNotTaken() throws IOException {
     Tls node = open("::1");
     Instant before = node.expiresAt();

@@ -2,28 +2,34 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.tls.CertificateName;
 import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a node from being ready while others refuse its certificate. One caller at a time. */
+/**
+ * Keeps a node from being ready while it cannot serve with its certificate, and warns if only some
+ * callers would refuse it. One caller at a time.
+ */
 final class CertificateWatch {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   private final Tls tls;
-  private final ServerFigures figures;
-  private Optional<String> logged = Optional.empty();
+  private final BooleanSupplier hasPeers;
+  private final Consumer<HealthCheck> checked;
+  private @Nullable HealthCheck logged;
 
-  CertificateWatch(Tls tls, ServerFigures figures) {
+  CertificateWatch(Tls tls, BooleanSupplier hasPeers, Consumer<HealthCheck> checked) {
     this.tls = tls;
-    this.figures = figures;
+    this.hasPeers = hasPeers;
+    this.checked = checked;
   }
 
   /** The certificates of this node; null if it works without TLS. */
@@ -38,15 +44,23 @@ final class CertificateWatch {
   }
 
   void look() {
-    Optional<String> problem = tls.problem(Instant.now());
-    figures.certificateChecked(
+    Instant now = Instant.now();
+    Optional<String> blocking = tls.blockingProblem(now, hasPeers.getAsBoolean());
+    Optional<String> problem = blocking.or(() -> tls.problem(now));
+    HealthCheck check =
         new HealthCheck(
             "certificate",
-            problem.isEmpty(),
-            problem.orElseGet(() -> "is valid until " + tls.expiresAt())));
-    if (problem.isPresent() && !problem.equals(logged)) {
-      LOG.warn("not ready, because others refuse this node's certificate: {}", problem.get());
+            blocking.isEmpty(),
+            problem.orElseGet(() -> "is valid until " + tls.expiresAt()));
+    checked.accept(check);
+    if (check.equals(logged)) {
+      return;
     }
-    logged = problem;
+    logged = check;
+    if (blocking.isPresent()) {
+      LOG.warn("not ready, because others refuse this node's certificate: {}", blocking.get());
+    } else if (problem.isPresent()) {
+      LOG.warn("some callers would refuse this node's certificate: {}", problem.get());
+    }
   }
 }

@@ -463,7 +463,11 @@ public final class PalisadeServer implements AutoCloseable {
   private void serve(Diagnostics diagnostics) throws IOException {
     if (tls != null) {
       tls.watch();
-      CertificateWatch certificate = new CertificateWatch(tls, figures);
+      CertificateWatch certificate =
+          new CertificateWatch(
+              tls,
+              () -> !node.replica().membership().members().equals(List.of(config.self())),
+              figures::certificateChecked);
       certificate.look();
       timer.every(HEALTH_MILLIS, certificate::look);
     }

@@ -32,14 +32,16 @@ record GivenSettings(Map<ConfigKey, Given> given) {
    * A value and where it came from.
    *
    * @param literal the value with the quotes and the comment that it has in a file
+   * @param warnings why its author may have meant something else; each follows the name of the
+   *     setting
    */
-  record Given(String value, String source, String literal) {
+  record Given(String value, String source, String literal, List<String> warnings) {
     Given(String value, String source) {
-      this(value, source, value);
+      this(value, source, value, List.of());
     }
   }
 
-  ServerConfig config() {
+  ServerConfig config(List<String> warnings) {
     List<MemberEndpoints> members = members();
     NodeId self = new NodeId((int) number(ConfigKey.NODE_ID, 1, Integer.MAX_VALUE));
     if (members.stream().noneMatch(member -> member.id().equals(self))) {
@@ -83,7 +85,8 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         number(ConfigKey.MAX_STATE_BYTES, 0, 1L << 50),
         backup(),
         new Logs(format(), level()),
-        ShownSettings.of(key -> get(key).value()));
+        ShownSettings.of(key -> get(key).value()),
+        warnings);
   }
 
   /**

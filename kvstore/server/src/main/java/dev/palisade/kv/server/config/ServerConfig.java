@@ -14,6 +14,7 @@ import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxStateBytes the size that the state may have on disk; 0 for no limit but the disk
  * @param backup null for no continuous backup
  * @param shown all settings as lines {@code key=value}, without secrets
+ * @param warnings about settings that are accepted, but may not say what their author means
  */
 public record ServerConfig(
     NodeId self,
@@ -52,7 +54,8 @@ public record ServerConfig(
     long maxStateBytes,
     @Nullable BackupSettings backup,
     Logs logs,
-    String shown) {
+    String shown,
+    List<String> warnings) {
 
   /**
    * The addresses of this machine on which a node listens.
@@ -133,8 +136,9 @@ public record ServerConfig(
       }
     }
     flags.forEach((name, value) -> given.put(keyOf(name, "flag --"), flag(name, value)));
+    List<String> warnings = warningsOf(given);
     given.replaceAll(GivenPaths.of(environment)::resolve);
-    return new GivenSettings(given).config();
+    return new GivenSettings(given).config(warnings);
   }
 
   /**
@@ -151,6 +155,17 @@ public record ServerConfig(
   /** This node among the members. */
   public MemberEndpoints own() {
     return members.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
+  }
+
+  private static List<String> warningsOf(Map<ConfigKey, Given> given) {
+    List<String> all = new ArrayList<>();
+    given.forEach(
+        (key, value) -> {
+          for (String warning : value.warnings()) {
+            all.add("%s (%s) %s".formatted(key.key(), value.source(), warning));
+          }
+        });
+    return List.copyOf(all);
   }
 
   private static Given flag(String name, String value) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads a file with lines {@code key=value}. The syntax is that of {@link Properties}, which knows
- * no line numbers; a value may also be in quotes, and a comment may follow it.
+ * no line numbers; a value may also be in quotes, and a comment may follow it. Of several lines for
+ * one key, the last counts.
  */
 final class SettingsFile {
   /** White space, and what looks like it or like nothing in text that was copied from a page. */
@@ -48,8 +50,7 @@ final class SettingsFile {
   }
 
   private static Map<String, Given> parse(List<String> lines, Path file) throws IOException {
-    Map<String, Given> values = new LinkedHashMap<>();
-    Map<String, Integer> numbers = new LinkedHashMap<>();
+    Map<String, List<Line>> byName = new LinkedHashMap<>();
     int next = 0;
     while (next < lines.size()) {
       StringBuilder text = new StringBuilder(withoutIndent(lines.get(next++)));
@@ -66,17 +67,35 @@ final class SettingsFile {
         }
       }
       Line line = new Line(number, text.toString(), lastPart);
-      String name = line.name();
-      Given given = new Given(line.value(), "file " + file + ", line " + number, line.literal());
-      Given earlier = values.put(name, given);
-      Integer earlierNumber = numbers.put(name, number);
-      if (earlier != null && !earlier.value().equals(given.value())) {
-        throw line.wrong(
-            "%s already has another value on line %s; remove one of the two lines"
-                .formatted(name, earlierNumber));
-      }
+      byName.computeIfAbsent(line.name(), _ -> new ArrayList<>()).add(line);
+    }
+    Map<String, Given> values = new LinkedHashMap<>();
+    for (Map.Entry<String, List<Line>> each : byName.entrySet()) {
+      values.put(each.getKey(), lastOf(each.getValue(), file));
     }
     return values;
+  }
+
+  /** The warnings show no value, because it may be a secret. */
+  private static Given lastOf(List<Line> lines, Path file) throws IOException {
+    Line last = lines.getLast();
+    String value = last.value();
+    List<String> warnings = new ArrayList<>();
+    for (Line line : lines) {
+      if (!line.gives(value)) {
+        warnings.add(
+            "overrides another value on line %d; remove the line that you do not mean"
+                .formatted(line.number()));
+      }
+    }
+    if (last.mayHaveHashAsArgument()) {
+      warnings.add(
+          (last.continuesComment()
+                  ? "has a lone # before a backslash, so it and the words after it are arguments"
+                  : "ends at a lone #, but release 0.1.0 passed it and the words after it as arguments")
+              + "; write \\# for an argument, or put the comment on a line of its own");
+    }
+    return new Given(value, "file " + file + ", line " + last.number(), last.literal(), warnings);
   }
 
   private static String withoutIndent(String text) {
@@ -120,6 +139,28 @@ final class SettingsFile {
       return unescaped(value.substring(1, closing));
     }
 
+    boolean gives(String value) {
+      try {
+        return value().equals(value);
+      } catch (IOException unclear) {
+        return false;
+      }
+    }
+
+    /** Whether this command also runs if its comment is taken for arguments. */
+    boolean mayHaveHashAsArgument() throws IOException {
+      int comment = startOfComment();
+      String command = withoutIndent(text.substring(head().end(), comment));
+      return ConfigKey.named(name()) == ConfigKey.FENCE_COMMAND
+          && comment < text.length()
+          && !command.isEmpty()
+          && !isQuote(command.charAt(0));
+    }
+
+    boolean continuesComment() throws IOException {
+      return startOfComment() + 1 < lastPart;
+    }
+
     /** The value if quotes and comments were part of it. */
     String literal() throws IOException {
       try {
@@ -138,6 +179,17 @@ final class SettingsFile {
     }
 
     private int endOfValue() throws IOException {
+      if (!continuesComment()) {
+        return startOfComment();
+      }
+      if (mayHaveHashAsArgument()) {
+        return text.length();
+      }
+      throw wrong("a backslash continues a comment on the next line; remove one of the two");
+    }
+
+    /** The length of the text if it has no comment. */
+    private int startOfComment() throws IOException {
       Matcher comment = commentPattern().matcher(text);
       int at = head().end();
       while (at < text.length() && !comment.region(at, text.length()).lookingAt()) {
@@ -148,9 +200,6 @@ final class SettingsFile {
           at = Math.max(at, closingQuote(text, at));
         }
         at++;
-      }
-      if (at + 1 < lastPart) {
-        throw wrong("a backslash continues a comment on the next line; remove one of the two");
       }
       return Math.min(at, text.length());
     }

@@ -81,6 +81,37 @@ class SettingsFileTest {
   }
 
   @Test
+  void aLaterLineOverridesAnEarlierOneWithAWarning() throws IOException {
+    ServerConfig config = load("data=a\n\ndata=b");
+    assertThat(config.data()).hasToString("b");
+    assertThat(config.warnings())
+        .singleElement()
+        .asString()
+        .contains("data (file ", "line 6) overrides another value on line 4");
+    assertThat(load("data=a\ndata='a' # again").warnings()).isEmpty();
+    assertThat(load("data=d\nlog-level='warn\nlog-level=debug").logs().level()).isEqualTo("debug");
+  }
+
+  @Test
+  void aLoneHashInACommandGetsAWarningThatShowsNoArgument() throws IOException {
+    assertThat(load("data=d\nfence-command=off s3cret # s3cret").warnings())
+        .singleElement()
+        .asString()
+        .contains("line 5", "ends at a lone #", "write \\#")
+        .doesNotContain("s3cret");
+    for (String clear : List.of("off \\# 3", "off #3", "'off 3' # the switch", " # none")) {
+      assertThat(load("data=d # fast\nfence-command=" + clear).warnings()).as(clear).isEmpty();
+    }
+  }
+
+  @Test
+  void aCommandThatContinuesAfterALoneHashKeepsAllItsArguments() throws IOException {
+    ServerConfig config = load("data=d\nfence-command=off # 3 \\\n  --now");
+    assertThat(config.failures().fenceCommand()).containsExactly("off", "#", "3", "--now");
+    assertThat(config.warnings()).singleElement().asString().contains("are arguments");
+  }
+
+  @Test
   void membersMayHaveSpacesAndSeveralLines() throws IOException {
     String text =
         "node-id=1 # me\ncluster-id='7'\ndata=d\n"
@@ -91,7 +122,6 @@ class SettingsFileTest {
 
   @Test
   void whatIsUnclearIsRefusedWithItsLine() throws IOException {
-    assertRefused("data=a\n\ndata=b", "line 6: data already has another value on line 4");
     for (String folder : List.of("$HOME/d", "/srv/${NODE}", "~ann/d", "\"/d", "/d\"", "“/d”")) {
       assertRefused("data=" + folder, "line 4", "write the full path");
     }
