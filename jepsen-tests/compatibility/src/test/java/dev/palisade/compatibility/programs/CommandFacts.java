@@ -20,12 +20,11 @@ final class CommandFacts {
 
   private CommandFacts() {}
 
-  /** Describes the {@code palisade} command on the class path. */
-  static Facts ofPalisade() throws ReflectiveOperationException {
+  /** The {@code palisade} command on the class path. */
+  static CommandLine palisade() throws ReflectiveOperationException {
     Method wire = Palisade.class.getDeclaredMethod("commandLine", GlobalOptions.class);
     wire.setAccessible(true);
-    return of(
-        (CommandLine) wire.invoke(null, new GlobalOptions(CommandEnvironment.ofThisProcess())));
+    return (CommandLine) wire.invoke(null, new GlobalOptions(CommandEnvironment.ofThisProcess()));
   }
 
   static Facts of(CommandLine root) {

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes all {@link Facts} about a built checkout, one file for each subject. It runs in a process
@@ -37,6 +39,8 @@ public final class Description {
             File.pathSeparator,
             checkout.home().resolve("lib") + File.separator + "*",
             checkout.jar("palisade-client-micrometer").toString(),
+            checkout.jar("palisade-spring-boot-starter").toString(),
+            springJars(),
             locationOf(Description.class).toString());
     Path log = scratch.resolve("description.log");
     Process process =
@@ -65,6 +69,13 @@ public final class Description {
     }
   }
 
+  /** Spring binds the starter's properties, and is not among the libraries of the command. */
+  private static String springJars() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(jar -> new File(jar).getName().matches("(spring|commons-logging)-.*"))
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
   /** The jar or folder that a class was loaded from. */
   static Path locationOf(Class<?> type) throws IOException {
     try {
@@ -83,19 +94,23 @@ public final class Description {
     try (TemporaryCluster temporary = TemporaryCluster.create(1)) {
       LocalClusterStart.startAll(temporary.cluster());
       describeCode(checkout, into);
+      DefaultFacts.of(checkout, Path.of(args[2])).write(into.resolve(DefaultFacts.FILE));
       LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
       List<String> endpoints = temporary.cluster().file().clientEndpoints();
       OutputFacts.of(temporary.cluster().folder(), Path.of(args[2]))
           .write(into.resolve("json.txt"));
       MetricFacts.ofClient(endpoints).write(into.resolve("client-metrics.txt"));
       RouteFacts.of(adminEndpoint(endpoints.getFirst())).write(into.resolve("routes.txt"));
+      RouteFacts.ofEtcd(temporary.cluster().file().etcdEndpoints().getFirst())
+          .write(into.resolve("etcd-routes.txt"));
     }
   }
 
   private static void describeCode(Checkout checkout, Path into)
       throws IOException, ReflectiveOperationException {
     ProtoFacts.ofJar(checkout.jar("palisade-proto")).write(into.resolve("proto.txt"));
-    CommandFacts.ofPalisade().write(into.resolve("commands.txt"));
+    ProtoFacts.ofJar(checkout.jar("palisade-proto-etcd")).write(into.resolve("etcd-proto.txt"));
+    CommandFacts.of(CommandFacts.palisade()).write(into.resolve("commands.txt"));
     NameFacts.exitCodes(ExitCode.class).write(into.resolve("exit-codes.txt"));
     NameFacts.events(LogEvent.all()).write(into.resolve("events.txt"));
     NameFacts.settings(List.of(ConfigKey.values())).write(into.resolve("settings.txt"));

@@ -31,7 +31,15 @@ final class OutputFacts {
 
   /** What these fields contain depends on the load and on the time, so only their names count. */
   private static final Set<String> CHANGING =
-      Set.of("compared", "failures", "headroom", "observed_links", "observed_nodes", "warning");
+      Set.of(
+          "compared",
+          "failures",
+          "headroom",
+          "limit_warnings",
+          "observed_links",
+          "observed_nodes",
+          "surroundings",
+          "warning");
 
   private record Result(int exitCode, String out, String err) {}
 

@@ -3,10 +3,12 @@ package dev.palisade.compatibility.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,8 +56,20 @@ class ProgramsIT {
   }
 
   @Test
+  void everyDefaultIsThatOfTheNewestRelease() throws IOException {
+    List<Facts> recorded = new ArrayList<>();
+    for (String release : numberedReleases()) {
+      recorded.add(Facts.read(programs(release).resolve(DefaultFacts.FILE)));
+    }
+    Facts today = Facts.read(described.resolve(DefaultFacts.FILE));
+    assertThat(DefaultFacts.newestOf(recorded).breaksIn(today))
+        .as("changed defaults; programs rely on them, so put the new value behind a flag")
+        .isEmpty();
+  }
+
+  @Test
   void theFirstReleasesHaveRecords() throws IOException {
-    assertThat(releases()).contains("0.1.0", BEFORE_THE_PROMISE);
+    assertThat(releases()).contains("0.1.0", "0.2.0", BEFORE_THE_PROMISE);
   }
 
   @Test
@@ -95,17 +109,25 @@ class ProgramsIT {
     return namesIn(RELEASED).stream().filter(each -> Files.isDirectory(programs(each))).toList();
   }
 
+  /** The oldest comes first. */
+  static List<String> numberedReleases() throws IOException {
+    return releases().stream()
+        .filter(each -> !each.equals(BEFORE_THE_PROMISE))
+        .sorted(Comparator.comparing(Version::parse))
+        .toList();
+  }
+
   static List<String[]> records() throws IOException {
     List<String[]> records = new ArrayList<>();
     for (String release : releases()) {
       namesIn(programs(release)).stream()
-          .filter(file -> file.endsWith(".txt"))
+          .filter(file -> file.endsWith(".txt") && !file.equals(DefaultFacts.FILE))
           .forEach(file -> records.add(new String[] {release, file}));
     }
     return records;
   }
 
-  private static Path programs(String release) {
+  static Path programs(String release) {
     return RELEASED.resolve(release).resolve("programs");
   }
 

@@ -1,6 +1,7 @@
 package dev.palisade.compatibility.programs;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -8,8 +9,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/** Describes the routes of an admin port: those that its index lists, and how each answers. */
+/** Describes the routes that a node serves over HTTP. */
 final class RouteFacts {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int UNAVAILABLE = 503;
@@ -17,6 +19,8 @@ final class RouteFacts {
   private RouteFacts() {}
 
   /**
+   * The routes that the index of an admin port lists, and how each answers.
+   *
    * @param endpoint the admin port of a healthy node, HOST:PORT
    */
   static Facts of(String endpoint) throws IOException, InterruptedException {
@@ -25,12 +29,44 @@ final class RouteFacts {
       List<String> routes = new ArrayList<>(List.of("/"));
       get(http, endpoint, "/").body().lines().forEach(line -> routes.add(line.split(" ", 2)[0]));
       for (String route : routes) {
-        HttpResponse<String> answer = get(http, endpoint, route);
-        String type = answer.headers().firstValue("Content-Type").orElse("").split(";", 2)[0];
-        lines.add("GET " + route + ": " + answer.statusCode() + " " + type);
+        lines.add(describe(route, get(http, endpoint, route)));
       }
     }
     return Facts.of(lines);
+  }
+
+  /**
+   * The call behind each JSON route of the etcd port, and how its pages answer.
+   *
+   * @param endpoint the etcd port of a healthy node, HOST:PORT
+   */
+  static Facts ofEtcd(String endpoint)
+      throws IOException, InterruptedException, ReflectiveOperationException {
+    List<String> lines = new ArrayList<>();
+    Method table =
+        Class.forName("dev.palisade.kv.etcd.gateway.Routes").getDeclaredMethod("methods");
+    table.setAccessible(true);
+    ((Map<?, ?>) table.invoke(null))
+        .forEach((path, call) -> lines.add("POST " + path + ": " + call));
+    try (HttpClient http =
+        HttpClient.newBuilder()
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .version(HttpClient.Version.HTTP_1_1)
+            .build()) {
+      for (String page : List.of("/version", "/health", "/livez", "/readyz")) {
+        HttpResponse<String> answer = get(http, endpoint, page);
+        lines.add(describe(page, answer));
+        if (answer.body().startsWith("{")) {
+          lines.addAll(OutputFacts.fieldsOf("GET " + page, answer.body()));
+        }
+      }
+    }
+    return Facts.of(lines);
+  }
+
+  private static String describe(String route, HttpResponse<String> answer) {
+    String type = answer.headers().firstValue("Content-Type").orElse("").split(";", 2)[0];
+    return "GET " + route + ": " + answer.statusCode() + " " + type;
   }
 
   /** Asks again while the node is not ready, as it can be for a moment on a busy machine. */

@@ -11,7 +11,7 @@ import java.time.Duration;
  *
  * @param output the end of its standard output and standard error
  */
-record Subprocess(int exitCode, String output) {
+public record Subprocess(int exitCode, String output) {
   private static final int MOST_CHARACTERS = 8_000;
 
   /**
@@ -19,7 +19,7 @@ record Subprocess(int exitCode, String output) {
    *
    * @throws IOException if it cannot start, or does not end in time
    */
-  static Subprocess run(ProcessBuilder program, Duration patience)
+  public static Subprocess run(ProcessBuilder program, Duration patience)
       throws IOException, InterruptedException {
     Path log = Files.createTempFile("palisade-", ".log");
     try {
