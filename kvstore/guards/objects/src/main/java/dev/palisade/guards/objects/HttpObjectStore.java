@@ -15,8 +15,12 @@ import java.util.function.UnaryOperator;
  *
  * <p>A key is the object's name as it is, not part of a URL: this class encodes it. A key that a
  * store could take for another one is refused with an {@link IllegalArgumentException}: one with a
- * backslash or half of a surrogate pair, or with a part between slashes that is empty, {@code .} or
- * {@code ..}.
+ * backslash, half of a surrogate pair, a part {@code ..}, or a slash at its end. The keys {@code
+ * a//b} and {@code a/./b} mean {@code a/b}.
+ *
+ * <p>A program that encodes its keys, as version 0.1.0 required, needs the system property {@code
+ * palisade.objects.keys=encoded}. Without the property, the first key that looks encoded logs a
+ * warning. The value {@code literal} turns that off, and refuses every empty or {@code .} part.
  */
 public final class HttpObjectStore implements ObjectStore {
   /** Where an object carries its token. */
@@ -25,7 +29,7 @@ public final class HttpObjectStore implements ObjectStore {
   private static final Duration CONNECT = Duration.ofSeconds(5);
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT).build();
-  private final URI bucket;
+  private final ObjectUrls urls;
   private final Duration timeout;
   private final UnaryOperator<HttpRequest> signer;
 
@@ -43,7 +47,7 @@ public final class HttpObjectStore implements ObjectStore {
       throw new IllegalArgumentException(
           "the bucket must have no query and no fragment, was " + bucket);
     }
-    this.bucket = bucket.normalize();
+    this.urls = new ObjectUrls(bucket, System.getProperty(ObjectUrls.PROPERTY));
     this.timeout = timeout;
     this.signer = signer;
   }
@@ -56,7 +60,7 @@ public final class HttpObjectStore implements ObjectStore {
       return Optional.empty();
     }
     if (response.statusCode() == 403) {
-      throw new IOException(
+      throw new ForbiddenException(
           "HEAD "
               + key
               + ": status 403; check the signature and the permissions s3:GetObject and"
@@ -107,11 +111,12 @@ public final class HttpObjectStore implements ObjectStore {
     if (status == 409 || status == 429 || status >= 500) {
       return Answer.UNKNOWN;
     }
-    throw new IOException("PUT " + key + ": status " + status);
+    String failure = "PUT " + key + ": status " + status;
+    throw status == 403 ? new ForbiddenException(failure) : new IOException(failure);
   }
 
   private HttpRequest.Builder request(String key) {
-    return HttpRequest.newBuilder(URI.create(bucket + KeyPaths.encode(key))).timeout(timeout);
+    return HttpRequest.newBuilder(urls.of(key)).timeout(timeout);
   }
 
   private HttpResponse<Void> send(HttpRequest request) throws IOException {

@@ -2,6 +2,8 @@ package dev.palisade.guards.objects;
 
 import dev.palisade.client.FenceToken;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
@@ -31,6 +33,7 @@ import java.util.function.Function;
  * with a placeholder. Safe for many threads.
  */
 public final class ObjectGuard {
+  private static final Logger LOG = System.getLogger(ObjectGuard.class.getName());
   private static final String PROBE = ".palisade-probe";
   private static final byte[] PROBE_CONTENT =
       "conditions are kept".getBytes(StandardCharsets.UTF_8);
@@ -148,22 +151,60 @@ public final class ObjectGuard {
             .head(PROBE)
             .orElseThrow(() -> new IOException("object '" + PROBE + "' was deleted during a test"));
     if (probe.token() != PROBE_TOKEN.token()) {
-      throw new IllegalStateException(
-          ("this object store loses tokens, so it cannot keep a stale holder out: object '%s' was"
-                  + " written with token %d and read with %d; make sure that the store, proxies"
-                  + " and your adapter keep the metadata %s")
-              .formatted(PROBE, PROBE_TOKEN.token(), probe.token(), HttpObjectStore.TOKEN_HEADER));
+      throw losesTokens(PROBE, PROBE_TOKEN, probe);
     }
     return probe.version();
+  }
+
+  private static IllegalStateException losesTokens(
+      String key, FenceToken written, ObjectStore.Stored read) {
+    return new IllegalStateException(
+        ("this object store loses tokens, so it cannot keep a stale holder out: object '%s' was"
+                + " written with token %d and read with %d; make sure that the store, proxies"
+                + " and your adapter keep the metadata %s")
+            .formatted(key, written.token(), read.token(), HttpObjectStore.TOKEN_HEADER));
+  }
+
+  /**
+   * If an object has no token, either no guard wrote it, or the store lost its token. The probe
+   * tells which. Returns true if that stays open, because the caller may not write the probe.
+   */
+  private boolean mayHaveLostToken(String key, Optional<ObjectStore.Stored> seen)
+      throws IOException {
+    if (seen.isEmpty() || seen.get().token() > 0 || key.equals(PROBE)) {
+      return false;
+    }
+    try {
+      writeProbe();
+      return false;
+    } catch (ForbiddenException forbidden) {
+      LOG.log(
+          Level.WARNING,
+          ("object '%s' has no token, and the guard can test only after replacing it whether the"
+                  + " store keeps tokens; allow this program to read and write '%s'")
+              .formatted(key, PROBE));
+      return true;
+    }
+  }
+
+  private void requireTokenKept(String key, FenceToken token) throws IOException {
+    Optional<ObjectStore.Stored> read = store.head(key);
+    if (read.isPresent() && read.get().token() < token.token()) {
+      throw losesTokens(key, token, read.get());
+    }
   }
 
   private void write(String key, byte[] content, FenceToken token) throws IOException {
     Optional<ObjectStore.Stored> seen = look(key, token);
     boolean mayBeWritten = false;
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      boolean isInDoubt = mayHaveLostToken(key, seen);
       ObjectStore.Answer answer =
           store.put(key, content, token.token(), seen.map(ObjectStore.Stored::version));
       if (answer == ObjectStore.Answer.STORED) {
+        if (isInDoubt) {
+          requireTokenKept(key, token);
+        }
         return;
       }
       if (answer == ObjectStore.Answer.UNKNOWN) {
@@ -198,10 +239,6 @@ public final class ObjectGuard {
     long current = stored.get().token();
     if (current > token.token()) {
       throw new StaleObjectException(key, token, current);
-    }
-    if (current < 1 && !key.equals(PROBE)) {
-      // Either no guard wrote this object, or the store lost its token. The probe tells which.
-      writeProbe();
     }
     return stored;
   }

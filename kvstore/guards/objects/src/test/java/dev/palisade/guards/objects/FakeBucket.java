@@ -40,6 +40,7 @@ public final class FakeBucket implements AutoCloseable {
   private boolean ignoresConditions;
   private boolean isEachEtagNew;
   private boolean dropsTokens;
+  private String allowedPrefix = "";
   private int writes;
 
   /** Starts it, empty. */
@@ -62,7 +63,18 @@ public final class FakeBucket implements AutoCloseable {
     ignoresConditions = true;
   }
 
-  synchronized void dropTokens() {
+  /** Answers 403 for all other keys. */
+  public synchronized void allowOnly(String prefix) {
+    allowedPrefix = prefix;
+  }
+
+  /** Writes an object as a program without the guard does. */
+  public synchronized void putWithoutToken(String key, String text) {
+    objects.put("/bucket/" + key, new Content(text, '"' + md5(text) + '"', "0"));
+  }
+
+  /** From now on, objects seem to have no token. */
+  public synchronized void dropTokens() {
     dropsTokens = true;
   }
 
@@ -79,6 +91,11 @@ public final class FakeBucket implements AutoCloseable {
   private synchronized void serve(HttpExchange exchange) throws IOException {
     String key = exchange.getRequestURI().getPath();
     byte[] body = exchange.getRequestBody().readAllBytes();
+    if (!key.startsWith("/bucket/" + allowedPrefix)) {
+      exchange.sendResponseHeaders(403, -1);
+      exchange.close();
+      return;
+    }
     int status =
         exchange.getRequestMethod().equals("HEAD")
             ? head(exchange, objects.get(key))

@@ -196,6 +196,14 @@ final class ObjectGuardTest {
         .hasMessageContaining(HttpObjectStore.TOKEN_HEADER);
   }
 
+  @Test
+  void aCallerWhoMayNotWriteTheProbeStillHearsThatTheStoreLosesTokens() throws IOException {
+    bucket.allowOnly("today");
+    put("a", OLD);
+    bucket.dropTokens();
+    assertThatThrownBy(() -> put("b", NEW)).hasMessageContainingAll("loses tokens", "today.csv");
+  }
+
   /** Version 0.1.0 wrote its probe with token 0. */
   @Test
   void objectsWithoutATokenAreReplacedInAStoreThatKeepsTokens() throws IOException {
@@ -218,8 +226,7 @@ final class ObjectGuardTest {
   @Test
   void aKeyThatAStoreCouldTakeForAnotherIsRefused() {
     for (String key :
-        List.of(
-            "", "/a", "a/", "a//b", ".", "a/./b", "../b", "a\\b", "a\uD800", ".palisade-probe")) {
+        List.of("", "/a", "a/", ".", "a/../b", "../b", "a\\b", "a\uD800", ".palisade-probe")) {
       assertThatThrownBy(() -> guard.put(key, ObjectGuardTest::bytes, OLD))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageStartingWith("invalid object key '" + key + "'");
