@@ -277,14 +277,25 @@ final class KafkaGuardIT {
   }
 
   @Test
-  void gapsAfterTheLastAnnouncementWasDeletedNeedTheSettingsOfTheTopic() throws Exception {
+  void gapsAfterTheLastAnnouncementWasDeletedChangeNoDecision() throws Exception {
     long afterNew = handOverInTransactions();
     commit(new OffsetAndMetadata(afterNew, "palisade:9"));
     deleteBefore(afterNew);
-    assertThatThrownBy(new Reader().assign()::read).hasMessageContaining("checkTopicsWith");
+    assertThat(new Reader().assign().read()).containsExactly(LAST);
     Reader reader = new Reader().assign();
     reader.fenced.checkTopicsWith(admin);
     assertThat(reader.read()).containsExactly(LAST);
+  }
+
+  @Test
+  void anAbortedFirstAnnouncementChangesNoDecision() throws Exception {
+    useTransactions();
+    producer.beginTransaction();
+    takeOver(OLD);
+    producer.abortTransaction();
+    handOverInTransactions();
+    assertThat(new Reader("isolation.level=read_committed").assign().read())
+        .containsExactly("old", "new", LAST);
   }
 
   /** Offsets 0 to 5: an announcement, old, an announcement, new, stale, last. */
@@ -299,11 +310,7 @@ final class KafkaGuardIT {
 
   /** The same with an aborted record; returns the offset of the marker that follows "new". */
   private long handOverInTransactions() throws Exception {
-    producer =
-        new KafkaProducer<>(
-            settings("transactional.id=" + topic), new StringSerializer(), new StringSerializer());
-    opened.add(producer);
-    producer.initTransactions();
+    useTransactions();
     producer.beginTransaction();
     takeOver(OLD);
     send(OLD, "old");
@@ -320,6 +327,14 @@ final class KafkaGuardIT {
     send(NEW, LAST);
     producer.commitTransaction();
     return afterNew;
+  }
+
+  private void useTransactions() {
+    producer =
+        new KafkaProducer<>(
+            settings("transactional.id=" + topic), new StringSerializer(), new StringSerializer());
+    opened.add(producer);
+    producer.initTransactions();
   }
 
   private void takeOver(FenceToken token) throws Exception {

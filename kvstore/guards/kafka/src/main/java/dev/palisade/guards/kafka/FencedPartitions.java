@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The highest token of each partition is committed with its offset. So a consumer that reads
  * records again, or takes over a partition, admits exactly the records that were admitted before.
  * If the tokens before a record are unknown, as after a seek or a reset of offsets, {@link #admit}
- * reads them with the consumer. If they are gone, it throws.
+ * reads them with the consumer. If they are gone, it throws, or only warns if the system property
+ * {@code palisade.kafka.trust-gaps} is true.
  *
  * <p>Use it on the consumer's thread, with {@code enable.auto.commit=false}. Automatic commits let
  * no stale record in, but they hold no token, and may cover records that are not yet processed.
@@ -51,7 +52,7 @@ public final class FencedPartitions implements ConsumerRebalanceListener {
   public FencedPartitions(String fence, Consumer<?, ?> consumer) {
     this.fence = fence;
     this.consumer = consumer;
-    this.gaps = new Gaps(fence, consumer);
+    this.gaps = new Gaps(fence, consumer, Boolean.getBoolean(Gaps.TRUST));
   }
 
   /**
@@ -88,8 +89,8 @@ public final class FencedPartitions implements ConsumerRebalanceListener {
    * it, and restores the consumer's position. If a rebalance takes a partition meanwhile, the
    * remaining records of that partition are left to its next consumer and not admitted.
    *
-   * @throws IllegalStateException if the topic is compacted, or if records that may have had a
-   *     higher token are gone; the message says how to continue
+   * @throws IllegalStateException if the topic is found to be compacted, or if records that may
+   *     have had a higher token are gone; the message says how to continue
    */
   public boolean admit(ConsumerRecord<?, ?> record) {
     TopicPartition partition = new TopicPartition(record.topic(), record.partition());

@@ -1,5 +1,7 @@
 package dev.palisade.guards.kafka;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -19,8 +21,20 @@ import org.jspecify.annotations.Nullable;
  * in the partition's first offset. Compaction looks like a transaction to a consumer, so it has to
  * be ruled out: by the topic's settings, or by an earlier record without a key. A compacted topic
  * accepts no such record, and the cleaner, which works from the start of the log, removes old ones.
+ * Once retention may have removed that record, its absence shows nothing, and a gap only warns.
  */
 final class Gaps {
+  /** The system property that turns the refusals of gaps into warnings. */
+  static final String TRUST = "palisade.kafka.trust-gaps";
+
+  private static final Logger LOG = System.getLogger(FencedPartitions.class.getName());
+  private static final String OR_TRUST =
+      ". To go on as Palisade 0.1.0 did, at the risk of stale records, start Java with -D"
+          + TRUST
+          + "=true";
+
+  private final boolean trustsGaps;
+  private final Set<String> warnedTopics = new HashSet<>();
   private final String fence;
   private final Consumer<?, ?> consumer;
   private final PartitionReader reader;
@@ -28,7 +42,8 @@ final class Gaps {
   private @Nullable LongSupplier tokenAfterDeletion;
   private @Nullable Admin admin;
 
-  Gaps(String fence, Consumer<?, ?> consumer) {
+  Gaps(String fence, Consumer<?, ?> consumer, boolean trustsGaps) {
+    this.trustsGaps = trustsGaps;
     this.fence = fence;
     this.consumer = consumer;
     this.reader = new PartitionReader(consumer);
@@ -72,13 +87,17 @@ final class Gaps {
 
   private void passDeleted(TopicPartition partition, Progress place, long toExclusive) {
     if (tokenAfterDeletion == null) {
-      throw new IllegalStateException(
+      String doubt =
           ("cannot tell which records of %s are stale: offsets %d to %d were deleted (retention or"
                   + " deleteRecords), and no commit holds their highest token; pass the current"
                   + " token of fence '%s' to FencedPartitions.afterDeletionContinueWith")
-              .formatted(partition, place.knownUntil(), toExclusive - 1, fence));
+              .formatted(partition, place.knownUntil(), toExclusive - 1, fence);
+      if (!trustsGaps) {
+        throw new IllegalStateException(doubt + OR_TRUST);
+      }
+      LOG.log(Level.WARNING, doubt);
     }
-    long token = tokenAfterDeletion.getAsLong();
+    long token = tokenAfterDeletion == null ? 0 : tokenAfterDeletion.getAsLong();
     place.learn(new TreeMap<>(Map.of(toExclusive - 1, token)), toExclusive);
   }
 
@@ -90,15 +109,22 @@ final class Gaps {
     }
     long missing = scan.firstMissing();
     place.learn(scan.rises(), Math.min(missing, scan.end()));
-    if (scan.firstKeyless() < missing) {
+    // Compaction leaves a record after each that it removes, but an aborted takeOver leaves none.
+    if (scan.firstKeyless() < missing || scan.startsWithKeyless()) {
       place.noteKeylessRecord();
     }
+    if (missing == Scan.NONE) {
+      return;
+    }
+    long beginning = beginning(partition);
     // Retention may have overtaken the scan.
-    if (missing == Scan.NONE || beginning(partition) > missing) {
+    if (beginning > missing) {
       return;
     }
     if (admin != null) {
       Compaction.ruleOut(admin, partition.topic());
+    } else if (!place.hasKeylessRecord() && (trustsGaps || beginning > 0)) {
+      warnOfGap(partition, missing);
     } else if (!place.hasKeylessRecord()) {
       if (missing < offset) {
         findKeylessRecord(partition, place);
@@ -108,6 +134,17 @@ final class Gaps {
       }
     }
     place.learn(scan.rises().tailMap(missing, true), scan.end());
+  }
+
+  private void warnOfGap(TopicPartition partition, long missing) {
+    if (warnedTopics.add(partition.topic())) {
+      LOG.log(
+          Level.WARNING,
+          ("offset %d of %s has no record, and the guard assumes that a transaction left the gap."
+                  + " If the topic is compacted, stale records can get in; call"
+                  + " FencedPartitions.checkTopicsWith to rule that out")
+              .formatted(missing, partition));
+    }
   }
 
   /** Looks before the first missing offset, and throws if there is none. */
@@ -122,10 +159,11 @@ final class Gaps {
     if (scan.firstKeyless() >= missing) {
       throw new IllegalStateException(
           ("cannot tell which records of %s are stale: offset %d has no record, and compaction may"
-                  + " have removed a higher token there. A compacted topic cannot be fenced; use"
-                  + " cleanup.policy=delete. If transactions left the gap, call"
-                  + " FencedPartitions.checkTopicsWith")
-              .formatted(partition, missing));
+                      + " have removed a higher token there. A compacted topic cannot be fenced; use"
+                      + " cleanup.policy=delete. If transactions left the gap, call"
+                      + " FencedPartitions.checkTopicsWith")
+                  .formatted(partition, missing)
+              + OR_TRUST);
     }
     place.noteKeylessRecord();
   }

@@ -15,6 +15,7 @@ final class Scan {
   private final NavigableMap<Long, Long> rises = new TreeMap<>();
   private long end;
   private long highest;
+  private long firstRecord = NONE;
   private long firstMissing = NONE;
   private long firstKeyless = NONE;
 
@@ -39,6 +40,7 @@ final class Scan {
 
   void add(long offset, Headers headers) {
     skipTo(offset);
+    firstRecord = Math.min(firstRecord, offset);
     long token = FencedRecords.tokenOf(headers, fence);
     if (token > highest) {
       highest = token;
@@ -72,6 +74,11 @@ final class Scan {
   /** The first offset without a record, or {@link #NONE}. */
   long firstMissing() {
     return firstMissing;
+  }
+
+  /** Whether the first record that was found has no key. */
+  boolean startsWithKeyless() {
+    return firstKeyless != NONE && firstKeyless == firstRecord;
   }
 
   /** The offset of the first record without a key, or {@link #NONE}. */
