@@ -24,8 +24,9 @@ import java.lang.annotation.Target;
  * IllegalStateException} that says why.
  *
  * <p>A proxy of the bean guards the method, so <b>a call from the same object is not guarded</b>.
- * The application does not start if it has no client, or if a proxy cannot intercept the method.
- * Methods inherit the annotation from interfaces and superclasses.
+ * The application does not start if it has no client, or if a proxy cannot intercept the method,
+ * unless {@code palisade.allow-unguarded} is true. Methods inherit the annotation from interfaces
+ * and superclasses.
  */
 @Documented
 @Target(ElementType.METHOD)

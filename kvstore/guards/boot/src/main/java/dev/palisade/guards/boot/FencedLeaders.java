@@ -18,6 +18,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
@@ -25,11 +26,13 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -53,6 +56,7 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
 
   private final transient ObjectProvider<PalisadeClient> clients;
   private final transient Supplier<AcquireOptions> options;
+  private final transient UnguardedMethods unguarded;
   private final transient Map<Class<?>, LeaderMethods> byClass = new ConcurrentHashMap<>();
 
   /** The names of the beans that got a proxy. */
@@ -64,7 +68,11 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   private final transient List<LeaderMethods> joinAtStart = new ArrayList<>();
   private Phase phase = Phase.STARTING;
 
-  FencedLeaders(ObjectProvider<PalisadeClient> clients, Supplier<AcquireOptions> options) {
+  FencedLeaders(
+      ObjectProvider<PalisadeClient> clients,
+      Supplier<AcquireOptions> options,
+      UnguardedMethods unguarded) {
+    this.unguarded = unguarded;
     this.clients = clients;
     this.options = options;
     advisor = new DefaultPointcutAdvisor(new Marked(), (MethodInterceptor) this::invoke);
@@ -101,7 +109,8 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
   }
 
   private LeaderMethods methodsOf(Class<?> type) {
-    return byClass.computeIfAbsent(ClassUtils.getUserClass(type), LeaderMethods::new);
+    return byClass.computeIfAbsent(
+        ClassUtils.getUserClass(type), each -> new LeaderMethods(each, unguarded));
   }
 
   @Override
@@ -123,11 +132,18 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
     } else {
       requireProxyable(type, beanName);
     }
-    Object proxy = super.postProcessAfterInitialization(bean, beanName);
+    Object proxy;
+    try {
+      proxy = super.postProcessAfterInitialization(bean, beanName);
+    } catch (AopConfigException noProxy) {
+      methods.reportUnguarded("Spring cannot create a proxy: " + noProxy.getMessage());
+      return bean;
+    }
     if (!(proxy instanceof Advised advised)
         || advised.indexOf(Objects.requireNonNull(advisor)) < 0) {
-      throw methods.refusal(
+      methods.reportUnguarded(
           "bean '" + beanName + "' is behind a proxy that hides it; declare it as a plain bean");
+      return proxy;
     }
     if (AopUtils.isJdkDynamicProxy(proxy)) {
       methods.requireIn(List.of(proxy.getClass().getInterfaces()));
@@ -150,11 +166,15 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
 
   private Set<String> callbacksOf(String beanName) {
     Set<String> names = new HashSet<>();
+    String[] destroy = null;
     if (beanFactory != null && beanFactory.containsBeanDefinition(beanName)) {
       BeanDefinition definition = beanFactory.getBeanDefinition(beanName);
       Stream.ofNullable(definition.getInitMethodName()).forEach(names::add);
-      Stream.ofNullable(definition.getDestroyMethodName()).forEach(names::add);
+      if (definition instanceof AbstractBeanDefinition withAllNames) {
+        destroy = withAllNames.getDestroyMethodNames();
+      }
     }
+    names.addAll(destroy == null ? List.of(AbstractBeanDefinition.INFER_METHOD) : List.of(destroy));
     return names;
   }
 
@@ -199,7 +219,7 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
       requireProxyable(ClassUtils.getUserClass(type), name);
       clientFor(methods);
     } else if (!beans.containsBean(MOCKS)) {
-      throw methods.refusal(
+      methods.reportUnguarded(
           "bean '"
               + name
               + "' has no proxy, because it was registered as a finished object or a"
@@ -207,10 +227,10 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
     }
   }
 
-  private PalisadeClient clientFor(LeaderMethods methods) {
+  private @Nullable PalisadeClient clientFor(LeaderMethods methods) {
     PalisadeClient client = clients.getIfAvailable();
     if (client == null) {
-      throw methods.refusal(
+      methods.reportUnguarded(
           "there is no client to elect a leader with; set palisade.endpoints, or declare a"
               + " PalisadeClient bean");
     }
@@ -229,6 +249,9 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
     }
     // Outside the lock: these may create beans.
     PalisadeClient client = clientFor(methods);
+    if (client == null) {
+      return;
+    }
     AcquireOptions campaign = options.get();
     synchronized (this) {
       for (String election : methods.elections()) {
@@ -245,6 +268,9 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
     Object target = invocation.getThis();
     String election = electionOf(invocation.getMethod(), target == null ? null : target.getClass());
     Candidate candidate = candidates.get(Objects.requireNonNull(election));
+    if (candidate == null && unguarded.areAllowed() && !hasClient()) {
+      return invocation.proceed();
+    }
     Optional<FenceToken> token = candidate == null ? Optional.empty() : candidate.token();
     if (token.isEmpty()) {
       return null;
@@ -260,6 +286,13 @@ public final class FencedLeaders extends AbstractBeanFactoryAwareAdvisingPostPro
         CURRENT.set(outer);
       }
     }
+  }
+
+  /** Does not create the client: calls also come while the application starts or stops. */
+  private boolean hasClient() {
+    ConfigurableListableBeanFactory beans = Objects.requireNonNull(beanFactory);
+    return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, PalisadeClient.class).length
+        > 0;
   }
 
   @Override

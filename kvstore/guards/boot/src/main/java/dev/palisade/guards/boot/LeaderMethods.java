@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -28,15 +29,23 @@ import org.springframework.util.ReflectionUtils;
  */
 final class LeaderMethods {
   private static final int LONGEST_NAME_BYTES = 256;
+  private static final String CALLBACK =
+      "Spring calls init and destroy methods without the proxy; do the work in a"
+          + " scheduled method or an event listener";
   private static final List<String> CALLBACK_ANNOTATIONS =
       List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
 
   private final Class<?> type;
+  private final UnguardedMethods unguarded;
 
   /** By the method that a call on an object of the class runs. */
   private final Map<Method, String> elections = new HashMap<>();
 
-  LeaderMethods(Class<?> type) {
+  /** Private methods that repeat the annotation of a guarded one; not among the elections. */
+  private final List<Method> helpers;
+
+  LeaderMethods(Class<?> type, UnguardedMethods unguarded) {
+    this.unguarded = unguarded;
     this.type = type;
     if (AnnotationUtils.isCandidateClass(type, FencedLeader.class)) {
       ReflectionUtils.doWithMethods(type, this::note);
@@ -44,6 +53,17 @@ final class LeaderMethods {
       ClassUtils.getAllInterfacesForClassAsSet(type)
           .forEach(each -> ReflectionUtils.doWithMethods(each, this::note));
     }
+    helpers = elections.keySet().stream().filter(this::isHelper).toList();
+    helpers.forEach(elections::remove);
+  }
+
+  /** Another annotation could make Spring call the method; without one, only its class does. */
+  private boolean isHelper(Method method) {
+    return Modifier.isPrivate(method.getModifiers())
+        && Stream.of(method.getAnnotations()).allMatch(FencedLeader.class::isInstance)
+        && elections.entrySet().stream()
+            .filter(other -> !Modifier.isPrivate(other.getKey().getModifiers()))
+            .anyMatch(other -> other.getValue().equals(elections.get(method)));
   }
 
   private void note(Method declared) {
@@ -71,9 +91,18 @@ final class LeaderMethods {
   /**
    * Refuses what no proxy can guard.
    *
-   * @param callbacks the names of the bean's init and destroy methods
+   * @param callbacks the names of the bean's init and destroy methods, with Spring's mark if it
+   *     infers the latter
    */
   void requireGuardable(Set<String> callbacks) {
+    for (Method helper : helpers) {
+      if (isCallback(helper, callbacks)) {
+        reportUnguarded(helper, CALLBACK);
+      }
+      unguarded.warnOnce(
+          describe(
+              helper, "it has no effect on a private method; call that only from a guarded one"));
+    }
     elections.forEach(
         (method, election) -> {
           int nameBytes = election.getBytes(StandardCharsets.UTF_8).length;
@@ -85,16 +114,13 @@ final class LeaderMethods {
             throw refusal(method, "a method that is skipped cannot return a primitive");
           }
           if (Modifier.isPrivate(method.getModifiers())) {
-            throw refusal(method, "a proxy cannot intercept a private method; make it public");
+            reportUnguarded(method, "a proxy cannot intercept a private method; make it public");
           }
           if (Modifier.isStatic(method.getModifiers())) {
-            throw refusal(method, "a proxy cannot intercept a static method; remove 'static'");
+            reportUnguarded(method, "a proxy cannot intercept a static method; remove 'static'");
           }
           if (isCallback(method, callbacks)) {
-            throw refusal(
-                method,
-                "Spring calls init and destroy methods without the proxy; do the work in a"
-                    + " scheduled method or an event listener");
+            reportUnguarded(method, CALLBACK);
           }
         });
   }
@@ -105,7 +131,9 @@ final class LeaderMethods {
         && (callbacks.contains(name)
             || (InitializingBean.class.isAssignableFrom(type) && name.equals("afterPropertiesSet"))
             || (DisposableBean.class.isAssignableFrom(type) && name.equals("destroy"))
-            || (AutoCloseable.class.isAssignableFrom(type) && name.equals("close"))
+            || (AutoCloseable.class.isAssignableFrom(type)
+                && name.equals("close")
+                && callbacks.contains(AbstractBeanDefinition.INFER_METHOD))
             || CALLBACK_ANNOTATIONS.stream()
                 .anyMatch(
                     MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)::isPresent));
@@ -126,7 +154,7 @@ final class LeaderMethods {
   void requireIn(List<Class<?>> interfaces) {
     for (Method method : elections.keySet()) {
       if (!isIn(interfaces, method)) {
-        throw refusal(
+        reportUnguarded(
             method,
             "the bean's proxy has only the methods of its interfaces; declare the method in one"
                 + " of them, or set spring.aop.proxy-target-class=true");
@@ -144,17 +172,18 @@ final class LeaderMethods {
   void requireOverridableIn(Class<?> subclass) {
     for (Method method : elections.keySet()) {
       if (Modifier.isFinal(type.getModifiers())) {
-        throw refusal(method, "a proxy cannot extend a final class; remove 'final' from the class");
+        reportUnguarded(
+            method, "a proxy cannot extend a final class; remove 'final' from the class");
       }
       if (Modifier.isFinal(method.getModifiers())) {
-        throw refusal(method, "a proxy cannot intercept a final method; remove 'final'");
+        reportUnguarded(method, "a proxy cannot intercept a final method; remove 'final'");
       }
       Class<?> owner = method.getDeclaringClass();
       boolean isSamePackage =
           owner.getPackageName().equals(subclass.getPackageName())
               && Objects.equals(owner.getClassLoader(), subclass.getClassLoader());
       if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0 && !isSamePackage) {
-        throw refusal(
+        reportUnguarded(
             method,
             "a proxy cannot intercept a package-private method of another package or class"
                 + " loader; make it public");
@@ -162,13 +191,20 @@ final class LeaderMethods {
     }
   }
 
-  /** The error for a cause that concerns all these methods; there must be at least one. */
-  IllegalStateException refusal(String why) {
-    return refusal(elections.keySet().iterator().next(), why);
+  /** Reports a cause that concerns all these methods. */
+  void reportUnguarded(String why) {
+    elections.keySet().forEach(method -> reportUnguarded(method, why));
+  }
+
+  private void reportUnguarded(Method method, String why) {
+    unguarded.report(describe(method, why));
   }
 
   private IllegalStateException refusal(Method method, String why) {
-    return new IllegalStateException(
-        "@FencedLeader on " + type.getName() + "." + method.getName() + ": " + why);
+    return new IllegalStateException(describe(method, why));
+  }
+
+  private String describe(Method method, String why) {
+    return "@FencedLeader on " + type.getName() + "." + method.getName() + ": " + why;
   }
 }

@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** An application does not start with a method that could run on an instance that does not lead. */
 class FencedLeaderRefusalsTest {
@@ -93,12 +95,34 @@ class FencedLeaderRefusalsTest {
     public void run() {}
   }
 
+  static class ScheduledHelper extends Plain {
+    @Scheduled(fixedDelay = 1_000)
+    @FencedLeader("job")
+    @SuppressWarnings("UnusedMethod")
+    private void help() {}
+  }
+
+  static class HelperOfAnotherElection extends Plain {
+    @FencedLeader("another")
+    @SuppressWarnings("UnusedMethod")
+    private void help() {}
+  }
+
+  static class Closed implements AutoCloseable {
+    @Override
+    @FencedLeader("job")
+    public void close() {}
+  }
+
   static Stream<Arguments> causes() {
     return Stream.of(
         arguments(Plain.class, "set palisade.endpoints"),
         arguments(FinalClass.class, "a final class"),
         arguments(FinalMethod.class, "a final method"),
         arguments(PrivateMethod.class, "a private method"),
+        arguments(ScheduledHelper.class, "a private method"),
+        arguments(HelperOfAnotherElection.class, "a private method"),
+        arguments(Closed.class, "init and destroy methods"),
         arguments(StaticMethod.class, "a static method"),
         arguments(Initializing.class, "init and destroy methods"),
         arguments(Constructed.class, "init and destroy methods"),
@@ -141,6 +165,27 @@ class FencedLeaderRefusalsTest {
         application.withBean(OutsideItsInterface.class),
         OutsideItsInterface.class,
         "only the methods of its interfaces");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        Plain.class,
+        FinalClass.class,
+        FinalMethod.class,
+        PrivateMethod.class,
+        StaticMethod.class,
+        Destroyed.class,
+        OfAnotherPackage.class,
+        OutsideItsInterface.class
+      })
+  void theErrorNamesASwitchWithWhichTheApplicationStarts(Class<?> bean) {
+    String allow = "palisade.allow-unguarded=true";
+    requireRefusal(application.withBean(bean), bean, allow);
+    application
+        .withPropertyValues(allow)
+        .withBean(bean)
+        .run(context -> assertThat(context).hasNotFailed());
   }
 
   @Test
