@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the attempt fails, ending the lease leaves nothing behind. A1: the lease is renewed from before
  * the wait. A2: when the attempt ends without a handle, the lease is ended. A3: a waiter holds
  * nothing, so when it loses its lease or its place, it ends that lease and queues with a new one,
- * for as long as its caller waits.
+ * for as long as its caller waits and the {@link OutagePolicy} allows.
  */
 final class Acquisition {
   /** The leader answers at the latest after this long, so that a dead one is noticed. */
@@ -35,6 +35,7 @@ final class Acquisition {
   private final KeptLeases leases;
   private final String lock;
   private final AcquireOptions options;
+  private final OutagePolicy outages;
   private final Platform platform;
   private final long startNanos;
   private final CompletableFuture<LockHandle> result = new CompletableFuture<>();
@@ -42,11 +43,13 @@ final class Acquisition {
   /** The lease that waits. What is heard of an earlier one no longer counts. */
   private final AtomicReference<@Nullable KeptLease> waiting = new AtomicReference<>();
 
-  private Acquisition(Calls calls, KeptLeases leases, String lock, AcquireOptions options) {
+  private Acquisition(
+      Calls calls, KeptLeases leases, String lock, AcquireOptions options, OutagePolicy outages) {
     this.calls = calls;
     this.leases = leases;
     this.lock = lock;
     this.options = options;
+    this.outages = outages;
     platform = leases.platform();
     startNanos = platform.nanoTime();
   }
@@ -56,21 +59,40 @@ final class Acquisition {
    * granted in the meantime.
    */
   static CompletableFuture<LockHandle> start(
-      Calls calls, KeptLeases leases, String lock, AcquireOptions options) {
-    Acquisition acquisition = new Acquisition(calls, leases, lock, options);
+      Calls calls, KeptLeases leases, String lock, AcquireOptions options, OutagePolicy outages) {
+    Acquisition acquisition = new Acquisition(calls, leases, lock, options, outages);
     acquisition.askForLease();
     return acquisition.result;
   }
 
   /** How much longer the store may take to answer with a place in the queue; at least 1 ms. */
   private Duration timeToAnswer() {
-    Duration left = longer(options.ttl(), calls.defaultTimeout());
+    Duration left = outages.fails() ? timeUntilOutage() : outageAfter();
     Duration wait = options.waitLimit().orElse(null);
     if (wait != null) {
       Duration most = wait.isZero() ? calls.defaultTimeout() : longer(wait, LEAST_TIME_TO_ANSWER);
       left = most.minusNanos(platform.nanoTime() - startNanos);
     }
     return longer(shorter(left, MOST_TIME_TO_ANSWER), Duration.ofMillis(1));
+  }
+
+  /** For a wait without a limit, this long without a place in the queue is an outage. */
+  private Duration outageAfter() {
+    return longer(options.ttl(), calls.defaultTimeout());
+  }
+
+  private Duration timeUntilOutage() {
+    return outageAfter().minusNanos(platform.nanoTime() - startNanos);
+  }
+
+  private boolean waitsForEver() {
+    return options.waitLimit().isEmpty() && !outages.fails();
+  }
+
+  private void noteOutage(Throwable failure) {
+    if (waitsForEver() && !result.isDone()) {
+      outages.outlasted(lock, failure, platform.nanoTime());
+    }
   }
 
   private static Duration longer(Duration one, Duration other) {
@@ -120,8 +142,11 @@ final class Acquisition {
   /** Fails, or asks again after a pause if that may help and the caller waits for that long. */
   private void failOrRepeat(Throwable failure, boolean mayHelp, Runnable request) {
     long pauseMillis = Refusals.pauseMillis(failure, PAUSE_MILLIS, platform);
-    boolean hasTime = options.waitLimit().isEmpty() || pauseMillis < timeToAnswer().toMillis();
+    boolean hasTime = waitsForEver() || pauseMillis < timeToAnswer().toMillis();
     if (mayHelp && !options.waitsNot() && hasTime) {
+      if (pauseMillis >= timeUntilOutage().toMillis()) {
+        noteOutage(failure);
+      }
       platform.after(pauseMillis, request);
     } else {
       result.completeExceptionally(failure);
@@ -153,9 +178,11 @@ final class Acquisition {
       return;
     }
     if (hasLostOnlyItsPlace(failure)
+        && !outages.fails()
         && remainingWait().compareTo(Duration.ofMillis(PAUSE_MILLIS)) > 0
         && options.probes().isHealthyWhileWaiting()) {
       lease.release();
+      noteOutage(failure);
       platform.after(PAUSE_MILLIS, this::askForLease);
     } else {
       result.completeExceptionally(failure);

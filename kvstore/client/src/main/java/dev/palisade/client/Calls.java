@@ -25,6 +25,7 @@ final class Calls {
   private final @Nullable Executor callbacks;
   private final Consumer<Acknowledgement> acknowledgements;
   private final WireOrigins origins = new WireOrigins();
+  private final EvictionKeys evictionKeys = new EvictionKeys();
 
   /** Gets the stages of each admitted attempt; null if nobody asked for them. */
   private volatile @Nullable Consumer<List<CallStage>> explained;
@@ -70,6 +71,11 @@ final class Calls {
   /** Which clusters the numbers that these calls have returned come from. */
   WireOrigins origins() {
     return origins;
+  }
+
+  /** The keys of evictions that these calls have written. */
+  EvictionKeys evictionKeys() {
+    return evictionKeys;
   }
 
   /** The thread that receives the answers. */
@@ -222,6 +228,7 @@ final class Calls {
     @Override
     protected void fill(Operation.Builder operation) {
       request.fill(operation);
+      evictionKeys.note(operation);
       origins.label(operation.setCluster(cluster));
       if (explained != null) {
         operation.setExplain(true);

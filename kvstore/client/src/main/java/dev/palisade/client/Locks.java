@@ -12,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 public final class Locks {
   private final Calls calls;
   private final KeptLeases leases;
+  private final OutagePolicy outages;
 
-  Locks(Calls calls, KeptLeases leases) {
+  Locks(Calls calls, KeptLeases leases, OutagePolicy outages) {
     this.calls = calls;
     this.leases = leases;
+    this.outages = outages;
   }
 
   /**
@@ -45,7 +47,7 @@ public final class Locks {
   /** As {@link #acquire}. If the future is cancelled, the place in the queue is given up. */
   public CompletableFuture<LockHandle> acquireAsync(String name, AcquireOptions options) {
     Utf8.checked("lock name", name);
-    return Acquisition.start(calls, leases, name, options);
+    return Acquisition.start(calls, leases, name, options, outages);
   }
 
   /** Refuses to wait for a lock on the thread that would receive it. */

@@ -42,6 +42,7 @@ public final class Nodes {
 
   private final Channels channels;
   private final Calls calls;
+  private final boolean evictsByKey = Boolean.getBoolean(EvictionKeys.PROPERTY);
 
   Nodes(Channels channels, Calls calls) {
     this.channels = channels;
@@ -154,7 +155,7 @@ public final class Nodes {
             response -> NodeStatus.members(response.getMembersList()));
     stub(endpoint)
         .withInterceptors(answer.call.tracer())
-        .changeMembership(change.request(), answer);
+        .changeMembership(calls.evictionKeys().apply(change.request(), evictsByKey), answer);
     return answer.future;
   }
 

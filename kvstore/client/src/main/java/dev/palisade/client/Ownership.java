@@ -22,14 +22,15 @@ public final class Ownership {
    * @param timeout how long a call may take
    */
   public Ownership(EngineThread calls, EngineThread renewals, Platform platform, Duration timeout) {
-    this(Calls.unlimited(calls, timeout), () -> renewals, platform);
+    this(Calls.unlimited(calls, timeout), () -> renewals, platform, OutagePolicy.waitSilently());
   }
 
-  Ownership(Calls calls, Supplier<EngineThread> renewals, Platform platform) {
+  Ownership(Calls calls, Supplier<EngineThread> renewals, Platform platform, OutagePolicy outages) {
     kept = new KeptLeases(calls, renewals, platform);
     leases = new Leases(calls, kept);
-    locks = new Locks(calls, kept);
-    elections = new Elections(locks, calls, kept);
+    locks = new Locks(calls, kept, outages);
+    // A candidate outlasts an outage in every release.
+    elections = new Elections(new Locks(calls, kept, OutagePolicy.waitSilently()), calls, kept);
   }
 
   /** See {@link PalisadeClient#leases}. */

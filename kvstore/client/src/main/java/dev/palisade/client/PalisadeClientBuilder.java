@@ -232,7 +232,11 @@ public final class PalisadeClientBuilder {
       calls.observedBy(callListener);
     }
     return new PalisadeClient(
-        dispatcher, watches, calls, new Ownership(calls, renewals(identity), new JvmPlatform()));
+        dispatcher,
+        watches,
+        calls,
+        new Ownership(
+            calls, renewals(identity), new JvmPlatform(), OutagePolicy.ofSystemProperty()));
   }
 
   /** Renewals and releases need no session: they can be sent as often as necessary. */
