@@ -113,6 +113,19 @@
       <artifactId>spring-boot-health</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The bucket and the database of the programs that LibraryProgramsIT runs. -->
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-guard-objects</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- These two contain copies of the client or the server, so they stay off the class path. -->
     <dependency>
       <groupId>dev.palisade</groupId>
