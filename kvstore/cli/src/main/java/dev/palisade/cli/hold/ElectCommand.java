@@ -154,7 +154,7 @@ public final class ElectCommand implements Callable<Integer> {
   }
 
   private int campaign(PalisadeClient client, String name) throws InterruptedException {
-    Standby.noteOutage(options, client, election);
+    Standby.noteOutage(options, client, election, "");
     BlockingQueue<RefusedException> refusals = new LinkedBlockingQueue<>();
     ElectionListener listener =
         new ElectionListener() {

@@ -134,7 +134,7 @@ public final class LockCommand implements Callable<Integer> {
     if (left.isPresent()) {
       how = how.wait(left.get());
     } else {
-      Standby.noteOutage(options, client, name);
+      Standby.noteOutage(options, client, name, "; --wait sets a limit");
     }
     if (holder != null) {
       how = how.holder(holder);

@@ -33,15 +33,19 @@ final class Standby {
           throw failure;
         }
         if (attempt == 1) {
-          note(options, failure);
+          note(options, failure, "");
         }
         Thread.sleep(PAUSE);
       }
     }
   }
 
-  /** Says so if the cluster does not answer: a wrong address would look like a long queue. */
-  static void noteOutage(GlobalOptions options, PalisadeClient client, String name) {
+  /**
+   * Says so if the cluster does not answer: a wrong address would look like a long queue.
+   *
+   * @param advice follows the reason
+   */
+  static void noteOutage(GlobalOptions options, PalisadeClient client, String name, String advice) {
     var unused =
         client
             .elections()
@@ -49,7 +53,7 @@ final class Standby {
             .whenComplete(
                 (_, failure) -> {
                   if (failure != null && isOutage(failure)) {
-                    note(options, failure);
+                    note(options, failure, advice);
                   }
                 });
   }
@@ -60,7 +64,7 @@ final class Standby {
         || Failures.of(failure).exitCode() == ExitCode.NO_QUORUM;
   }
 
-  private static void note(GlobalOptions options, Throwable failure) {
-    options.note("palisade: waiting for the cluster: " + Failures.of(failure).getMessage());
+  private static void note(GlobalOptions options, Throwable failure, String advice) {
+    options.warn("waiting for the cluster: " + Failures.of(failure).getMessage() + advice);
   }
 }
