@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code palisade lock} and {@code elect} as processes, against a node with TLS and roles. */
 @Timeout(240)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc and setsid")
 class CommandUnderALockIT {
   /** Ignores SIGTERM, as does the orphan that it leaves in another session. */
@@ -94,7 +93,14 @@ class CommandUnderALockIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"KILL -- ", "KILL -- -", "STOP -- ", "STOP -- -"})
+  @ValueSource(strings = {"KILL -- -", "STOP -- "})
+  @Tag("slow")
+  void itMakesNoDifferenceWhetherTheWholeGroupGetsTheSignal(String signal) throws Exception {
+    nothingOfTheCommandIsLeftWhenTheNextHolderBegins(signal);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"KILL -- ", "STOP -- -"})
   void nothingOfTheCommandIsLeftWhenTheNextHolderBegins(String signal) throws Exception {
     Process holder = start("exec setsid $P lock $L --ttl 6s -- sh stubborn");
     List<Long> pids = List.of(pid("command"), pid("orphan"));
@@ -108,6 +114,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void theCommandIsKilledIfItsWatchdogIs() throws Exception {
     Process holder =
         start("exec $P lock $L --ttl 6s -- sh -c 'echo $PPID > watchdog; . ./listener'");
@@ -119,6 +126,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void withoutRenewalsTheCommandGetsSigtermAndThenSigkill() throws Exception {
     Process holder = start("exec $P lock $L --ttl 6s -- sh listener");
     long command = pid("command");
@@ -133,6 +141,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void whatTheCommandLeavesBehindEndsUnlessItIsAllowed() throws Exception {
     String daemon = " -- sh -c 'setsid sleep 240 & echo $! > orphan; exit 3'";
     assertThat(exitCode(start("$P lock $L" + daemon))).isEqualTo(3);
@@ -144,6 +153,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void signalsReachTheCommandOnceAndTheLockIsKeptUntilItHasFinished() throws Exception {
     Process holder = start("exec setsid $P lock $L -- sh listener");
     pid("command");
@@ -162,6 +172,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void theCommandHasTheTerminal() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/script")), "script provides the terminal");
     assumeFalse(Interrupts.areIgnored(), "this process and its children ignore Ctrl-C");
@@ -189,6 +200,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void theCommandInheritsWhatItWouldWithoutTheLock() throws Exception {
     Files.writeString(
         folder.resolve("show"),
@@ -211,6 +223,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void exitCodesAreThoseOfAShell() throws Exception {
     Files.writeString(folder.resolve("plain"), "exit 5\n");
     Process all =
@@ -227,6 +240,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void theCommandReachesTheClusterAsItsCaller() throws Exception {
     String job = "cd /; $P put k v --fence \"$PALISADE_FENCE\" && $P auth who";
     assertThat(exitCode(start("$P lock $L --login ../login -- sh -c '" + job + "'")))
@@ -236,6 +250,7 @@ class CommandUnderALockIT {
   }
 
   @Test
+  @Tag("slow")
   void waitersThatStartInAnOutageTakeOverAfterIt() throws Exception {
     Process waiter;
     ok("cluster", "pause", "1");
@@ -255,6 +270,7 @@ class CommandUnderALockIT {
 
   /** As on macOS, the watchdog cannot adopt orphans. */
   @Test
+  @Tag("slow")
   void aSystemThatCannotFollowProcessesRunsTheCommandWithAWarning() throws Exception {
     String refusing =
         "strace -DD -f --seccomp-bpf -o /dev/null -e trace=prctl -e inject=prctl:error=EINVAL ";
