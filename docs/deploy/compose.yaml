@@ -14,7 +14,7 @@
 name: palisade
 
 x-node: &node
-  image: palisade:0.1.0
+  image: palisade:0.2.0
   restart: on-failure
   read_only: true
   user: "10001:10001"

@@ -87,7 +87,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: palisade}
       containers:
         - name: palisade
-          image: palisade:0.1.0
+          image: palisade:0.2.0
           command: [/opt/palisade/bin/palisade, server]
           envFrom:
             - configMapRef: {name: palisade}
@@ -192,7 +192,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: palisade}
       containers:
         - name: palisade
-          image: palisade:0.1.0
+          image: palisade:0.2.0
           command: [/opt/palisade/bin/palisade, server]
           envFrom:
             - configMapRef: {name: palisade}
@@ -297,7 +297,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: palisade}
       containers:
         - name: palisade
-          image: palisade:0.1.0
+          image: palisade:0.2.0
           command: [/opt/palisade/bin/palisade, server]
           envFrom:
             - configMapRef: {name: palisade}

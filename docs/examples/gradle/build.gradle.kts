@@ -3,7 +3,7 @@ plugins { java }
 repositories { mavenCentral() }
 
 dependencies {
-  implementation(platform("dev.palisade:palisade-bom:0.1.0"))
+  implementation(platform("dev.palisade:palisade-bom:0.2.0"))
   // gRPC brings a Netty with known vulnerabilities.
   implementation(platform("io.netty:netty-bom:4.2.22.Final"))
   implementation("dev.palisade:palisade-client")
