@@ -1,10 +1,14 @@
 package dev.palisade.sim;
 
+import static dev.palisade.sim.Runs.assertClean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.fault.Fault;
 import dev.palisade.sim.fault.Fault.Family;
+import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.fault.Profile;
+import dev.palisade.sim.world.Pins;
+import dev.palisade.sim.world.ServerSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,11 +22,14 @@ class CleanSeedsTest {
   /** The 60 seeds from here on have faults of every kind, also the rare replacement of a voter. */
   private static final int FIRST_SEED = 50;
 
+  private static final Pins UNPACED_AND_FIXED =
+      Pins.parse("pace-millis=0,max-election-timeout-millis=0,keep-revisions=0,detectors=0");
+
   @Test
   void nothingBreaksUnderEverything() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.EVERYTHING);
     campaign.run(FIRST_SEED, FIRST_SEED + SEEDS, JOBS, () -> false);
-    assertClean(campaign, Profile.EVERYTHING);
+    assertClean(campaign);
     assertThat(campaign.totals().seeds()).isEqualTo(SEEDS);
     for (Family family : Family.values()) {
       assertThat(campaign.totals().faults(family)).as("faults of %s", family).isPositive();
@@ -33,25 +40,25 @@ class CleanSeedsTest {
         .containsKeys("open session", "keep alive", "close session");
   }
 
+  /** The excluded profiles have tests of their own. */
   @ParameterizedTest
   @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
       names = {
-        "CALM",
-        "ARCHIVE",
-        "NETWORK",
-        "DISK",
-        "CLOCKS",
-        "WATCHES",
-        "LEASES",
-        "HOLDERS",
-        "APPLICATIONS",
-        "TRANSACTIONS"
+        "EVERYTHING",
+        "FORWARDING",
+        "GRAY",
+        "STARVED",
+        "ZONES",
+        "ENDURANCE",
+        "STORM",
+        "ORDINARY_LIFE"
       })
   void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
     Campaign campaign = new Campaign(profile);
     int first = profile == Profile.LEASES ? 7 : 1; // Only some runs have a holder that is late.
     campaign.run(first, first + SEEDS / 20, JOBS, () -> false);
-    assertClean(campaign, profile);
+    assertClean(campaign);
     assertThat(campaign.totals().operations()).isPositive();
     if (profile == Profile.LEASES) {
       assertThat(campaign.totals().zombies()).as("holders that wrote too late").isPositive();
@@ -63,7 +70,7 @@ class CleanSeedsTest {
   void nothingBreaksWhileClientsStayOnOneNode() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.FORWARDING);
     campaign.run(9, 9 + SEEDS / 20, JOBS, () -> false);
-    assertClean(campaign, Profile.FORWARDING);
+    assertClean(campaign);
     assertThat(campaign.totals().operations()).isPositive();
   }
 
@@ -72,9 +79,9 @@ class CleanSeedsTest {
    */
   @Test
   void aRepairedFollowerForwardsInAnIdleCluster() throws InterruptedException {
-    Campaign campaign = new Campaign(Profile.FORWARDING);
+    Campaign campaign = new Campaign(Profile.FORWARDING, UNPACED_AND_FIXED);
     campaign.run(1_285, 1_286, 1, () -> false);
-    assertClean(campaign, Profile.FORWARDING);
+    assertClean(campaign);
   }
 
   /** Such a run is long, because a new leader does not hand over for a minute. */
@@ -82,7 +89,7 @@ class CleanSeedsTest {
   void nothingBreaksWhileNodesFailPartially() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.GRAY);
     campaign.run(1, 1 + Math.max(2, SEEDS / 100), JOBS, () -> false);
-    assertClean(campaign, Profile.GRAY);
+    assertClean(campaign);
   }
 
   @ParameterizedTest
@@ -92,27 +99,47 @@ class CleanSeedsTest {
 
     campaign.run(1, 1 + Math.max(2, SEEDS / 100), JOBS, () -> false);
 
-    assertClean(campaign, profile);
+    assertClean(campaign);
   }
 
   /** In this run the verdict on a slow disk ends because the disk is idle. */
   @Test
   @Tag("slow")
   void aLeaderDoesNotHandOverToASlowDiskThatIsIdle() {
-    assertThat(Simulation.run(20_000, Profile.GRAY, null).violation()).isNull();
+    Pins pins = Pins.parse("defaults,keep-revisions=0");
+    assertClean(Simulation.run(Scenario.of(20_000, Profile.GRAY, pins), null));
   }
 
   /** In this run a message is retransmitted for longer than a connection waits for a ping. */
   @Test
   void aClientReplacesAConnectionThatIsStuck() throws InterruptedException {
-    Campaign campaign = new Campaign(Profile.EVERYTHING);
+    Campaign campaign = new Campaign(Profile.EVERYTHING, UNPACED_AND_FIXED);
     campaign.run(2_281, 2_282, 1, () -> false);
-    assertClean(campaign, Profile.EVERYTHING);
+    assertClean(campaign);
   }
 
-  private static void assertClean(Campaign campaign, Profile profile) {
-    assertThat(campaign.failures())
-        .as("palisade sim replay --profile %s --seed (the seed below) --trace", profile)
-        .isEmpty();
+  @Test
+  void aClockThatFollowsTheMajorityMayFallBehindItsOwnTimestamps() {
+    assertClean(Simulation.run(new Scenario(67, Profile.EVERYTHING, ServerSettings.DEFAULT), null));
+  }
+
+  /** With the faults of a short run, in place of an hour. */
+  @Test
+  void nothingBreaksWithManyLeases() {
+    Scenario scenario = Scenario.of(2, Profile.ENDURANCE, Pins.NONE);
+    RunReport run = Simulation.run(scenario, Plan.of(2, Profile.HOLDERS), null);
+    assertThat(run.violation()).isNull();
+    assertThat(run.leaseNanos()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void nothingBreaksWithManyLeasesForAnHour() {
+    assertClean(Simulation.run(1, Profile.ENDURANCE, null));
+  }
+
+  @Test
+  void nothingBreaksInAStorm() {
+    assertClean(Simulation.run(2, Profile.STORM, null));
   }
 }

@@ -15,9 +15,7 @@ class OrdinaryLifeTest {
     Campaign campaign = new Campaign(Profile.ORDINARY_LIFE);
     campaign.run(1, 1 + SEEDS, 1, () -> false);
 
-    assertThat(campaign.failures())
-        .as("palisade sim replay --profile ordinary-life --seed (the seed below) --trace")
-        .isEmpty();
+    Runs.assertClean(campaign);
     for (Tally.Limit limit : Tally.Limit.values()) {
       assertThat(campaign.totals().limitsReached()).containsKey(limit.toString());
     }

@@ -24,6 +24,7 @@ import dev.palisade.sim.fault.GrayFault;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -48,8 +49,8 @@ class PartialFailuresTest {
         Settings.of(Rng.of(seed, "partial"), 0, 0)
             .forLongRuns()
             .forDetection(3, 0, DetectorSettings.DEFAULT, 1);
-    World world = new World(seed, settings, null);
-    world.reactions(new Reactions(true, 0));
+    World world = new World(seed, settings, ServerSettings.DEFAULT, null);
+    world.reactions(Reactions.DEFAULT);
     world.oracles().trueTime().begin();
     world.nodes().forEach(SimNode::join);
     new SimClient(world, 1, SECOND / 20, new OutcomeCounts()).start(2);
@@ -166,11 +167,11 @@ class PartialFailuresTest {
   @Test
   void sparesReplaceVotersInRunsWithFaults() {
     long replaced = 0;
-    // About one run in twenty replaces a voter; one of these does.
-    for (long seed = 13; seed <= 24; seed++) {
+    // About one run in twenty replaces a voter.
+    for (long seed = 13; seed <= 200 && replaced == 0; seed++) {
       List<String> lines = new ArrayList<>();
       RunReport report = Simulation.run(seed, Profile.SPARES, lines::add);
-      assertThat(report.isClean()).as("seed %d", seed).isTrue();
+      Runs.assertClean(report);
       replaced +=
           lines.stream().filter(line -> line.matches(".* n\\d replaces n\\d with n\\d")).count();
     }

@@ -3,6 +3,7 @@ package dev.palisade.sim;
 import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.SimClient;
 import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -38,7 +39,8 @@ class SimulatorBenchmark {
     long events = 0;
     long began = THREADS.getCurrentThreadCpuTime();
     for (long seed = 1; seed <= SEEDS; seed++) {
-      World world = new World(seed, Settings.of(Rng.of(seed, "speed"), 0, 0), null);
+      World world =
+          new World(seed, Settings.of(Rng.of(seed, "speed"), 0, 0), ServerSettings.DEFAULT, null);
       world.membership().voters().stream().map(world::node).forEach(SimNode::join);
       for (int i = 1; i <= clients; i++) {
         new SimClient(world, i, THINK_NANOS, new OutcomeCounts()).start(1);

@@ -1,6 +1,7 @@
 package dev.palisade.sim;
 
 import dev.palisade.sim.fault.Profile;
+import dev.palisade.sim.world.Pins;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,11 +21,17 @@ public final class Campaign {
   private static final int MOST_FAILURES = 10;
 
   private final Profile profile;
+  private final Pins pins;
   private final Totals totals = new Totals();
   private final List<RunReport> failures = new ArrayList<>();
 
   public Campaign(Profile profile) {
+    this(profile, Pins.NONE);
+  }
+
+  public Campaign(Profile profile, Pins pins) {
     this.profile = profile;
+    this.pins = pins;
   }
 
   /** The totals so far; can be read while the campaign runs. */
@@ -53,7 +60,7 @@ public final class Campaign {
             if (seed >= toExclusive) {
               return;
             }
-            add(Simulation.run(seed, profile, null));
+            add(Simulation.run(Scenario.of(seed, profile, pins), null));
           }
         };
     ExecutorService threads = Executors.newFixedThreadPool(jobs);

@@ -11,6 +11,7 @@ import dev.palisade.sim.client.Witness;
 import dev.palisade.sim.fault.Drill;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
+import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.List;
@@ -153,7 +154,7 @@ final class DrillRun {
    */
   private void pauseObserver(SimNode follower) {
     world.scheduler().runUntil(world.scheduler().nowNanos() + 30 * SECOND);
-    boolean isSuspended = world.seed() % 2 == 0;
+    boolean isSuspended = Rng.of(world.seed(), "suspended observer").chance(0.5);
     if (isSuspended) {
       others(follower).forEach(other -> cutBoth(follower.id(), other));
     }

@@ -30,16 +30,18 @@ final class LifeRun {
   /** Longer than the session of a vanished client lasts. */
   private static final long PATIENCE = 60 * SECOND;
 
+  private final Scenario scenario;
   private final Plan plan;
   private final Life life;
   private final World world;
   private final FaultInjector faults;
 
-  LifeRun(long seed, Profile profile, Plan plan, @Nullable Consumer<String> listener) {
+  LifeRun(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
+    this.scenario = scenario;
     this.plan = plan;
-    life = new Life(seed, plan, listener);
+    life = new Life(scenario.seed(), scenario.settings(), plan, listener);
     world = life.world();
-    if (profile == Profile.FORWARDING) {
+    if (scenario.profile() == Profile.FORWARDING) {
       world.pinClients();
     }
     faults = new FaultInjector(world, plan, (_, _) -> {});
@@ -56,7 +58,7 @@ final class LifeRun {
       failure = failure(Oracle.INVARIANTS, "stopped by " + broken);
     }
     return new RunReport(
-        world.seed(),
+        scenario,
         failure,
         world.trace().hash(),
         world.scheduler().nowNanos(),

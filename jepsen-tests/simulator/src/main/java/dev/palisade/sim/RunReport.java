@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param limitsReached how often each limit was reached; only for ordinary life
  */
 public record RunReport(
-    long seed,
+    Scenario scenario,
     @Nullable Failure violation,
     long traceHash,
     long simulatedNanos,
@@ -55,6 +55,10 @@ public record RunReport(
    * @param atNanos of simulated time
    */
   public record Failure(String oracle, String message, long atNanos) {}
+
+  public long seed() {
+    return scenario.seed();
+  }
 
   public boolean isClean() {
     return violation == null;

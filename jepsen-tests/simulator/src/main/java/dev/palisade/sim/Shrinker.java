@@ -3,7 +3,6 @@ package dev.palisade.sim;
 import dev.palisade.sim.fault.Drill;
 import dev.palisade.sim.fault.Fault;
 import dev.palisade.sim.fault.Plan;
-import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.world.Network.Weather;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,24 +39,22 @@ public final class Shrinker {
     }
   }
 
-  private final long seed;
-  private final Profile profile;
+  private final Scenario scenario;
   private final String oracle;
   private final Consumer<Plan> progress;
   private Plan plan;
   private RunReport report;
   private int runs;
 
-  private Shrinker(long seed, Profile profile, RunReport failed, Consumer<Plan> progress) {
-    this.seed = seed;
-    this.profile = profile;
+  private Shrinker(Scenario scenario, RunReport failed, Consumer<Plan> progress) {
+    this.scenario = scenario;
     this.report = failed;
     this.progress = progress;
-    this.plan = Plan.of(seed, profile);
+    this.plan = Plan.of(scenario.seed(), scenario.profile());
     RunReport.Failure failure = failed.violation();
     if (failure == null) {
       throw new IllegalArgumentException(
-          "seed " + seed + " does not fail, so there is nothing to shrink");
+          "seed " + scenario.seed() + " does not fail, so there is nothing to shrink");
     }
     this.oracle = failure.oracle();
   }
@@ -68,9 +65,9 @@ public final class Shrinker {
    * @param progress gets every smaller plan
    * @throws IllegalArgumentException if the run of the seed does not fail
    */
-  public static Shrunk shrink(long seed, Profile profile, Consumer<Plan> progress) {
-    RunReport failed = Simulation.run(seed, profile, null);
-    return new Shrinker(seed, profile, failed, progress).run();
+  public static Shrunk shrink(Scenario scenario, Consumer<Plan> progress) {
+    RunReport failed = Simulation.run(scenario, null);
+    return new Shrinker(scenario, failed, progress).run();
   }
 
   private Shrunk run() {
@@ -103,7 +100,7 @@ public final class Shrinker {
       return false;
     }
     runs++;
-    RunReport tried = Simulation.run(seed, profile, smaller, null);
+    RunReport tried = Simulation.run(scenario, smaller, null);
     RunReport.Failure failure = tried.violation();
     if (failure == null || !failure.oracle().equals(oracle)) {
       return false;

@@ -19,6 +19,7 @@ import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.fault.StuckApplier;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
+import dev.palisade.sim.world.Pins;
 import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Settings;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   report.isClean()     // if false, report.violation() says why
  * </pre>
  *
- * <p>The same seed and profile give the same run on every machine. Runs share nothing and can run
+ * <p>The same {@link Scenario} gives the same run on every machine. Runs share nothing and can run
  * in parallel; one run is not thread-safe.
  */
 public final class Simulation {
@@ -54,6 +55,7 @@ public final class Simulation {
   private static final int HOLDERS = 3;
   private static final long RARELY = 20 * SECOND;
 
+  private final Scenario scenario;
   private final World world;
   private final FaultInjector chaos;
   private final Plan plan;
@@ -71,8 +73,10 @@ public final class Simulation {
   /** Only with {@link Profile#APPLICATIONS}. */
   private final @Nullable Applications applications;
 
-  private Simulation(long seed, Profile asked, Plan plan, @Nullable Consumer<String> listener) {
-    Profile profile = asked.baseOf(seed);
+  private Simulation(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
+    this.scenario = scenario;
+    long seed = scenario.seed();
+    Profile profile = scenario.profile().baseOf(seed);
     Rng rng = Rng.of(seed, "settings " + profile);
     boolean clocks = profile.families().contains(Family.CLOCK) && rng.chance(0.6);
     long drift = clocks ? 500 : 0;
@@ -84,19 +88,17 @@ public final class Simulation {
     boolean isWatched = isWhole || profile == Profile.WATCHES;
     boolean isLong = profile == Profile.ENDURANCE;
     isSlow = profile == Profile.STARVED || profile == Profile.ZONES;
-    if (isSlow || profile == Profile.GRAY) {
-      settings = settings.withDetectors(DetectorSettings.DEFAULT);
-    }
     if (profile == Profile.SPARES) {
       settings = settings.forDetection(settings.nodes(), 2, new DetectorSettings(8, 500, false), 1);
     }
     settings =
         grows ? settings.grownFromOne() : isLong || isSlow ? settings.forLongRuns() : settings;
-    world = new World(seed, settings, listener);
-    if (asked == Profile.FORWARDING) {
+    world = new World(seed, settings, scenario.settings(), listener);
+    if (scenario.profile() == Profile.FORWARDING) {
       world.pinClients();
     }
-    world.reactions(new Reactions(true, profile == Profile.SPARES ? 2 * SECOND : 0));
+    world.reactions(
+        profile == Profile.SPARES ? new Reactions(true, 2 * SECOND) : Reactions.DEFAULT);
     chaos =
         new FaultInjector(
             world, plan, (writeAt, readAt) -> new Witness(world, writeAt, readAt, counts).begin());
@@ -131,9 +133,6 @@ public final class Simulation {
   }
 
   private void beginConditions(Profile profile) {
-    if (isSlow) {
-      world.adaptTimeouts();
-    }
     switch (profile) {
       case GRAY -> new GrayFaults(world, plan.chaosNanos()).begin();
       case STARVED -> Hardship.starve(world);
@@ -144,24 +143,28 @@ public final class Simulation {
   }
 
   /**
-   * Runs the plan of the seed.
+   * Runs the plan of the seed, with the settings that it draws.
    *
    * @param listener gets the trace line by line; null for none
    */
   public static RunReport run(long seed, Profile profile, @Nullable Consumer<String> listener) {
-    return run(seed, profile, Plan.of(seed, profile), listener);
+    return run(Scenario.of(seed, profile, Pins.NONE), listener);
   }
 
-  /** Runs another plan with everything else as the seed decides. */
-  public static RunReport run(
-      long seed, Profile profile, Plan plan, @Nullable Consumer<String> listener) {
-    if (profile == Profile.STORM) {
-      return StormReport.of(seed, listener);
+  /** The same with the settings of the scenario. */
+  public static RunReport run(Scenario scenario, @Nullable Consumer<String> listener) {
+    return run(scenario, Plan.of(scenario.seed(), scenario.profile()), listener);
+  }
+
+  /** Runs another plan with everything else as the scenario decides. */
+  public static RunReport run(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
+    if (scenario.profile() == Profile.STORM) {
+      return StormReport.of(scenario, listener);
     }
-    if (profile.baseOf(seed) == Profile.ORDINARY_LIFE) {
-      return new LifeRun(seed, profile, plan, listener).run();
+    if (scenario.profile().baseOf(scenario.seed()) == Profile.ORDINARY_LIFE) {
+      return new LifeRun(scenario, plan, listener).run();
     }
-    return new Simulation(seed, profile, plan, listener).run();
+    return new Simulation(scenario, plan, listener).run();
   }
 
   private RunReport run() {
@@ -177,7 +180,7 @@ public final class Simulation {
       failure = new RunReport.Failure(Oracle.INVARIANTS.name(), "stopped by " + broken, now);
     }
     return new RunReport(
-        world.seed(),
+        scenario,
         failure,
         world.trace().hash(),
         world.scheduler().nowNanos(),

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class StormReport {
   private StormReport() {}
 
-  static RunReport of(long seed, @Nullable Consumer<String> listener) {
-    StormRun storm = StormRun.ofSeed(seed, listener);
+  static RunReport of(Scenario scenario, @Nullable Consumer<String> listener) {
+    StormRun storm = StormRun.ofSeed(scenario.seed(), scenario.settings(), listener);
     World world = storm.world();
     RunReport.Failure failure = null;
     try {
@@ -29,7 +29,7 @@ final class StormReport {
               violation.oracle().name(), String.valueOf(violation.getMessage()), now);
     }
     return new RunReport(
-        seed,
+        scenario,
         failure,
         world.trace().hash(),
         world.scheduler().nowNanos(),

@@ -1,6 +1,7 @@
 package dev.palisade.sim;
 
 import dev.palisade.sim.fault.Fault;
+import dev.palisade.sim.world.ServerSettings;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 /** The totals of all runs of a campaign. Thread-safe. */
 public final class Totals {
   private long seeds;
+  private final TreeMap<String, Long> settings = new TreeMap<>();
   private long violations;
   private long simulatedNanos;
   private long events;
@@ -30,6 +32,13 @@ public final class Totals {
 
   synchronized void add(RunReport run) {
     seeds++;
+    ServerSettings used = run.scenario().settings();
+    if (used.equals(ServerSettings.DEFAULT)) {
+      settings.merge(used.toString(), 1L, Long::sum);
+    }
+    used.changed()
+        .values()
+        .forEach((name, value) -> settings.merge(name + "=" + value, 1L, Long::sum));
     violations += run.isClean() ? 0 : 1;
     simulatedNanos += run.simulatedNanos();
     events += run.events();
@@ -52,6 +61,11 @@ public final class Totals {
 
   public synchronized long seeds() {
     return seeds;
+  }
+
+  /** How many runs had all defaults, and how many had each other value of a setting. */
+  public synchronized Map<String, Long> settings() {
+    return new TreeMap<>(settings);
   }
 
   public synchronized long violations() {

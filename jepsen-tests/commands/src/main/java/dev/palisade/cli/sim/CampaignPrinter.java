@@ -47,6 +47,7 @@ final class CampaignPrinter {
     Totals totals = campaign.totals();
     StringBuilder text = new StringBuilder();
     line(text, "seeds", "%,d of profile %s", totals.seeds(), profile);
+    line(text, "settings", "%s", settings(totals));
     line(
         text,
         "simulated",
@@ -88,13 +89,20 @@ final class CampaignPrinter {
     }
     line(text, "power losses", "%,d", totals.powerLosses());
     line(text, "violations", "%,d", totals.violations());
-    campaign.failures().forEach(failed -> text.append('\n').append(describe(failed, profile)));
+    campaign.failures().forEach(failed -> text.append('\n').append(describe(failed)));
     return text.toString();
   }
 
   private static String counts(Map<String, Long> byName) {
     return byName.entrySet().stream()
         .map(each -> String.format(Locale.ROOT, "%s %,d", each.getKey(), each.getValue()))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String settings(Totals totals) {
+    return totals.settings().entrySet().stream()
+        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+        .map(each -> String.format(Locale.ROOT, "%,d with %s", each.getValue(), each.getKey()))
         .collect(Collectors.joining(", "));
   }
 
@@ -120,30 +128,30 @@ final class CampaignPrinter {
         .append('\n');
   }
 
-  /** The result of one run, in one or two lines. */
-  static String describe(RunReport run, Profile profile) {
+  /** The result of one run, with its settings. */
+  static String describe(RunReport run) {
     RunReport.Failure failure = run.violation();
     if (failure == null) {
       return String.format(
           Locale.ROOT,
-          "seed %d: clean after %s, %,d operations, %d leaders, %d faults, trace %016x%n",
+          "seed %d: clean after %s, %,d operations, %d leaders, %d faults, trace %016x%n  settings: %s%n",
           run.seed(),
           time(run.simulatedNanos() / 1e9),
           run.operations(),
           run.leaders(),
           run.faults().values().stream().mapToInt(Integer::intValue).sum(),
-          run.traceHash());
+          run.traceHash(),
+          run.scenario().settings());
     }
     return String.format(
         Locale.ROOT,
-        "seed %d: %s at %.3f s: %s%n  must hold: %s%n  see it with: palisade sim replay --profile %s --seed %d --trace%n",
+        "seed %d: %s at %.3f s: %s%n  must hold: %s%n  see it with: %s%n",
         run.seed(),
         failure.oracle(),
         failure.atNanos() / 1e9,
         failure.message(),
         Oracle.valueOf(failure.oracle()).sentence(),
-        profile,
-        run.seed());
+        run.scenario().replayCommand());
   }
 
   Json json() {
@@ -160,6 +168,8 @@ final class CampaignPrinter {
     totals
         .limitsReached()
         .forEach((limit, count) -> limitsReached.put(limit.replace(' ', '_'), count));
+    Json settings = Json.object();
+    totals.settings().forEach(settings::put);
     List<Object> failures = new ArrayList<>();
     campaign.failures().forEach(failed -> failures.add(json(failed)));
     return Json.object()
@@ -188,6 +198,7 @@ final class CampaignPrinter {
         .put("stateComparisons", totals.comparisons())
         .put("powerLosses", totals.powerLosses())
         .put("faults", faults)
+        .put("settings", settings)
         .put("failures", failures);
   }
 
@@ -202,7 +213,9 @@ final class CampaignPrinter {
         .put("simulatedSeconds", run.simulatedNanos() / 1e9)
         .put("operations", run.operations())
         .put("leaders", run.leaders())
-        .put("trace", String.format(Locale.ROOT, "%016x", run.traceHash()));
+        .put("trace", String.format(Locale.ROOT, "%016x", run.traceHash()))
+        .put("settings", run.scenario().settings().toString())
+        .put("replay", run.scenario().replayCommand());
   }
 
   static Json json(long seed, Shrinker.Shrunk shrunk) {
@@ -215,7 +228,8 @@ final class CampaignPrinter {
         .put("message", failure == null ? null : failure.message())
         .put("drill", shrunk.plan().drill().name())
         .put("faults", faults)
-        .put("runs", shrunk.runs());
+        .put("runs", shrunk.runs())
+        .put("settings", shrunk.report().scenario().settings().toString());
   }
 
   private static String name(Family family) {

@@ -6,13 +6,17 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.sim.Campaign;
 import dev.palisade.sim.RunReport;
+import dev.palisade.sim.Scenario;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.mutant.Mutant;
 import dev.palisade.sim.mutant.MutantHunt;
 import dev.palisade.sim.mutant.MutantHunt.Caught;
+import dev.palisade.sim.world.Pins;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +49,15 @@ final class MutantsPrinter {
     }
     List<RunReport> alarms = new ArrayList<>();
     long all = 0;
-    for (Profile profile : Profile.values()) {
-      long seeds =
-          hunted.stream()
-              .filter(each -> each.mutant().profile() == profile)
-              .mapToLong(Caught::seeds)
-              .max()
-              .orElse(0);
-      Campaign control = new Campaign(profile);
+    record Control(Profile profile, Pins pins) {}
+    Map<Control, Long> needed = new LinkedHashMap<>();
+    for (Caught each : hunted) {
+      Mutant mutant = each.mutant();
+      needed.merge(new Control(mutant.profile(), mutant.pins()), each.seeds(), Math::max);
+    }
+    for (Map.Entry<Control, Long> each : needed.entrySet()) {
+      long seeds = each.getValue();
+      Campaign control = new Campaign(each.getKey().profile(), each.getKey().pins());
       try (Progress progress =
           Progress.of(
               options,
@@ -116,12 +121,13 @@ final class MutantsPrinter {
   }
 
   /** The result of a mutant with one seed. */
-  static Json json(long seed, String mutant, String oracle) {
+  static Json json(Scenario scenario, String mutant, String oracle) {
     return Json.object()
-        .put("seed", seed)
+        .put("seed", scenario.seed())
         .put("mutant", mutant)
         .put("caught", !oracle.isEmpty())
-        .put("oracle", oracle.isEmpty() ? null : oracle);
+        .put("oracle", oracle.isEmpty() ? null : oracle)
+        .put("settings", scenario.settings().toString());
   }
 
   private String summary() {
@@ -130,8 +136,8 @@ final class MutantsPrinter {
     String wrong =
         alarms.isEmpty()
             ? "no alarm"
-            : "ALARM: "
-                + alarms.stream().map(RunReport::toString).collect(Collectors.joining("; "));
+            : "ALARM:\n"
+                + alarms.stream().map(CampaignPrinter::describe).collect(Collectors.joining());
     return String.format(
         Locale.ROOT,
         "%d of %d detected, median %d seeds; the original with %d seeds: %s",

@@ -7,8 +7,10 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.sim.Campaign;
 import dev.palisade.sim.RunReport;
+import dev.palisade.sim.Scenario;
 import dev.palisade.sim.Shrinker;
 import dev.palisade.sim.Simulation;
+import dev.palisade.sim.mutant.Mutant;
 import dev.palisade.sim.mutant.MutantHunt;
 import dev.palisade.sim.mutant.Probe;
 import dev.palisade.sim.storm.ClientKind;
@@ -61,6 +63,7 @@ public final class SimCommand implements Runnable {
       description = "Run many seeds, until all are done or the time is up.")
   int runSeeds(
       @Mixin SimOptions choices,
+      @Mixin PinOptions set,
       @Option(
               names = "--seeds",
               paramLabel = "N",
@@ -80,7 +83,7 @@ public final class SimCommand implements Runnable {
     long until =
         minutes == null ? Long.MAX_VALUE : System.nanoTime() + (long) (minutes * 60_000_000_000L);
     int threads = jobs == null ? Runtime.getRuntime().availableProcessors() : jobs;
-    Campaign campaign = new Campaign(choices.profile());
+    Campaign campaign = new Campaign(choices.profile(), set.pins());
     long began = System.nanoTime();
     try (Progress progress = Progress.of(options, () -> CampaignPrinter.line(campaign, began))) {
       campaign.run(
@@ -100,6 +103,7 @@ public final class SimCommand implements Runnable {
       description = "Run one seed again, and print its result or, with --trace, every event.")
   int replay(
       @Mixin SimOptions choices,
+      @Mixin PinOptions set,
       @Option(names = "--seed", required = true, paramLabel = "S", description = SEED_TEXT)
           long seed,
       @Option(names = "--trace", description = "Print everything that happens, line by line.")
@@ -111,23 +115,33 @@ public final class SimCommand implements Runnable {
           @Nullable String mutant) {
     PrintStream out = options.environment().out();
     if (mutant != null) {
-      Function<String, String> probe = MutantHunt.probe(SimOptions.mutant(mutant));
+      Mutant defect = SimOptions.mutant(mutant);
+      Function<String, String> probe = MutantHunt.probe(defect, set.pins());
+      Scenario scenario = defect.scenario(seed, set.pins());
       String oracle = probe.apply(Probe.ORACLE + seed);
       if (trace) {
         out.print(probe.apply(Probe.TRACE + seed));
       } else {
         show(
             choices,
-            () -> MutantsPrinter.json(seed, mutant, oracle),
-            () -> "seed " + seed + ": " + (oracle.isEmpty() ? "clean" : oracle) + "\n");
+            () -> MutantsPrinter.json(scenario, mutant, oracle),
+            () ->
+                "seed "
+                    + seed
+                    + ": "
+                    + (oracle.isEmpty() ? "clean" : oracle)
+                    + "\n  settings: "
+                    + scenario.settings()
+                    + "\n");
       }
       out.flush();
       return oracle.isEmpty() ? ExitCode.OK : ExitCode.VIOLATION;
     }
-    RunReport report = Simulation.run(seed, choices.profile(), trace ? out::println : null);
+    Scenario scenario = Scenario.of(seed, choices.profile(), set.pins());
+    RunReport report = Simulation.run(scenario, trace ? out::println : null);
     if (!trace) {
       Json json = CampaignPrinter.json(report);
-      show(choices, () -> json, () -> CampaignPrinter.describe(report, choices.profile()));
+      show(choices, () -> json, () -> CampaignPrinter.describe(report));
     }
     out.flush();
     return report.isClean() ? ExitCode.OK : ExitCode.VIOLATION;
@@ -139,6 +153,7 @@ public final class SimCommand implements Runnable {
       description = "Find the fewest faults with which a seed still fails in the same way.")
   int shrink(
       @Mixin SimOptions choices,
+      @Mixin PinOptions set,
       @Option(names = "--seed", required = true, paramLabel = "S", description = SEED_TEXT)
           long seed,
       @Option(
@@ -147,7 +162,8 @@ public final class SimCommand implements Runnable {
               description = "Shrink with this deliberate defect; see 'palisade sim mutants'.")
           @Nullable String mutant) {
     if (mutant != null) {
-      Function<String, String> probe = MutantHunt.probe(SimOptions.mutant(mutant));
+      Mutant defect = SimOptions.mutant(mutant);
+      Function<String, String> probe = MutantHunt.probe(defect, set.pins());
       if (probe.apply(Probe.ORACLE + seed).isEmpty()) {
         throw new IllegalArgumentException(
             "seed "
@@ -163,14 +179,14 @@ public final class SimCommand implements Runnable {
               Json.object()
                   .put("seed", seed)
                   .put("mutant", mutant)
-                  .put("left", shrunk.lines().toList()),
+                  .put("left", shrunk.lines().toList())
+                  .put("settings", defect.scenario(seed, set.pins()).settings().toString()),
           () -> shrunk);
       return ExitCode.VIOLATION;
     }
     Shrinker.Shrunk shrunk =
         Shrinker.shrink(
-            seed,
-            choices.profile(),
+            Scenario.of(seed, choices.profile(), set.pins()),
             plan -> options.progress("still fails with " + plan.faults().size() + " faults"));
     show(choices, () -> CampaignPrinter.json(seed, shrunk), shrunk::describe);
     return ExitCode.VIOLATION;

@@ -7,6 +7,7 @@ import dev.palisade.cli.output.Table;
 import dev.palisade.sim.storm.ClientKind;
 import dev.palisade.sim.storm.StormRun;
 import dev.palisade.sim.storm.Trigger;
+import dev.palisade.sim.world.ServerSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -64,7 +65,8 @@ final class StormPrinter {
             runs.add(
                 () -> {
                   StormRun.Verdict verdict =
-                      new StormRun(own, trigger, kind, seconds, null).judged();
+                      new StormRun(own, ServerSettings.DEFAULT, trigger, kind, seconds, null)
+                          .judged();
                   done.incrementAndGet();
                   return verdict;
                 });

@@ -3,9 +3,9 @@ package dev.palisade.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.palisade.sim.RunReport;
+import dev.palisade.sim.Scenario;
 import dev.palisade.sim.Simulation;
-import dev.palisade.sim.fault.Profile;
+import dev.palisade.sim.world.Pins;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -65,11 +65,13 @@ class MutantsTest {
     for (long seed : seeds) {
       String oracle = probe.apply(Probe.ORACLE + seed);
       if (!oracle.isEmpty()) {
-        assertThat(original(seed, mutant.profile()).isClean())
-            .as("the original with seed %d", seed)
-            .isTrue();
+        Scenario scenario = mutant.scenario(seed, Pins.NONE);
+        assertThat(Simulation.run(scenario, null).violation())
+            .as("the original: %s", scenario.replayCommand())
+            .isNull();
         System.out.printf(
-            "mutant %s is detected by %s with seed %d%n", mutant.name(), oracle, seed);
+            "mutant %s is detected by %s with seed %d and %s%n",
+            mutant.name(), oracle, seed, scenario.settings());
         return;
       }
     }
@@ -104,7 +106,24 @@ class MutantsTest {
     assertThat(probe.apply(Probe.TRACE + seed)).contains("FAULT #").contains("VIOLATION of");
   }
 
-  private static RunReport original(long seed, Profile profile) {
-    return Simulation.run(seed, profile, null);
+  @Test
+  void aMutantRunsWithTheSettingsThatItNames() {
+    Mutant mutant =
+        Mutant.parse(
+            "none",
+            """
+        # Changes nothing.
+        profile calm
+        set defaults,pace-millis=7,detectors=0
+        in dev/palisade/sim/world/Rng.java
+        <<<<
+        public final class
+        ====
+        public class
+        >>>>
+        """);
+    String trace = MutantHunt.probe(mutant, Pins.parse("pace-millis=9")).apply(Probe.TRACE + 2);
+    assertThat(trace.lines().findFirst().orElseThrow())
+        .endsWith("settings: defaults,pace-millis=9,detectors=0");
   }
 }

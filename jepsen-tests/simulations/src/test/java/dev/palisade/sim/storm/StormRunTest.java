@@ -3,6 +3,7 @@ package dev.palisade.sim.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.world.CostModel;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,14 @@ class StormRunTest {
   @Test
   void aClusterDoesWhatItCanUnderThreeTimesTheLoadAndIsBackSoonAfter() {
     StormRun.Verdict verdict =
-        new StormRun(1, Trigger.LOAD, ClientKind.OURS, StormRun.SHORT_SECONDS, null).judged();
+        new StormRun(
+                1,
+                ServerSettings.DEFAULT,
+                Trigger.LOAD,
+                ClientKind.OURS,
+                StormRun.SHORT_SECONDS,
+                null)
+            .judged();
     assertThat(verdict.fault()).as(verdict.toString()).isNull();
   }
 
@@ -21,7 +29,8 @@ class StormRunTest {
   @Test
   @Tag("slow")
   void distantFollowersDoNotLimitWhatTheLeaderAdmits() {
-    StormRun storm = new StormRun(1, Trigger.NODE, ClientKind.OURS, 5, null);
+    StormRun storm =
+        new StormRun(1, ServerSettings.DEFAULT, Trigger.NODE, ClientKind.OURS, 5, null);
     World world = storm.world();
     world.costs(new CostModel(30_000, 30_000, 5_000_000, 1_000_000)); // As fast as a real applier.
     for (SimNode from : world.nodes()) {

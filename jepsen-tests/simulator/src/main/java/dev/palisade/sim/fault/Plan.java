@@ -55,7 +55,7 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
       long meanDuration = rng.pick(List.of(SECOND / 5, SECOND, 3 * SECOND));
       if (growsFromOne(seed, profile)) {
         grow(faults, Rng.of(seed, "growth"));
-        if (profile.families().contains(Family.DISK) && seed % 2 == 0) {
+        if (profile.families().contains(Family.DISK) && Rng.of(seed, "founder").chance(0.5)) {
           // The founder may lose the entries that say that it is no longer alone.
           faults.add(new Fault(faults.size() + 1, 3 * SECOND, Kind.ROT, SECOND, 0, 0));
         }

@@ -1,6 +1,9 @@
 package dev.palisade.sim.fault;
 
 import dev.palisade.sim.fault.Fault.Family;
+import dev.palisade.sim.world.Pins;
+import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.Setting;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -61,12 +64,21 @@ public enum Profile {
     if (this != FORWARDING) {
       return this;
     }
-    return switch (Math.floorMod(seed, 10)) {
+    return switch (Rng.of(seed, "variation").below(10)) {
       case 6 -> TRANSACTIONS;
       case 7 -> LEASES;
       case 8 -> APPLICATIONS;
       case 9 -> ORDINARY_LIFE;
       default -> EVERYTHING;
+    };
+  }
+
+  /** The settings without which the profile cannot show what it is for. */
+  public Pins needs() {
+    return switch (this) {
+      case GRAY, SPARES -> Pins.defaults(Setting.DETECTORS);
+      case STARVED, ZONES -> Pins.defaults(Setting.DETECTORS, Setting.MAX_ELECTION_TIMEOUT_MILLIS);
+      default -> Pins.NONE;
     };
   }
 

@@ -2,10 +2,13 @@ package dev.palisade.sim.life;
 
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.raft.core.CoreConfig;
+import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.world.Backup;
+import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.World;
 import java.util.List;
@@ -35,9 +38,10 @@ public final class Life {
    * @param plan the faults, which the caller injects
    * @param listener gets the trace as text; null for none
    */
-  public Life(long seed, Plan plan, @Nullable Consumer<String> listener) {
+  public Life(long seed, ServerSettings server, Plan plan, @Nullable Consumer<String> listener) {
     rng = Rng.of(seed, "ordinary life");
-    world = new World(seed, settings(rng), listener);
+    world = new World(seed, settings(rng), server, listener);
+    world.reactions(Reactions.DEFAULT);
     world.bounds(bounds(rng));
     enforcesRoles = rng.chance(0.7);
     excuses = new Excuses(world.scheduler(), plan);
@@ -62,9 +66,8 @@ public final class Life {
         CoreConfig.Limits.DEFAULT,
         0,
         0,
-        500,
         true,
-        null,
+        DetectorSettings.DEFAULT,
         1);
   }
 

@@ -1,6 +1,8 @@
 package dev.palisade.sim.mutant;
 
+import dev.palisade.sim.Scenario;
 import dev.palisade.sim.fault.Profile;
+import dev.palisade.sim.world.Pins;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,6 +18,7 @@ import java.util.TreeMap;
  *   # The mechanism that the mutant removes.
  *   seed 17
  *   profile membership
+ *   set pace-millis=0,detectors=0
  *   in dev/palisade/raft/core/Leader.java
  *   &lt;&lt;&lt;&lt;
  *   lines that occur exactly once in the file
@@ -29,12 +32,19 @@ import java.util.TreeMap;
  * @param seed a seed that reveals the defect, or did before the sources changed; 0 if none is known
  * @param profile the faults that reveal it; {@link Profile#EVERYTHING} unless the text names
  *     another
+ * @param pins the settings that it needs; the seed draws the others
  * @param edits the edits in order; several may concern one file
  */
-public record Mutant(String name, String mechanism, long seed, Profile profile, List<Edit> edits) {
-  /** A mutant that needs no particular faults. */
+public record Mutant(
+    String name, String mechanism, long seed, Profile profile, Pins pins, List<Edit> edits) {
+  /** A mutant that needs no particular faults or settings. */
   public Mutant(String name, String mechanism, long seed, List<Edit> edits) {
-    this(name, mechanism, seed, Profile.EVERYTHING, edits);
+    this(name, mechanism, seed, Profile.EVERYTHING, Pins.NONE, edits);
+  }
+
+  /** The run of any seed with the mutant's profile and settings, unless a pin overrides one. */
+  public Scenario scenario(long tried, Pins overrides) {
+    return Scenario.of(tried, profile, pins.and(overrides));
   }
 
   /** An edit of one source file. */
@@ -97,6 +107,7 @@ public record Mutant(String name, String mechanism, long seed, Profile profile, 
     String file = "";
     long seed = 1;
     Profile profile = Profile.EVERYTHING;
+    Pins pins = Pins.NONE;
     StringBuilder before = new StringBuilder();
     StringBuilder after = new StringBuilder();
     StringBuilder part = null;
@@ -107,6 +118,8 @@ public record Mutant(String name, String mechanism, long seed, Profile profile, 
         seed = Long.parseLong(line.substring(5));
       } else if (part == null && line.startsWith("profile ")) {
         profile = Profile.named(line.substring(8));
+      } else if (part == null && line.startsWith("set ")) {
+        pins = pins.and(Pins.parse(line.substring(4)));
       } else if (part == null && line.startsWith("in ")) {
         file = line.substring(3);
       } else if (line.equals("<<<<")) {
@@ -125,7 +138,7 @@ public record Mutant(String name, String mechanism, long seed, Profile profile, 
     if (mechanism.isEmpty() || edits.isEmpty()) {
       throw new IllegalStateException("mutant " + name + " names no mechanism or changes nothing");
     }
-    return new Mutant(name, mechanism, seed, profile, List.copyOf(edits));
+    return new Mutant(name, mechanism, seed, profile, pins, List.copyOf(edits));
   }
 
   private static String withoutEnd(StringBuilder lines) {

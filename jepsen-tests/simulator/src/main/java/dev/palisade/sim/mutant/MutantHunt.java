@@ -1,5 +1,6 @@
 package dev.palisade.sim.mutant;
 
+import dev.palisade.sim.world.Pins;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -63,10 +64,16 @@ public final class MutantHunt {
     }
   }
 
-  /** A {@link Probe} that runs the mutant with the mutant's profile. Thread-safe. */
+  /** A {@link Probe} that runs the mutant with the mutant's profile and settings. Thread-safe. */
   public static Function<String, String> probe(Mutant mutant) {
+    return probe(mutant, Pins.NONE);
+  }
+
+  /** The same with pins that override the mutant's. */
+  public static Function<String, String> probe(Mutant mutant, Pins overrides) {
     Function<String, String> probe = new MutantWorld(MutantCompiler.compile(mutant)).probe();
-    return question -> probe.apply(question + " " + mutant.profile());
+    return question ->
+        probe.apply(question + " " + mutant.profile() + " " + mutant.pins().and(overrides));
   }
 
   /** Hunts one mutant. */

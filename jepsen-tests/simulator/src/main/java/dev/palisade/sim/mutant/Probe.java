@@ -1,15 +1,17 @@
 package dev.palisade.sim.mutant;
 
 import dev.palisade.sim.RunReport;
+import dev.palisade.sim.Scenario;
 import dev.palisade.sim.Shrinker;
 import dev.palisade.sim.Simulation;
 import dev.palisade.sim.fault.Profile;
+import dev.palisade.sim.world.Pins;
 import java.util.function.Function;
 
 /**
  * Runs seeds with the classes of its own class loader, which may be those of a mutant. Questions
- * and answers are strings, because all class loaders share that class: {@code oracle 17
- * membership}. Thread-safe.
+ * and answers are strings, because all class loaders share that class: {@code oracle 17 membership
+ * pace-millis=0}. Thread-safe.
  */
 public final class Probe implements Function<String, String> {
   /** Followed by a seed; the answer is the oracle that the run violated, or empty. */
@@ -28,20 +30,20 @@ public final class Probe implements Function<String, String> {
 
   @Override
   public String apply(String question) {
-    String[] words = question.split(" ");
-    long seed = Long.parseLong(words[1]);
-    Profile profile = Profile.named(words[2]);
+    String[] words = question.split(" ", -1);
+    Scenario scenario =
+        Scenario.of(Long.parseLong(words[1]), Profile.named(words[2]), Pins.parse(words[3]));
     if (question.startsWith(ORACLE)) {
-      RunReport.Failure failure = Simulation.run(seed, profile, null).violation();
+      RunReport.Failure failure = Simulation.run(scenario, null).violation();
       return failure == null ? "" : failure.oracle();
     }
     if (question.startsWith(TRACE)) {
       StringBuilder trace = new StringBuilder();
-      Simulation.run(seed, profile, line -> trace.append(line).append('\n'));
+      Simulation.run(scenario, line -> trace.append(line).append('\n'));
       return trace.toString();
     }
     if (question.startsWith(SHRINK)) {
-      return Shrinker.shrink(seed, profile, plan -> {}).describe();
+      return Shrinker.shrink(scenario, plan -> {}).describe();
     }
     throw new IllegalArgumentException("unknown question: " + question);
   }

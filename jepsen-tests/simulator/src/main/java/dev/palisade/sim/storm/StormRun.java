@@ -11,7 +11,9 @@ import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.CostModel;
 import dev.palisade.sim.world.OwnProposal;
 import dev.palisade.sim.world.ProcessEdge;
+import dev.palisade.sim.world.Reactions;
 import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -112,6 +114,7 @@ public final class StormRun {
    */
   public StormRun(
       long seed,
+      ServerSettings server,
       Trigger trigger,
       ClientKind kind,
       int seconds,
@@ -121,7 +124,8 @@ public final class StormRun {
     this.kind = kind;
     endNanos = TRIGGER + seconds * SECOND;
     stopNanos = endNanos + RECOVERY + MEASURE;
-    world = new World(seed, Settings.steady(), listener);
+    world = new World(seed, Settings.steady(), server, listener);
+    world.reactions(Reactions.DEFAULT);
     world.costs(COSTS);
     rng = Rng.of(seed, "storm");
     puts = new Calls(world.scheduler());
@@ -141,10 +145,12 @@ public final class StormRun {
   }
 
   /** The run of a seed, which also chooses the trigger and the clients. */
-  public static StormRun ofSeed(long seed, @Nullable Consumer<String> listener) {
+  public static StormRun ofSeed(
+      long seed, ServerSettings server, @Nullable Consumer<String> listener) {
     Rng choice = Rng.of(seed, "kind of storm");
     return new StormRun(
         seed,
+        server,
         choice.pick(List.of(Trigger.values())),
         choice.pick(List.of(ClientKind.values())),
         SHORT_SECONDS,

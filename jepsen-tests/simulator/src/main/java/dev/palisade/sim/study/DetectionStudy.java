@@ -141,6 +141,7 @@ public final class DetectionStudy {
     try {
       for (long seed = from; seed < toExclusive && !stop.getAsBoolean(); seed++) {
         long now = seed;
+        long round = seed - from + 1;
         List<Future<?>> trials = new ArrayList<>();
         LOADS.forEach(
             (load, busyness) -> {
@@ -151,8 +152,10 @@ public final class DetectionStudy {
                   trials.add(threads.submit(() -> add(setup, load, stop)));
                 }
               }
-              int size = SIZES.get((int) Math.floorMod(now, (long) SIZES.size()));
-              Setup quiet = new Setup(null, size, busyness, now, HEALTHY_NANOS);
+              // At the highest load, four rounds have each size with and without free processors.
+              int size = SIZES.get(Math.floorMod(round, SIZES.size()));
+              boolean isStarved = busyness >= 20 && round % 4 >= 2;
+              Setup quiet = new Setup(null, size, busyness, now, HEALTHY_NANOS, isStarved);
               trials.add(threads.submit(() -> addHealthy(quiet, load, stop)));
             });
         for (Future<?> each : trials) {

@@ -9,6 +9,7 @@ import dev.palisade.sim.client.SimClient;
 import dev.palisade.sim.fault.GrayFault;
 import dev.palisade.sim.fault.Hardship;
 import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -34,12 +35,17 @@ final class DetectionTrial {
    * @param kind of failure; null for a healthy cluster
    * @param busyness factor for the time that processes and disks take
    * @param watchedNanos for how long the detectors are watched
+   * @param isStarved whether other programs fill the processors
    */
   record Setup(
-      GrayFault.@Nullable Kind kind, int nodes, int busyness, long seed, long watchedNanos) {
-    /** Every other healthy cluster under the highest load also lacks processors. */
-    boolean isStarved() {
-      return kind == null && busyness >= 20 && seed % 4 >= 2;
+      GrayFault.@Nullable Kind kind,
+      int nodes,
+      int busyness,
+      long seed,
+      long watchedNanos,
+      boolean isStarved) {
+    Setup(GrayFault.@Nullable Kind kind, int nodes, int busyness, long seed, long watchedNanos) {
+      this(kind, nodes, busyness, seed, watchedNanos, false);
     }
   }
 
@@ -65,8 +71,7 @@ final class DetectionTrial {
         Settings.of(rng, 0, 0)
             .forLongRuns()
             .forDetection(setup.nodes(), 0, new DetectorSettings(8, 500, false), setup.busyness());
-    world = new World(setup.seed(), settings, null);
-    world.adaptTimeouts();
+    world = new World(setup.seed(), settings, ServerSettings.DEFAULT, null);
     if (setup.isStarved()) {
       Hardship.starve(world);
     }

@@ -5,6 +5,7 @@ import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.SimClient;
 import dev.palisade.sim.fault.GrayFault;
 import dev.palisade.sim.world.Rng;
+import dev.palisade.sim.world.ServerSettings;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
@@ -97,7 +98,7 @@ public final class EvacuationStudy {
     DetectorSettings detectors = new DetectorSettings(8, 500, evacuates);
     Settings settings =
         Settings.of(Rng.of(seed, "evacuation"), 0, 0).forDetection(3, 0, detectors, 2);
-    World world = new World(seed, settings, null);
+    World world = new World(seed, settings, ServerSettings.DEFAULT, null);
     world.nodes().forEach(SimNode::join);
     for (int i = 1; i <= 2; i++) {
       new SimClient(world, i, SECOND / 10, new OutcomeCounts()).start(1);

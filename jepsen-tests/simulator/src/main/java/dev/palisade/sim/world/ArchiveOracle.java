@@ -58,8 +58,11 @@ final class ArchiveOracle {
         requireWhole(base);
       }
       requireNothingLost(kept.spans(), horizon);
-      // A node that installs a snapshot has no log for it, and one seed in four keeps no backlog.
-      boolean mayHaveGap = world.seed() % 4 == 0 || world.counts().snapshotsInstalled() > 0;
+      // A node that installs a snapshot has no log for it, and a small backlog overflows.
+      Setting backlog = Setting.BACKUP_BACKLOG_BYTES;
+      boolean mayHaveGap =
+          world.server().get(backlog) < backlog.standard()
+              || world.counts().snapshotsInstalled() > 0;
       require(
           mayHaveGap
               || kept.spans().size() == 1

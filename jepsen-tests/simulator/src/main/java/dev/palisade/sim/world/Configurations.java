@@ -13,6 +13,7 @@ import java.util.function.Predicate;
  */
 public final class Configurations {
   private final List<Membership> possible = new ArrayList<>();
+  private boolean wasAnyRequested;
 
   Configurations(Membership initial) {
     possible.add(initial);
@@ -21,6 +22,11 @@ public final class Configurations {
   /** A change to this configuration was requested. */
   public void asked(Membership target) {
     possible.add(target);
+    wasAnyRequested = true;
+  }
+
+  boolean wasAnyRequested() {
+    return wasAnyRequested;
   }
 
   /**

@@ -3,7 +3,6 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ClientStream;
 import dev.palisade.kv.edge.Edge;
-import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.ResultStream;
 import dev.palisade.kv.edge.admission.Connection;
@@ -26,7 +25,6 @@ import dev.palisade.proto.kv.Operation.RequestCase;
 import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect.RoleChanged;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
@@ -54,11 +52,6 @@ public final class ProcessEdge {
   }
 
   private static final long TICK_NANOS = 50_000_000;
-  private static final int MAX_OPERATIONS = 20_000;
-  private static final int MAX_OPERATION_BYTES = 16 << 20;
-  private static final int MAX_WAITING = 20_000;
-  private static final int MAX_WAITING_BYTES = 4 << 20;
-  private static final int MAX_ANSWER_BYTES = 32 << 20;
 
   private final SimNode node;
   private final SimProcess process;
@@ -79,7 +72,9 @@ public final class ProcessEdge {
     SimClock clock = node.hardware().clock();
     leadership =
         new Leadership(
-            addresses, 3 * CoreConfig.Timeouts.DEFAULT.electionNanos(), clock.monotonicNanos());
+            addresses,
+            3 * node.world().server().timeouts().electionNanos(),
+            clock.monotonicNanos());
     connections = new Connections(clock);
   }
 
@@ -95,14 +90,7 @@ public final class ProcessEdge {
             AuditTrail.NONE,
             CallObserver.NONE,
             new ProcessPeers(node, process, turns, () -> edge().peersReady()));
-    EdgeSettings settings =
-        new EdgeSettings(
-            new EdgeSettings.Most(MAX_OPERATIONS, MAX_OPERATION_BYTES),
-            new EdgeSettings.Most(MAX_WAITING, MAX_WAITING_BYTES),
-            MAX_ANSWER_BYTES,
-            node.world().settings().maxClockOffsetMillis(),
-            0);
-    edge = new Edge(served, process::machine, leadership, ports, settings);
+    edge = new Edge(served, process::machine, leadership, ports, node.world().server().edge());
   }
 
   void start() {

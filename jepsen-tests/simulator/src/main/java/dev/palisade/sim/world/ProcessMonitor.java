@@ -19,15 +19,14 @@ import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Silences;
 import dev.palisade.sim.oracle.Violation;
-import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the failure detectors of a process. All its random draws are separate, and it affects the
- * process only through leadership transfers, the quarantine of a clock, and the {@link Reactions}.
- * So a run is the same with and without detectors, as long as none of these happens. Not
- * thread-safe.
+ * process only through leadership transfers, longer timeouts, the quarantine of a clock, and the
+ * {@link Reactions}. So a run is the same with and without detectors, as long as none of these
+ * happens. Not thread-safe.
  */
 final class ProcessMonitor {
   /** A canary that gets no answer takes this long, with the pause before it. */
@@ -52,7 +51,7 @@ final class ProcessMonitor {
     World world = node.world();
     long startNanos = world.scheduler().nowNanos();
     rng = Rng.of(world.seed(), "detectors of " + node.id() + " at " + startNanos);
-    DetectorSettings settings = Objects.requireNonNull(world.settings().detectors());
+    DetectorSettings settings = world.settings().detectors();
     monitor =
         new HealthMonitor(
             process.replica(), links, node.hardware().clock(), process, settings, rng.next());
@@ -78,10 +77,11 @@ final class ProcessMonitor {
     return monitor.health();
   }
 
-  /** Requires that nothing but a request changes the voters; here, nobody requests a change. */
+  /** Requires that nothing but a request changes the voters. */
   void membershipChanged(Membership now) {
     Membership first = node.world().membership();
-    if (spares == null && (!now.voters().equals(first.voters()) || !now.retired().isEmpty())) {
+    boolean mayChange = node.world().configurations().wasAnyRequested();
+    if (!mayChange && (!now.voters().equals(first.voters()) || !now.retired().isEmpty())) {
       throw new Violation(
           Oracle.MEMBERSHIP,
           "%s has %s, but nobody requested a change of %s".formatted(node.id(), now, first));
@@ -91,7 +91,11 @@ final class ProcessMonitor {
   private void turn() {
     checkClients();
     silences.turn();
+    boolean wasAhead = process.isClockTooFarAhead();
     monitor.runOnce();
+    if (!wasAhead && process.isClockTooFarAhead()) {
+      process.clockStepped(); // Back to the majority's time, behind the timestamps that it has.
+    }
     if (node.world().reactions().warnsClients()) {
       process.edge().suspected(monitor.health().mayLag());
     }

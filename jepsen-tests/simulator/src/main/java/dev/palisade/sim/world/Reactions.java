@@ -9,4 +9,7 @@ package dev.palisade.sim.world;
 public record Reactions(boolean warnsClients, long evictAfterNanos) {
   /** The verdicts are only shown. */
   public static final Reactions NONE = new Reactions(false, 0);
+
+  /** What a server does by default. */
+  public static final Reactions DEFAULT = new Reactions(true, 0);
 }

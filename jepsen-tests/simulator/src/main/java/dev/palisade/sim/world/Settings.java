@@ -4,10 +4,10 @@ import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a simulated cluster.
+ * The machines of a simulated cluster, and its sizes. A run writes too little to reach the sizes
+ * that ship, so most are scaled down. {@link ServerSettings} has the rest.
  *
  * @param nodes the number of voters at the start: 3 to 7, or 1 in a cluster that grows
  * @param spares the number of further nodes that can be added
@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param limits the limits of messages and queues of a replica
  * @param maxDriftPpm how much too fast or too slow a clock may run, in millionths
  * @param maxOffsetMillis the largest error of a wall clock at the start
- * @param maxClockOffsetMillis how far ahead of its clock a replica accepts a remote timestamp
  * @param clocksAreSet whether healing corrects wall clocks
- * @param detectors of each node; null for none
+ * @param detectors of each node, if they run
  * @param busyness factor for the time that processes and disks take; 1 on idle machines
  */
 public record Settings(
@@ -46,9 +45,8 @@ public record Settings(
     CoreConfig.Limits limits,
     long maxDriftPpm,
     long maxOffsetMillis,
-    long maxClockOffsetMillis,
     boolean clocksAreSet,
-    @Nullable DetectorSettings detectors,
+    DetectorSettings detectors,
     int busyness) {
   /** The settings of a seed. Clocks are wrong only within the given limits. */
   public static Settings of(Rng rng, long maxDriftPpm, long maxOffsetMillis) {
@@ -70,9 +68,8 @@ public record Settings(
         limits(rng),
         maxDriftPpm,
         maxOffsetMillis,
-        500,
         rng.chance(0.5),
-        null,
+        DetectorSettings.DEFAULT,
         1);
   }
 
@@ -93,9 +90,8 @@ public record Settings(
         CoreConfig.Limits.DEFAULT,
         0,
         0,
-        500,
         true,
-        null,
+        DetectorSettings.DEFAULT,
         1);
   }
 
@@ -116,13 +112,12 @@ public record Settings(
         limits,
         maxDriftPpm,
         maxOffsetMillis,
-        maxClockOffsetMillis,
         clocksAreSet,
         detectors,
         busyness);
   }
 
-  /** The same settings with failure detectors on each node. */
+  /** The same settings with these failure detectors on each node. */
   public Settings withDetectors(DetectorSettings used) {
     return forDetection(nodes, spares, used, busyness);
   }
@@ -144,7 +139,6 @@ public record Settings(
         limits,
         maxDriftPpm,
         maxOffsetMillis,
-        maxClockOffsetMillis,
         clocksAreSet,
         used,
         factor);
@@ -167,7 +161,6 @@ public record Settings(
         CoreConfig.Limits.DEFAULT,
         maxDriftPpm,
         maxOffsetMillis,
-        maxClockOffsetMillis,
         clocksAreSet,
         detectors,
         busyness);

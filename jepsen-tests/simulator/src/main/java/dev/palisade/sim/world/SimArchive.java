@@ -68,7 +68,7 @@ public final class SimArchive implements Archive {
     process
         .replica()
         .snapshotter()
-        .keepForArchive(shipper::neededFrom, world.seed() % 4 == 0 ? 2_048 : 1 << 30);
+        .keepForArchive(shipper::neededFrom, world.server().get(Setting.BACKUP_BACKLOG_BYTES));
     node.run(process, 0, () -> turn(node, process, shipper));
   }
 

@@ -79,7 +79,7 @@ final class SimProcess implements ReplicaListener {
     replica = new Replica<>(parts(seed));
     roster = new ProcessRoster(node, this, wal, seed);
     edge.serve(replica);
-    monitor = world.settings().detectors() == null ? null : new ProcessMonitor(node, this, links());
+    monitor = world.server().runsDetectors() ? new ProcessMonitor(node, this, links()) : null;
   }
 
   private Transport links() {
@@ -93,7 +93,8 @@ final class SimProcess implements ReplicaListener {
   private ReplicaParts<Outcome> parts(long seed) {
     Settings settings = world.settings();
     return new ReplicaParts<>(
-        new CoreConfig(node.id(), world.timeouts(), settings.limits(), Replica.NO_OP_STORED_BYTES),
+        new CoreConfig(
+            node.id(), world.server().timeouts(), settings.limits(), Replica.NO_OP_STORED_BYTES),
         world.membership(),
         wal,
         state,
@@ -106,14 +107,14 @@ final class SimProcess implements ReplicaListener {
         new Replica.Signals(
             this::wakeReplica, this::wakeWriter, this::wakeApplier, this::wakeSnapshotter),
         this,
-        settings.maxClockOffsetMillis(),
+        world.server().maxClockOffsetMillis(),
         seed);
   }
 
   void start() {
     world.oracles().logs().holds(node.id(), wal.base(), wal.entryIds());
     // If the wall clock is behind the log's newest timestamp, the hybrid clock starts ahead of it.
-    clockSuspect = replica.clock().aheadMillis() > world.settings().maxClockOffsetMillis();
+    clockSuspect = isClockTooFarAhead();
     world.oracles().trueTime().starts(node.id());
     replica.start();
     roster.wake();
@@ -171,6 +172,10 @@ final class SimProcess implements ReplicaListener {
     return index < ids.firstIndex() ? wal.base() : ids.idAt(index);
   }
 
+  boolean isClockTooFarAhead() {
+    return replica.clock().aheadMillis() > world.server().maxClockOffsetMillis();
+  }
+
   /** The wall clock jumped, so timestamps may be far ahead of it. */
   void clockStepped() {
     clockSuspect = true;
@@ -209,7 +214,7 @@ final class SimProcess implements ReplicaListener {
     received.clear();
     replica.runOnce();
     if (clockSuspect
-        || replica.clock().aheadMillis() <= world.settings().maxClockOffsetMillis() + 1) {
+        || replica.clock().aheadMillis() <= world.server().maxClockOffsetMillis() + 1) {
       setTimer();
       return;
     }
@@ -217,7 +222,7 @@ final class SimProcess implements ReplicaListener {
         Oracle.CLOCK_BOUND,
         "the clock of %s is %d ms ahead of its wall clock, but only %d ms are allowed"
             .formatted(
-                node.id(), replica.clock().aheadMillis(), world.settings().maxClockOffsetMillis()));
+                node.id(), replica.clock().aheadMillis(), world.server().maxClockOffsetMillis()));
   }
 
   private void writerTurn() {
@@ -301,7 +306,7 @@ final class SimProcess implements ReplicaListener {
             () -> node.id() + " is " + change.role() + " of term " + change.term());
     if (change.role() == RoleName.LEADER) {
       // A leader's clock follows its log, whatever timestamps that contains.
-      clockSuspect |= replica.clock().aheadMillis() > world.settings().maxClockOffsetMillis();
+      clockSuspect |= isClockTooFarAhead();
       world.oracles().elections().leads(node.id(), change.term());
       EntryIds ids = wal.entryIds();
       world.oracles().logs().holds(node.id(), wal.base(), ids);

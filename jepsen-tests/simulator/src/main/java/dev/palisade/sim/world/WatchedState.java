@@ -95,7 +95,7 @@ final class WatchedState implements StateMachine<Outcome> {
         .applied(
             applied.getLast(),
             node.hardware().clock().trueMillis(),
-            node.world().settings().maxClockOffsetMillis());
+            node.world().server().maxClockOffsetMillis());
     byte[] hash = node.hardware().lacksRow() ? null : machine.stateHash();
     oracles.logs().appliedIn(replica.status().term(), applied.getLast().id().index());
     oracles.applied().applied(node.id(), applied, outcomes, hash);

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class World {
   private final long seed;
   private final Settings settings;
+  private final ServerSettings server;
   private @Nullable SimArchive archive;
   private final Scheduler scheduler = new Scheduler();
   private final Trace trace;
@@ -42,15 +43,18 @@ public final class World {
   private Bounds bounds = Bounds.STANDARD;
   private long clusterId = 7;
   private boolean pinsClients;
-  private boolean adaptsTimeouts;
 
   /**
    * @param listener gets the trace as text; null for none
    */
-  public World(long seed, Settings settings, @Nullable Consumer<String> listener) {
+  public World(
+      long seed, Settings settings, ServerSettings server, @Nullable Consumer<String> listener) {
     this.seed = seed;
     this.settings = settings;
+    this.server = server;
     this.trace = new Trace(scheduler, listener);
+    trace.remark(() -> "settings: " + server);
+    trace.remark(settings::toString);
     this.network = new Network(scheduler, seed);
     this.rng = Rng.of(seed, "world");
     this.hints = new Hints(this);
@@ -70,19 +74,6 @@ public final class World {
   private Oracles newOracles() {
     return new Oracles(
         2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
-  }
-
-  /** The nodes' timeouts adapt, whatever the seed; call it before they start. */
-  public void adaptTimeouts() {
-    adaptsTimeouts = true;
-  }
-
-  /** Most of the seeds that mutants name have no pace and fixed timeouts, and so more races. */
-  CoreConfig.Timeouts timeouts() {
-    if (adaptsTimeouts || seed >= 20_000) {
-      return CoreConfig.Timeouts.DEFAULT.upTo(CoreConfig.Timeouts.USUAL_CEILING_NANOS);
-    }
-    return seed % 3 == 0 ? CoreConfig.Timeouts.DEFAULT : CoreConfig.Timeouts.DEFAULT.paced(0);
   }
 
   /** The id of the cluster that runs on the machines now. */
@@ -131,6 +122,10 @@ public final class World {
 
   public Settings settings() {
     return settings;
+  }
+
+  ServerSettings server() {
+    return server;
   }
 
   /** The costs of work; {@link CostModel#NONE} unless {@link #costs(CostModel)} was called. */

@@ -14,12 +14,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class SimCommandTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   @Test
+  @Tag("slow")
   void aCleanCampaignTellsWhatItDid() {
     assertThat(palisade("sim", "run", "--seeds", "5", "--from", "7")).isEqualTo(ExitCode.OK);
     assertThat(text(out))
@@ -28,6 +28,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aCampaignAsJsonIsOneObject() {
     assertThat(palisade("sim", "run", "--seeds", "2", "--profile", "calm", "--json")).isZero();
     assertThat(text(out))
@@ -36,6 +37,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedIsReplayedWithItsTrace() {
     assertThat(palisade("sim", "replay", "--seed", "3")).isZero();
     assertThat(text(out)).startsWith("seed 3: clean after ");
@@ -45,6 +47,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aMutantIsCaughtReplayedAndShrunk() {
     String name = "acknowledge-before-fsync";
     assertThat(palisade("sim", "mutants", "--only", name, "--json")).isEqualTo(ExitCode.OK);
@@ -64,6 +67,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedThatBreaksNothingCannotBeShrunk() {
     assertThat(palisade("sim", "shrink", "--seed", "3")).isEqualTo(ExitCode.USAGE);
     assertThat(text(err)).contains("seed 3 does not fail");
@@ -82,6 +86,36 @@ class SimCommandTest {
     err.reset();
     assertThat(palisade("sim")).isEqualTo(ExitCode.USAGE);
     assertThat(text(err)).contains("mutants, replay, run, shrink or storm");
+  }
+
+  /** Fixed timeouts are too short for zones that are far apart. */
+  @Test
+  void aFailurePrintsTheCommandThatRepeatsItWithItsSettings() {
+    String run = "sim run --profile zones --from 3 --seeds 1 --set max-election-timeout-millis=0";
+    assertThat(palisade(run.split(" "))).isEqualTo(ExitCode.VIOLATION);
+    assertThat(text(out)).contains("1 with max-election-timeout-millis=0");
+    String failure = text(out).substring(text(out).indexOf("seed 3: "));
+    String replay = failure.replaceAll("(?s).*see it with: palisade (.*) --trace.*", "$1");
+    out.reset();
+    assertThat(palisade(replay.split(" "))).isEqualTo(ExitCode.VIOLATION);
+    assertThat(text(out)).isEqualTo(failure);
+    out.reset();
+    assertThat(palisade((replay + " --set defaults").split(" "))).isEqualTo(ExitCode.OK);
+    assertThat(text(out).lines()).contains("  settings: defaults");
+  }
+
+  @Test
+  void aMistakenSettingIsRefused() {
+    assertThat(palisade("sim", "run", "--set", "pace=0")).isEqualTo(ExitCode.USAGE);
+    assertThat(palisade("sim", "replay", "--seed", "1", "--set", "pace-millis=21"))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(palisade("sim", "shrink", "--seed", "1", "--set", "detectors"))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(text(err))
+        .contains(
+            "unknown setting 'pace'; expected one of pace-millis",
+            "invalid value '21' of pace-millis; expected 0 to 20",
+            "invalid setting 'detectors'; expected NAME=VALUE");
   }
 
   private int palisade(String... arguments) {
