@@ -27,13 +27,14 @@ import java.util.concurrent.TimeUnit;
  * A user of the cluster that must not notice an upgrade. It has a role, holds a lease and a lock
  * for which another one waits, and writes below a prefix that the lock protects.
  */
-final class Application implements AutoCloseable {
+final class Application implements Workload, AutoCloseable {
   private static final String LOCK = "app/owner";
   private static final String TURNS = "app/turns";
   private static final String LEASED_KEY = "alive";
   private static final AcquireOptions FOR_LONG = AcquireOptions.ttl(PATIENCE);
 
   private final MixedCluster cluster;
+  private final String rootToken;
   private final PalisadeClient root;
   private final PalisadeClient worker;
   private final FenceToken stale;
@@ -51,7 +52,8 @@ final class Application implements AutoCloseable {
       roles.put(workerRole());
       roles.putPrincipal("root", List.of("root"));
       roles.putPrincipal("worker", List.of("worker"));
-      root = cluster.client().token(roles.addToken("root")).build();
+      rootToken = roles.addToken("root");
+      root = cluster.client().token(rootToken).build();
       worker = cluster.client().token(roles.addToken("worker")).build();
     }
     root.roles().enforce(true);
@@ -79,8 +81,12 @@ final class Application implements AutoCloseable {
     return root;
   }
 
-  /** Checks what must hold at any time. */
-  void check() {
+  String rootToken() {
+    return rootToken;
+  }
+
+  @Override
+  public void check() {
     load.awaitProgress();
 
     assertThat(held.isHeld()).as("the lock is held").isTrue();
@@ -108,7 +114,8 @@ final class Application implements AutoCloseable {
   }
 
   /** Checks all writes, and that the lock and the lease still end as they should. */
-  void finish() throws Exception {
+  @Override
+  public void finish() throws Exception {
     load.stopAndCheck();
 
     held.close();

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A temporary cluster of real processes, in which each node may run another program. */
 final class MixedCluster implements AutoCloseable {
@@ -28,8 +29,15 @@ final class MixedCluster implements AutoCloseable {
 
   /** Starts no node yet. */
   MixedCluster(int nodes) throws IOException {
+    this(nodes, List.of());
+  }
+
+  /** The same with further settings, each KEY=VALUE. */
+  MixedCluster(int nodes, List<String> settings) throws IOException {
     temporary = TemporaryCluster.create(nodes);
-    temporary.configure("compare-states-seconds=1", "keep-revisions=0");
+    temporary.configure(
+        Stream.concat(Stream.of("compare-states-seconds=1", "keep-revisions=0"), settings.stream())
+            .toArray(String[]::new));
     cluster = temporary.cluster();
   }
 

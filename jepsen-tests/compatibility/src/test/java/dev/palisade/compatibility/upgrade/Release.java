@@ -61,6 +61,11 @@ record Release(String name) {
     return home;
   }
 
+  /** Both came with 0.2.0. */
+  boolean hasEtcdPortAndArchive() {
+    return !name.equals("0.1.0");
+  }
+
   @Override
   public String toString() {
     return name;

@@ -16,12 +16,14 @@ import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A cluster of an earlier release is upgraded node by node, and returns to that release while the
- * feature level has not risen. An {@link Application} keeps working meanwhile.
+ * feature level has not risen. An {@link Application} keeps working meanwhile, under leaders of
+ * both versions. So do an {@link EtcdApplication} and a continuous backup, if the release has them.
  */
 @Tag("slow")
 class RollingUpgradeIT {
@@ -30,13 +32,25 @@ class RollingUpgradeIT {
   @ParameterizedTest(name = "from {0}")
   @MethodSource("dev.palisade.compatibility.upgrade.Release#numbered")
   @Timeout(3_600) // The first run builds the release.
-  void aClusterIsUpgradedAndReturnsUnderLoad(Release release) throws Exception {
+  void aClusterIsUpgradedAndReturnsUnderLoad(Release release, @TempDir Path folder)
+      throws Exception {
     Path earlier = release.home();
-    try (MixedCluster cluster = new MixedCluster(NODES.size())) {
+    List<String> settings =
+        release.hasEtcdPortAndArchive() ? ArchivedMoments.settings(folder) : List.of();
+    try (MixedCluster cluster = new MixedCluster(NODES.size(), settings)) {
       try {
         cluster.startAll(earlier);
-        try (Application application = new Application(cluster)) {
-          new Operator(cluster, application, release, earlier).upgradeAndReturn();
+        try (Application application = new Application(cluster);
+            EtcdApplication etcd =
+                release.hasEtcdPortAndArchive()
+                    ? new EtcdApplication(cluster, application)
+                    : null) {
+          List<Workload> workloads =
+              etcd == null
+                  ? List.of(application)
+                  : List.of(application, etcd, new ArchivedMoments(cluster, application, folder));
+          new Operator(cluster, application.root().nodes(), workloads, release, earlier)
+              .upgradeAndReturn();
         }
       } catch (Exception | AssertionError e) {
         e.addSuppressed(new AssertionError("the logs of the nodes" + cluster.logs()));
@@ -45,14 +59,14 @@ class RollingUpgradeIT {
     }
   }
 
-  /** Replaces the nodes, and checks the cluster and the application after each one. */
+  /** Replaces the nodes, and checks the cluster and the workloads after each one. */
   private record Operator(
-      MixedCluster cluster, Application application, Release release, Path earlier) {
+      MixedCluster cluster, Nodes nodes, List<Workload> workloads, Release release, Path earlier) {
     void upgradeAndReturn() throws Exception {
       int level = status(1).supportedFeatureLevel();
       awaitLevel(level);
       NODES.forEach(this::assertRunsTheRelease);
-      application.check();
+      checkWorkloads();
 
       upgrade(1);
       upgrade(2);
@@ -72,9 +86,17 @@ class RollingUpgradeIT {
         }
       }
 
-      application.check();
-      application.finish();
+      checkWorkloads();
+      for (Workload workload : workloads) {
+        workload.finish();
+      }
       assertEqualStates();
+    }
+
+    private void checkWorkloads() throws Exception {
+      for (Workload workload : workloads) {
+        workload.check();
+      }
     }
 
     /** Today's program opens a snapshot of the release, and what followed it. */
@@ -88,7 +110,7 @@ class RollingUpgradeIT {
     /** The release opens a snapshot of today's program, and replays its log after a crash. */
     private void goBack(int node) throws Exception {
       nodes().takeSnapshot(cluster.endpoint(node));
-      application.check();
+      checkWorkloads();
       assertThat(cluster.processes().kill(node)).as("node %d was running", node).isTrue();
       cluster.start(node, earlier);
       check(node);
@@ -96,9 +118,9 @@ class RollingUpgradeIT {
     }
 
     /** The new process leads, so that each program both writes entries and applies the other's. */
-    private void check(int node) {
+    private void check(int node) throws Exception {
       eventually("node " + node + " leads").until(() -> leadsOrIsAskedTo(node));
-      application.check();
+      checkWorkloads();
       long applied = status(node).appliedIndex();
       eventually("all states are equal after entry " + applied)
           .until(
@@ -152,10 +174,6 @@ class RollingUpgradeIT {
 
     private NodeStatus status(int node) {
       return nodes().status(cluster.endpoint(node));
-    }
-
-    private Nodes nodes() {
-      return application.root().nodes();
     }
 
     /** A node that starts does not answer, and a leader may refuse to hand over for now. */

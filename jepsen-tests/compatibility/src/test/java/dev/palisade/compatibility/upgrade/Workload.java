@@ -1,0 +1,11 @@
+package dev.palisade.compatibility.upgrade;
+
+
+/** Something that uses a cluster throughout an upgrade, and must not notice it. */
+interface Workload {
+  /** Checks what must hold whenever all nodes run. */
+  void check() throws Exception;
+
+  /** Ends the work, and checks all of it. */
+  void finish() throws Exception;
+}
