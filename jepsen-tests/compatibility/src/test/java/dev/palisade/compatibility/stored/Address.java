@@ -5,15 +5,16 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /** The ports of a node on the loopback address. */
-record Address(int node, int peerPort, int clientPort) {
+record Address(int node, int peerPort, int clientPort, int etcdPort) {
   static final String HOST = "127.0.0.1";
 
-  /** Two ports that are free now. */
+  /** Three ports that are free now. */
   static Address free(int node) throws IOException {
     InetAddress loopback = InetAddress.ofLiteral(HOST);
     try (ServerSocket peers = new ServerSocket(0, 1, loopback);
-        ServerSocket clients = new ServerSocket(0, 1, loopback)) {
-      return new Address(node, peers.getLocalPort(), clients.getLocalPort());
+        ServerSocket clients = new ServerSocket(0, 1, loopback);
+        ServerSocket etcd = new ServerSocket(0, 1, loopback)) {
+      return new Address(node, peers.getLocalPort(), clients.getLocalPort(), etcd.getLocalPort());
     }
   }
 
@@ -23,6 +24,10 @@ record Address(int node, int peerPort, int clientPort) {
 
   String clients() {
     return HOST + ":" + clientPort;
+  }
+
+  String etcd() {
+    return HOST + ":" + etcdPort;
   }
 
   /** As in the setting {@code members}. */

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Asks a node that was started from frozen files, and writes each answer as one line of text that
  * depends only on those files. It leaves out fields that the release did not know, the time that a
- * lease has left, the node's term, and the wording of errors, unless a session kept it.
+ * lease has left, the node's term and ports, and the wording of errors, unless a session kept it.
  */
 final class Answers {
   /** Stands for any timestamp after the frozen ones. */
@@ -23,7 +23,13 @@ final class Answers {
           "Result.node",
           "Result.term",
           "Result.stages",
-          "LeaseState.remaining_millis");
+          "LeaseState.remaining_millis",
+          "ResponseHeader.raft_term",
+          "AuthStatusResponse.authRevision",
+          "AuthenticateResponse.token",
+          "HashKVResponse.hash", // It covers timestamps.
+          "Member.peerURLs",
+          "Member.clientURLs");
 
   private final Wire wire;
   private final long frozenHlc;
@@ -78,7 +84,8 @@ final class Answers {
     return String.join(" ", items);
   }
 
-  private String text(Message message) {
+  /** The lasting fields of a message of either API. */
+  String text(Message message) {
     return TextFormat.printer().emittingSingleLine(true).printToString(lasting(message)).strip();
   }
 
@@ -105,6 +112,11 @@ final class Answers {
     return switch (value) {
       case Message inner -> lasting(inner);
       case Long hlc when field.getName().endsWith("hlc") -> hlc > frozenHlc ? LATER : hlc;
+      // The identity of a cluster is a timestamp, and the version of the roles is a hash.
+      case Long identity when field.getName().equals("cluster") && identity > frozenHlc -> LATER;
+      case Long hash when field.getFullName().endsWith("ListAccessResponse.version") -> hash;
+      case Long seconds when field.getFullName().endsWith("TimeToLiveResponse.TTL") ->
+          Math.min(seconds, 1);
       case Long number when number >= epochRevision -> epochRevision - number - 1;
       default -> value;
     };

@@ -17,18 +17,20 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Runs the two clusters of a release that leave the frozen data folder and backups.
+ * Runs the clusters of a release that leave the frozen data folder, backups, archives and export.
  *
  * <ol>
- *   <li>The first cluster runs one round of the {@link Scenario}, and is saved.
+ *   <li>The first cluster runs one round of the {@link Scenario}, and is saved. It keeps the plain
+ *       archive.
  *   <li>Three nodes restore that backup, one of them wrongly, so that the leader writes a state
  *       verdict. Then all members but node 1 are removed.
  *   <li>Node 1 runs a second round and saves both backups, with a snapshot. It runs a third round,
- *       which is only in its log, and is killed.
+ *       which is only in its log, and is killed. It keeps the encrypted archive of both rounds.
  * </ol>
  */
 final class Clusters {
-  private static final String QUIET = " --canary-seconds 0 --compare-states-seconds 0";
+  static final String QUIET =
+      " --canary-seconds 0 --compare-states-seconds 0 --disk-deadline-millis 600000";
 
   private final Fixture fixture;
 
@@ -40,6 +42,7 @@ final class Clusters {
   private final Address address = Address.free(1);
   private final List<Long> revisions = new ArrayList<>();
   private final Map<Source, Long> lastIndexes = new EnumMap<>(Source.class);
+  private int firstRevisions;
 
   Clusters(Fixture fixture, Program program, Path scratch, Scenario scenario) throws IOException {
     this.fixture = fixture;
@@ -48,9 +51,12 @@ final class Clusters {
     this.scenario = scenario;
   }
 
-  /** Every revision of both clusters, and those next to them, which do not exist. */
-  List<Long> revisions() {
-    return revisions;
+  /**
+   * Every revision of the source's cluster and the one before, and those next to them, which do not
+   * exist.
+   */
+  List<Long> revisionsOf(Source source) {
+    return source == Source.ARCHIVE ? revisions.subList(0, firstRevisions) : revisions;
   }
 
   /** The index of the last entry that the source contains. */
@@ -62,14 +68,18 @@ final class Clusters {
     Path data = scratch.resolve("first");
     String flags = "--node-id 1 --cluster-id 1 --data " + data + " --members " + address.member();
     Message live;
-    try (RunningNode node = new RunningNode(program, flags + QUIET);
+    try (RunningNode node = new RunningNode(program, flags + QUIET + backupTo("archive"));
         Wire wire = Wire.plain(fixture, address)) {
       node.awaitLeading(wire);
+      node.awaitOwnLevel(wire);
+      node.awaitArchived(wire, 1); // The base comes first, so that a restore replays the round.
       scenario.runRound(node, wire, data);
+      lastIndexes.put(Source.ARCHIVE, awaitWholeArchive(node, wire, data));
       asAdmin("snapshot save " + scratch.resolve("first.backup"));
       live = wire.call("Node/StateHash", "");
     }
     LongStream.rangeClosed(1, Wire.number(live, "revision") + 1).forEach(revisions::add);
+    firstRevisions = revisions.size();
     return replay(new TreeMap<>(), data, live);
   }
 
@@ -77,19 +87,25 @@ final class Clusters {
     Path data = program.folder().resolve("data");
     SortedMap<String, String> restoredRows = restoreAndShrink(data);
     writeSettings();
+    Files.writeString(program.folder().resolve("backup.key"), "0123456789abcdef".repeat(4));
+    String flags =
+        "--config settings.properties --backup-key-file backup.key" + backupTo("archive.encrypted");
     Message live;
     long firstRevision;
-    try (RunningNode node = new RunningNode(program, "--config settings.properties");
+    try (RunningNode node = new RunningNode(program, flags);
         Wire wire = Wire.plain(fixture, address)) {
       firstRevision = Wire.number(node.awaitLeading(wire), "revision");
+      node.awaitOwnLevel(wire);
+      node.awaitArchived(wire, 1);
       scenario.runRound(node, wire, data);
       asAdmin("snapshot now");
-      Files.writeString(program.folder().resolve("backup.key"), "0123456789abcdef".repeat(4));
       for (Source backup : List.of(Source.BACKUP, Source.ENCRYPTED_BACKUP)) {
         String saved = asAdmin("snapshot save -o json " + backup.backupArguments());
         lastIndexes.put(backup, numberIn(saved, "index"));
       }
       scenario.runRound(node, wire, data);
+      fixture.write(Fixture.EXPORT, asAdmin("export").lines().toList());
+      lastIndexes.put(Source.ENCRYPTED_ARCHIVE, awaitWholeArchive(node, wire, data));
       live = wire.call("Node/StateHash", "");
     }
     lastIndexes.put(Source.DATA_FOLDER, Wire.number(live, "applied_index"));
@@ -100,6 +116,37 @@ final class Clusters {
     LongStream.rangeClosed(firstRevision - 1, Wire.number(live, "revision") + 1)
         .forEach(revisions::add);
     return replay(restoredRows, data, live);
+  }
+
+  /** Leaves an archive whose base has a file of several chunks. Its values pack well. */
+  void runLarge() throws Exception {
+    String flags =
+        "--node-id 1 --cluster-id 5 --data %s --members %s%s"
+            .formatted(scratch.resolve("large"), address.member(), QUIET);
+    try (RunningNode node = new RunningNode(program, flags);
+        Wire wire = Wire.plain(fixture, address)) {
+      node.awaitLeading(wire);
+      for (String letter : List.of("a", "b", "c")) {
+        wire.execute(
+            Wire.NOBODY, "put { key: '%s' value: '%s' }".formatted(letter, letter.repeat(800_000)));
+      }
+    }
+    try (RunningNode node = new RunningNode(program, flags + backupTo("archive.large"));
+        Wire wire = Wire.plain(fixture, address)) {
+      node.awaitLeading(wire);
+      node.awaitArchived(wire, 1);
+    }
+  }
+
+  private String backupTo(String folder) throws IOException {
+    return " --backup-to " + Files.createDirectory(program.folder().resolve(folder));
+  }
+
+  /** Returns the index of the last entry. */
+  private static long awaitWholeArchive(RunningNode node, Wire wire, Path data) throws Exception {
+    LogEntry last = Internals.entriesOf(data).getLast();
+    node.awaitArchived(wire, last.hlc());
+    return last.index();
   }
 
   /** Returns the rows of node 1 before its first entry. */
@@ -163,10 +210,10 @@ final class Clusters {
   }
 
   /** Replays the log of a data folder, which must lead to the state that the live node had. */
-  private static RecordedLog replay(SortedMap<String, String> rows, Path data, Message live)
+  static RecordedLog replay(SortedMap<String, String> rows, Path data, Message live)
       throws IOException {
     RecordedLog log = RecordedLog.replay(rows, Internals.entriesOf(data));
-    RecordedLog.Step last = log.steps().getLast();
+    RecordedLog.Step last = log.at(Wire.number(live, "applied_index"));
     String hash = HexFormat.of().formatHex(((ByteString) Wire.field(live, "hash")).toByteArray());
     if (!last.stateHash().equals(hash)) {
       throw new IllegalStateException("the replay ends with " + last + ", the node with " + live);
@@ -175,9 +222,7 @@ final class Clusters {
   }
 
   private String asAdmin(String command) throws IOException, InterruptedException {
-    Path login = Files.writeString(scratch.resolve("login"), Wire.ADMIN);
-    return program.require(
-        "%s --endpoints %s --login %s --timeout 60s".formatted(command, address.clients(), login));
+    return program.asAdmin(address, command);
   }
 
   private static long numberIn(String json, String field) {

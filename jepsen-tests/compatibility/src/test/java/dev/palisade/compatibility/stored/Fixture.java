@@ -1,11 +1,16 @@
 package dev.palisade.compatibility.stored;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +29,18 @@ record Fixture(Path folder) {
 
   /** The descriptor of the release's {@code kv.proto}. */
   static final String SCHEMA = "kv.descriptor";
+
+  /** The descriptors of etcd's API, each after those that it imports. From 0.2.0 on. */
+  static final String ETCD_SCHEMA = "etcd.descriptors";
+
+  /** The {@link Conversation} with a new cluster, in the form of {@link Source#answersFile}. */
+  static final String CONVERSATION = "conversation.answers.gz";
+
+  /** The {@link RecordedLog} of that cluster. */
+  static final String CONVERSATION_LOG = "conversation.log.gz";
+
+  /** What {@code palisade export} printed for the data folder. From 0.2.0 on. */
+  static final String EXPORT = "export.jsonl";
 
   /** The {@link RecordedLog} of a cluster from its start to its backup. */
   static final String FIRST_LOG = "first-cluster.log.gz";
@@ -54,6 +71,29 @@ record Fixture(Path folder) {
           .sorted(Comparator.comparing(Fixture::versionNumbers, Arrays::compare))
           .toList();
     }
+  }
+
+  /** The fixtures that have this file; the others are older than its subject. */
+  static List<Fixture> with(String name) throws IOException {
+    return all().stream().filter(fixture -> fixture.has(name)).toList();
+  }
+
+  boolean has(String name) {
+    return Files.exists(folder.resolve(name));
+  }
+
+  /** The release's {@code .proto} files in {@link #SCHEMA} or {@link #ETCD_SCHEMA}. */
+  List<FileDescriptor> schema(String name) throws IOException, DescriptorValidationException {
+    byte[] bytes = Files.readAllBytes(folder.resolve(name));
+    List<FileDescriptorProto> files =
+        name.equals(SCHEMA)
+            ? List.of(FileDescriptorProto.parseFrom(bytes))
+            : FileDescriptorSet.parseFrom(bytes).getFileList();
+    List<FileDescriptor> built = new ArrayList<>();
+    for (FileDescriptorProto file : files) {
+      built.add(FileDescriptor.buildFrom(file, built.toArray(FileDescriptor[]::new)));
+    }
+    return built;
   }
 
   private int[] versionNumbers() {

@@ -3,10 +3,14 @@ package dev.palisade.compatibility.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The fixtures of the newest release contain everything that this release could store, by the lists
@@ -115,6 +119,41 @@ class FixtureCoverageTest {
         .isEqualTo(kinds.contains("command 62"));
     assertThat(newest.read(Fixture.LIMITS_RESULTS).stream().anyMatch(line -> line.contains("63=")))
         .isEqualTo(kinds.contains("outcome 63"));
+  }
+
+  @Test
+  void theConversationMakesEveryCallOfEtcdThatHasALastingAnswer() throws Exception {
+    Fixture newest = Fixture.all().getLast();
+    String conversation = String.join("\n", newest.read(Fixture.CONVERSATION));
+
+    Stream<String> calls =
+        newest.schema(Fixture.ETCD_SCHEMA).stream()
+            .flatMap(file -> file.getServices().stream())
+            .flatMap(service -> service.getMethods().stream())
+            .map(method -> method.getService().getName() + "/" + method.getName());
+
+    // These are refused, need a second node, or describe the node's files.
+    assertThat(calls.filter(call -> !conversation.contains(" " + call + " ")))
+        .containsExactlyInAnyOrder(
+            "Cluster/MemberAdd",
+            "Cluster/MemberUpdate",
+            "Maintenance/Downgrade",
+            "Cluster/MemberRemove",
+            "Cluster/MemberPromote",
+            "Maintenance/MoveLeader",
+            "Maintenance/Status",
+            "Maintenance/Hash",
+            "Maintenance/Snapshot");
+  }
+
+  @Test
+  void anArchiveHasAFileOfSeveralChunks(@TempDir Path folder) throws IOException {
+    Fixture.all().getLast().unpack(folder);
+
+    try (Stream<Path> objects = Files.walk(folder.resolve("archive.large"))) {
+      assertThat(objects.map(Path::toString))
+          .anyMatch(name -> name.matches(".*-0{15}1-\\d+\\.sst"));
+    }
   }
 
   @Test

@@ -35,7 +35,9 @@ final class GeneratedLog {
 
   private GeneratedLog() {}
 
-  /** The lines of each log by its name, without comments. The common lines start every log. */
+  /**
+   * The lines of each log by its name, without comments. The common lines start every log of "==".
+   */
   static Map<String, List<String>> logsOf(List<String> script) {
     Map<String, List<String>> logs = new LinkedHashMap<>();
     List<String> common = new ArrayList<>();
@@ -44,6 +46,9 @@ final class GeneratedLog {
       if (line.startsWith("== ")) {
         current = new ArrayList<>(common);
         logs.put(line.substring(3), current);
+      } else if (line.startsWith("=== ")) {
+        current = new ArrayList<>();
+        logs.put(line.substring(4), current);
       } else if (!line.isBlank() && !line.startsWith("//")) {
         current.add(line);
       }

@@ -1,6 +1,7 @@
 package dev.palisade.compatibility.stored;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.rocks.RocksStore;
@@ -16,6 +17,15 @@ import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.TableCensus;
+import dev.palisade.proto.etcd.AuthFile;
+import dev.palisade.proto.etcd.ElectionFile;
+import dev.palisade.proto.etcd.KvFile;
+import dev.palisade.proto.etcd.LeaseFile;
+import dev.palisade.proto.etcd.LockFile;
+import dev.palisade.proto.etcd.MaintenanceFile;
+import dev.palisade.proto.etcd.Member;
+import dev.palisade.proto.etcd.MvccFile;
+import dev.palisade.proto.etcd.WatchFile;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -149,6 +159,7 @@ final class Internals {
                   node.isThere(),
                   node.hasLog(),
                   node.process().map(each -> each.pid() + " " + each.birth()).orElse("none")));
+      node.etcdEndpoint().ifPresent(at -> lines.add("node " + node.number() + ": etcd " + at));
     }
     return lines;
   }
@@ -165,6 +176,23 @@ final class Internals {
   /** The descriptor of {@code kv.proto}. */
   static byte[] schema() {
     return Operation.getDescriptor().getFile().toProto().toByteArray();
+  }
+
+  /** The content of {@link Fixture#ETCD_SCHEMA}. */
+  static byte[] etcdSchema() {
+    FileDescriptorSet.Builder files = FileDescriptorSet.newBuilder();
+    List.of(
+            MvccFile.getDescriptor(),
+            KvFile.getDescriptor(),
+            WatchFile.getDescriptor(),
+            LeaseFile.getDescriptor(),
+            LockFile.getDescriptor(),
+            ElectionFile.getDescriptor(),
+            AuthFile.getDescriptor(),
+            Member.getDescriptor().getFile(),
+            MaintenanceFile.getDescriptor())
+        .forEach(file -> files.addFile(file.toProto()));
+    return files.build().toByteArray();
   }
 
   /** Every kind of entry, command, outcome and row of this code, as {@link Coverage} names it. */

@@ -26,6 +26,9 @@ class OldLogTest {
       logs.add(Arguments.of(release, Fixture.FIRST_LOG));
       logs.add(Arguments.of(release, Fixture.RESTORED_LOG));
     }
+    for (Fixture release : Fixture.with(Fixture.CONVERSATION_LOG)) {
+      logs.add(Arguments.of(release, Fixture.CONVERSATION_LOG));
+    }
     return logs;
   }
 

@@ -3,10 +3,12 @@ package dev.palisade.compatibility.stored;
 import com.google.protobuf.Message;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A node that runs on a copy of frozen files, with the frozen settings. It listens on new ports,
- * and its cluster has no other member that it could call.
+ * A node that runs on a copy of frozen files, with the frozen settings, or on an empty folder. It
+ * listens on new ports, and its cluster has no other member that it could call.
  */
 final class OpenedCopy implements AutoCloseable {
   /** The cluster that the frozen certificates belong to. */
@@ -17,55 +19,102 @@ final class OpenedCopy implements AutoCloseable {
 
   private final Fixture fixture;
   private final Path certificates;
-  private final Address address = Address.free(1);
+  private final Address address;
   private final long frozenHlc;
   private final RunningNode node;
   private final Wire wire;
+  private final @Nullable EtcdAnswers etcd;
   private long epochRevision = Long.MAX_VALUE;
 
-  private OpenedCopy(Program program, Fixture fixture, Source source, long frozenHlc)
+  private OpenedCopy(
+      Program program,
+      Fixture fixture,
+      Address address,
+      String flags,
+      boolean isSecure,
+      long frozenHlc)
       throws Exception {
     this.fixture = fixture;
+    this.address = address;
     this.frozenHlc = frozenHlc;
     certificates = program.folder().resolve("certs");
-    String flags = "--members " + address.member();
-    if (source != Source.DATA_FOLDER) {
-      flags += " --data restored --cluster-id " + SECURE_CLUSTER;
-      program.require("snapshot restore " + source.backupArguments() + " --node-id 1 " + flags);
-    }
-    if (source == Source.ENCRYPTED_BACKUP) {
+    String all = flags;
+    if (isSecure) {
       CertificateDates.lift(certificates);
-      flags += " --tls certs/node-1";
+      all += " --tls certs/node-1";
       wire = Wire.secure(fixture, address, certificates.resolve("client-visitor"));
     } else {
       wire = Wire.plain(fixture, address);
     }
-    node = new RunningNode(program, "--config settings.properties " + flags);
+    etcd = !isSecure && fixture.has(Fixture.ETCD_SCHEMA) ? new EtcdAnswers(fixture, address) : null;
+    node = new RunningNode(program, etcd == null ? all : all + " --listen-etcd " + address.etcd());
   }
 
   /** Unpacks the files into the program's folder, and waits until a node serves them. */
   static OpenedCopy of(Program program, Fixture fixture, Source source, long frozenHlc)
       throws Exception {
     fixture.unpack(program.folder());
-    OpenedCopy copy = new OpenedCopy(program, fixture, source, frozenHlc);
+    Address address = Address.free(1);
+    String flags = "--members " + address.member();
+    boolean isRestored = source != Source.DATA_FOLDER;
+    if (isRestored) {
+      flags += " --data restored --cluster-id " + SECURE_CLUSTER;
+      program.require(
+          "snapshot restore " + source.restoreArguments(frozenHlc) + " --node-id 1 " + flags);
+    }
+    flags += " --config settings.properties";
+    return new OpenedCopy(
+            program, fixture, address, flags, source == Source.ENCRYPTED_BACKUP, frozenHlc)
+        .serving(isRestored);
+  }
+
+  /**
+   * Starts a new cluster in the folder {@code data}, and speaks to it with the release's schema.
+   */
+  static OpenedCopy empty(Program program, Fixture fixture) throws Exception {
+    Address address = Address.free(1);
+    String flags =
+        "--node-id 1 --cluster-id 4 --data data --members " + address.member() + Clusters.QUIET;
+    return new OpenedCopy(program, fixture, address, flags, false, 0).serving(false);
+  }
+
+  private OpenedCopy serving(boolean isRestored) throws Exception {
     try {
-      Message status = copy.node.awaitLeading(copy.wire);
-      if (source != Source.DATA_FOLDER) {
-        copy.epochRevision = Wire.number(status, "revision");
+      Message status = node.awaitLeading(wire);
+      if (isRestored) {
+        epochRevision = Wire.number(status, "revision");
       }
-      return copy;
+      if (fixture.has(Fixture.ETCD_SCHEMA)) {
+        node.awaitOwnLevel(wire);
+      }
+      if (etcd != null) {
+        node.await("to open the etcd port", etcd::isOpen);
+      }
+      return this;
     } catch (Exception failure) {
-      copy.close();
+      close();
       throw failure;
     }
+  }
+
+  Address address() {
+    return address;
+  }
+
+  boolean servesEtcd() {
+    return etcd != null;
   }
 
   Wire wire() {
     return wire;
   }
 
-  /** See {@link Answers#to}. */
+  /** See {@link Answers#to} and {@link EtcdAnswers#to}. */
   String answer(String login, String question) throws Exception {
+    if (EtcdAnswers.takes(question)) {
+      return Objects.requireNonNull(etcd)
+          .to(login, question, new Answers(wire, frozenHlc, epochRevision)::text);
+    }
     if (!login.startsWith(CERTIFICATE)) {
       return new Answers(wire, frozenHlc, epochRevision).to(login, question);
     }
@@ -77,6 +126,9 @@ final class OpenedCopy implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    if (etcd != null) {
+      etcd.close();
+    }
     wire.close();
     node.close();
   }

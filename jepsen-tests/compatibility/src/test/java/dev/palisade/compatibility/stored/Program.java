@@ -45,6 +45,17 @@ record Program(Path checkout, Path folder) {
     return ended.out();
   }
 
+  /** The same for a command that calls a node as the administrator. */
+  String asAdmin(Address node, String command) throws IOException, InterruptedException {
+    Path login = Files.writeString(Files.createTempFile("palisade", ".login"), Wire.ADMIN);
+    try {
+      return require(
+          "%s --endpoints %s --login %s --timeout 60s".formatted(command, node.clients(), login));
+    } finally {
+      Files.delete(login);
+    }
+  }
+
   ProcessBuilder builder(String command) {
     List<String> words = new ArrayList<>(List.of(checkout.resolve("scripts/palisade").toString()));
     words.addAll(List.of(command.split(" ")));

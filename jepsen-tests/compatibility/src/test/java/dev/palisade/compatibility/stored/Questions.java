@@ -67,12 +67,20 @@ final class Questions {
     }
   }
 
-  void ask(String question) throws Exception {
-    ask(Wire.ADMIN, question);
+  /** Returns the answer. */
+  String ask(String question) throws Exception {
+    return ask(Wire.ADMIN, question);
   }
 
-  private void ask(String login, String question) throws Exception {
-    lines.add(login + "\t" + question + "\t" + copy.answer(login, question));
+  String ask(String login, String question) throws Exception {
+    String answer = copy.answer(login, question);
+    lines.add(login + "\t" + question + "\t" + answer);
+    return answer;
+  }
+
+  /** The store's revision; the question is not written down. */
+  long revision() throws Exception {
+    return Wire.number(look("get { key: 'last' }"), "get.revision");
   }
 
   private Message look(String read) throws Exception {

@@ -1,5 +1,6 @@
 package dev.palisade.compatibility.stored;
 
+import com.google.protobuf.Message;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Writes the {@link Fixture} of a release. {@link RecordRelease} runs it with that one's jars. */
@@ -20,6 +22,12 @@ final class Recording {
           "inspect snapshot data",
           "snapshot verify --deep " + Source.BACKUP.backupArguments(),
           "snapshot verify --deep " + Source.ENCRYPTED_BACKUP.backupArguments(),
+          "snapshot verify --deep backup.from-etcd",
+          "snapshot list " + Source.ARCHIVE.backupArguments(),
+          "snapshot verify --deep archive.large",
+          "snapshot verify --deep " + Source.ENCRYPTED_ARCHIVE.backupArguments(),
+          "snapshot restore archive --at-revision 20 --data past --node-id 1 --cluster-id 9"
+              + " --members 1=127.0.0.1:1,127.0.0.1:2",
           "audit verify data/audit",
           "audit show data/audit",
           "chaos check chaos",
@@ -69,7 +77,10 @@ final class Recording {
 
   private void run() throws Exception {
     Files.write(fixture.folder().resolve(Fixture.SCHEMA), Internals.schema());
+    Files.write(fixture.folder().resolve(Fixture.ETCD_SCHEMA), Internals.etcdSchema());
     fixture.write(Fixture.KINDS, Internals.kinds());
+    System.out.println("calling a new cluster through both APIs");
+    recordConversation();
     Clusters clusters = new Clusters(fixture, new Program(checkout, files), work, scenario);
     System.out.println("running the first cluster");
     RecordedLog first = clusters.runFirst();
@@ -77,7 +88,8 @@ final class Recording {
     System.out.println("running the restored cluster");
     RecordedLog restored = clusters.runRestored();
     fixture.write(Fixture.RESTORED_LOG, restored.lines());
-    System.out.println("making certificates, a local cluster and a chaos run");
+    System.out.println("making a large archive, certificates, a local cluster and a chaos run");
+    clusters.runLarge();
     makeCertificates();
     makeLocalCluster();
     makeChaosRun();
@@ -85,12 +97,30 @@ final class Recording {
     fixture.pack(files);
     System.out.println("asking the release about its files");
     for (Source source : Source.values()) {
-      long frozenHlc = restored.at(clusters.lastIndexOf(source)).entry().hlc();
-      recordAnswers(source, clusters.revisions(), frozenHlc);
+      RecordedLog log = source == Source.ARCHIVE ? first : restored;
+      long frozenHlc = log.at(clusters.lastIndexOf(source)).entry().hlc();
+      recordAnswers(source, clusters.revisionsOf(source), frozenHlc);
     }
     recordReports();
     System.out.println("applying the generated logs");
     recordLimits();
+  }
+
+  /** The port also stands in for the etcd from which a user moves. */
+  private void recordConversation() throws Exception {
+    Program program = new Program(checkout, Files.createTempDirectory(work, "new"));
+    Message live;
+    try (OpenedCopy node = OpenedCopy.empty(program, fixture)) {
+      Questions questions = new Questions(node, 0);
+      new Conversation(questions).run();
+      fixture.write(Fixture.CONVERSATION, questions.lines());
+      program.require(
+          "snapshot from-etcd %s --etcd http://%s --timeout 60s"
+              .formatted(files.resolve("backup.from-etcd"), node.address().etcd()));
+      live = node.wire().call("Node/StateHash", "");
+    }
+    RecordedLog log = Clusters.replay(new TreeMap<>(), program.folder().resolve("data"), live);
+    fixture.write(Fixture.CONVERSATION_LOG, log.lines());
   }
 
   private void makeCertificates() throws IOException, InterruptedException {
@@ -190,17 +220,25 @@ final class Recording {
                 .map(folder -> OpenedCopy.CERTIFICATE + folder)
                 .toList());
       }
-      for (String retry : scenario.retries()) {
-        questions.ask(retry);
+      // The later tokens lie above the epoch of that restore if its machine's clock is behind ours.
+      if (source != Source.ARCHIVE) {
+        mutate(questions, copy);
       }
-      for (String line : resource("afterwards.script")) {
-        if (!line.isBlank() && !line.startsWith("//")) {
-          questions.ask(scenario.expand(line));
-        }
-      }
-      questions.askPresent();
       fixture.write(source.answersFile(), questions.lines());
     }
+  }
+
+  private void mutate(Questions questions, OpenedCopy copy) throws Exception {
+    for (String retry : scenario.retries()) {
+      questions.ask(retry);
+    }
+    for (String line : resource("afterwards.script")) {
+      boolean isServed = copy.servesEtcd() || !EtcdAnswers.takes(line);
+      if (isServed && !line.isBlank() && !line.startsWith("//")) {
+        questions.ask(scenario.expand(line));
+      }
+    }
+    questions.askPresent();
   }
 
   private void recordReports() throws IOException, InterruptedException {

@@ -20,6 +20,7 @@ record Report(String command, int exitCode, JsonArray output) {
       Set.of(
           "path",
           "file",
+          "folder",
           "database",
           "directory",
           "report",

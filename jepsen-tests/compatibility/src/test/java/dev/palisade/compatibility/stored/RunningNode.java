@@ -46,6 +46,25 @@ final class RunningNode implements AutoCloseable {
     return wire.call("Node/Status", "");
   }
 
+  /** Waits until the cluster runs at the node's feature level, which the etcd port needs. */
+  void awaitOwnLevel(Wire wire) throws Exception {
+    await(
+        "to raise the feature level",
+        () -> {
+          Message status = wire.call("Node/Status", "");
+          return Wire.number(status, "feature_level")
+              == Wire.number(status, "supported_feature_level");
+        });
+    awaitLeading(wire);
+  }
+
+  /** Waits until the node's archive can restore this timestamp. */
+  void awaitArchived(Wire wire, long hlc) throws Exception {
+    await(
+        "to archive its log",
+        () -> Wire.number(wire.call("Node/Status", ""), "backup.restorable_hlc") >= hlc);
+  }
+
   /** Fails with the node's log if the node exits first, or the condition takes too long. */
   void await(String what, Callable<Boolean> condition) throws Exception {
     long deadline = System.nanoTime() + PATIENCE.toNanos();

@@ -1,12 +1,20 @@
 package dev.palisade.compatibility.stored;
 
+import java.time.Instant;
+
 /** The frozen files from which a node can start. */
 enum Source {
   DATA_FOLDER("data-folder", ""),
   BACKUP("backup", "backup"),
 
   /** Its node also uses the frozen certificates. */
-  ENCRYPTED_BACKUP("encrypted-backup", "backup.encrypted --key-file backup.key");
+  ENCRYPTED_BACKUP("encrypted-backup", "backup.encrypted --key-file backup.key"),
+
+  /** The continuous backup of the first cluster. From 0.2.0 on, as the next. */
+  ARCHIVE("archive", "archive"),
+
+  /** That of the restored cluster. */
+  ENCRYPTED_ARCHIVE("encrypted-archive", "archive.encrypted --key-file backup.key");
 
   private final String label;
   private final String backupArguments;
@@ -27,5 +35,12 @@ enum Source {
   /** What names the backup for the {@code snapshot} commands. */
   String backupArguments() {
     return backupArguments;
+  }
+
+  /** The same for a restore, which takes this moment from an archive. */
+  String restoreArguments(long hlc) {
+    return this == ARCHIVE || this == ENCRYPTED_ARCHIVE
+        ? backupArguments + " --at-time " + Instant.ofEpochMilli(hlc >>> 16) + "+" + (hlc & 0xffff)
+        : backupArguments;
   }
 }

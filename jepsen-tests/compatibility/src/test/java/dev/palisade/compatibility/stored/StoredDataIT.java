@@ -3,6 +3,7 @@ package dev.palisade.compatibility.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +29,20 @@ class StoredDataIT {
 
   static List<Arguments> sources() throws IOException {
     List<Arguments> sources = new ArrayList<>();
-    for (Fixture release : Fixture.all()) {
-      for (Source source : Source.values()) {
+    for (Source source : Source.values()) {
+      for (Fixture release : Fixture.with(source.answersFile())) {
         sources.add(Arguments.of(release, source));
       }
     }
     return sources;
+  }
+
+  static List<Fixture> conversations() throws IOException {
+    return Fixture.with(Fixture.CONVERSATION);
+  }
+
+  static List<Fixture> exports() throws IOException {
+    return Fixture.with(Fixture.EXPORT);
   }
 
   @ParameterizedTest(name = "{0}: {1}")
@@ -45,18 +54,57 @@ class StoredDataIT {
 
     try (OpenedCopy node =
         OpenedCopy.of(today, release, source, Long.parseLong(lines.getFirst()))) {
-      for (String line : lines.subList(1, lines.size())) {
-        String[] recorded = line.split("\t", 3);
-        assertThat(node.answer(recorded[0], recorded[1]))
-            .as("%s of release %s, asked by %s: %s", source, release, recorded[0], recorded[1])
-            .isEqualTo(recorded[2]);
+      if (source == Source.DATA_FOLDER && release.has(Fixture.EXPORT)) {
+        assertThat(today.asAdmin(node.address(), "export").lines())
+            .isEqualTo(release.read(Fixture.EXPORT));
       }
+      assertAnswers(node, release, source.answersFile());
     }
 
     if (source == Source.DATA_FOLDER) {
       assertThat(today.run("audit verify data/audit"))
           .as("the node continues the chain of the old audit log")
           .returns(0, Program.Ended::exitCode);
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("conversations")
+  @Execution(ExecutionMode.CONCURRENT)
+  void aNewClusterAnswersEtcdsCallsAndTransactionsAsTheReleaseDid(Fixture release)
+      throws Exception {
+    try (OpenedCopy node = OpenedCopy.empty(today, release)) {
+      assertAnswers(node, release, Fixture.CONVERSATION);
+    }
+  }
+
+  private static void assertAnswers(OpenedCopy node, Fixture release, String file)
+      throws Exception {
+    List<String> lines = release.read(file);
+    for (int at = 1; at < lines.size(); at++) {
+      String[] recorded = lines.get(at).split("\t", 3);
+      assertThat(node.answer(recorded[0], recorded[1]))
+          .as(
+              "%s:%d of release %s, asked by %s: %s",
+              file, at + 1, release, recorded[0], recorded[1])
+          .isEqualTo(recorded[2]);
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("exports")
+  @Execution(ExecutionMode.CONCURRENT)
+  void anExportIsImportedExceptForItsLeasedKeys(Fixture release) throws Exception {
+    List<String> exported = release.read(Fixture.EXPORT);
+    Files.write(folder.resolve("keys.jsonl"), exported);
+
+    try (OpenedCopy node = OpenedCopy.empty(today, release)) {
+      today.asAdmin(node.address(), "import keys.jsonl");
+
+      assertThat(today.asAdmin(node.address(), "export").lines())
+          .isEqualTo(exported.stream().filter(line -> !line.contains("\"lease\":")).toList())
+          .hasSizeLessThan(exported.size())
+          .anyMatch(line -> line.contains("key_base64") && line.contains("value_base64"));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.palisade.compatibility.stored;
 
-import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -22,11 +21,13 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -41,33 +42,40 @@ final class Wire implements AutoCloseable {
   static final String ADMIN = "admin-token";
   static final String NOBODY = "nobody";
 
-  private static final long PATIENCE_MILLIS = 60_000;
+  static final long PATIENCE_MILLIS = 60_000;
 
   /** Refusals that depend on the load of the machine and not on the data. */
   private static final Set<String> PASSING = Set.of("OVERLOADED", "NOT_LEADER");
 
-  private final FileDescriptor schema;
+  private final Map<String, Descriptors.ServiceDescriptor> services = new HashMap<>();
   private final ManagedChannel channel;
 
-  private Wire(Fixture fixture, Address address, ChannelCredentials credentials) throws Exception {
-    byte[] descriptor = Files.readAllBytes(fixture.folder().resolve(Fixture.SCHEMA));
-    schema =
-        FileDescriptor.buildFrom(FileDescriptorProto.parseFrom(descriptor), new FileDescriptor[0]);
+  private Wire(List<FileDescriptor> schema, int port, ChannelCredentials credentials) {
+    schema.forEach(file -> file.getServices().forEach(each -> services.put(each.getName(), each)));
     channel =
-        Grpc.newChannelBuilderForAddress(Address.HOST, address.clientPort(), credentials)
+        Grpc.newChannelBuilderForAddress(Address.HOST, port, credentials)
             .proxyDetector(_ -> null)
             .build();
   }
 
   static Wire plain(Fixture fixture, Address address) throws Exception {
-    return new Wire(fixture, address, InsecureChannelCredentials.create());
+    return new Wire(
+        fixture.schema(Fixture.SCHEMA), address.clientPort(), InsecureChannelCredentials.create());
+  }
+
+  /** Connects to the port for etcd's API. */
+  static Wire etcd(Fixture fixture, Address address) throws Exception {
+    return new Wire(
+        fixture.schema(Fixture.ETCD_SCHEMA),
+        address.etcdPort(),
+        InsecureChannelCredentials.create());
   }
 
   /** Connects with the certificate in a folder. */
   static Wire secure(Fixture fixture, Address address, Path tls) throws Exception {
     return new Wire(
-        fixture,
-        address,
+        fixture.schema(Fixture.SCHEMA),
+        address.clientPort(),
         TlsChannelCredentials.newBuilder()
             .keyManager(tls.resolve("tls.crt").toFile(), tls.resolve("tls.key").toFile())
             .trustManager(tls.resolve("ca.crt").toFile())
@@ -98,15 +106,21 @@ final class Wire implements AutoCloseable {
   /** Sends one request, and reads answers up to the last one. */
   List<Message> exchange(String login, String name, String request, Predicate<Message> isLast)
       throws IOException, InterruptedException, StatusException {
+    return exchange(headersOf(login), name, request, isLast);
+  }
+
+  /** The same with any headers. */
+  List<Message> exchange(Metadata headers, String name, String request, Predicate<Message> isLast)
+      throws IOException, InterruptedException, StatusException {
     String[] names = name.split("/", 2);
     Descriptors.MethodDescriptor method =
-        schema.findServiceByName(names[0]).findMethodByName(names[1]);
+        Objects.requireNonNull(services.get(names[0]), name).findMethodByName(names[1]);
     Message.Builder message = DynamicMessage.newBuilder(method.getInputType());
     TextFormat.merge(request, message);
     BlockingClientCall<Message, Message> call =
         ClientCalls.blockingBidiStreamingCall(
             ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(headersOf(login))),
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
             streamOf(method),
             CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
     try {

@@ -1,6 +1,5 @@
 package dev.palisade.compatibility.upgrade;
 
-
 /** Something that uses a cluster throughout an upgrade, and must not notice it. */
 interface Workload {
   /** Checks what must hold whenever all nodes run. */
