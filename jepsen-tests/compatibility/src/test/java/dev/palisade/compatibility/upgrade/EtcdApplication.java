@@ -39,6 +39,7 @@ final class EtcdApplication implements Workload, AutoCloseable {
   private static final String FENCE = "etcd";
   private static final String FENCE_KEY = "palisade/fences/" + FENCE;
   private static final String LOCK = "mutex";
+  private static final int LEVEL = 4;
   private static final long HOLDER = -1;
   private static final long SUCCESSOR = -2;
   private static final long LEASE_SECONDS = 3_600;
@@ -52,6 +53,11 @@ final class EtcdApplication implements Workload, AutoCloseable {
   private int turns;
 
   EtcdApplication(MixedCluster cluster, Application beside) {
+    for (String node : cluster.endpoints()) {
+      await("the feature level of the etcd port")
+          .atMost(PATIENCE)
+          .until(() -> beside.root().status(node).featureLevel() >= LEVEL);
+    }
     ports = new EtcdPorts(cluster, beside.rootToken());
     grant(HOLDER);
     grant(SUCCESSOR);
