@@ -97,7 +97,7 @@ class PartialFailuresTest {
       World world = cluster(seed);
       SimNode leader = roles(world).getFirst();
       OutcomeCounts counts = new OutcomeCounts();
-      new SimLeaseKeeper(world, 1, SimLeaseKeeper.Load.FEW, counts).start();
+      new SimLeaseKeeper(world, 1, SimLeaseKeeper.Load.FEW, counts).start(22 * SECOND);
       new SimClient(world, 2, SECOND / 20, counts).start(1);
       run(world, 2);
       new GrayFault(world, kind, leader, leader.id(), new Rng(seed)).begin();

@@ -123,7 +123,7 @@ public final class Simulation {
       SimLeaseKeeper.Load load = isLong ? SimLeaseKeeper.Load.MANY : SimLeaseKeeper.Load.FEW;
       holders.add(new SimLeaseKeeper(world, i, load, counts));
     }
-    holders.forEach(SimLeaseKeeper::start);
+    holders.forEach(holder -> holder.start(plan.chaosNanos()));
     if (isWhole) {
       clients.forEach(SimClient::useWholeOperations);
       owners.forEach(SimLockUser::chooseLeaseIds);

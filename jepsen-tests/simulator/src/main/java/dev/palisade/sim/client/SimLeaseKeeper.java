@@ -46,6 +46,9 @@ public final class SimLeaseKeeper {
   /** The most requests for leases that are in flight at the same time. */
   private static final int AT_ONCE = 50;
 
+  /** A short run takes fewer leases, because the naive model reads all of them for each grant. */
+  private static final long NANOS_PER_LEASE = 100_000_000;
+
   private final World world;
   private final Load load;
   private final String name;
@@ -57,6 +60,7 @@ public final class SimLeaseKeeper {
 
   private final MachineFaults faults;
   private final TreeMap<Long, Held> held = new TreeMap<>();
+  private long wanted;
   private int asked;
   private boolean stopping;
 
@@ -86,8 +90,9 @@ public final class SimLeaseKeeper {
             });
   }
 
-  /** Takes the first leases soon. */
-  public void start() {
+  /** Takes the first leases soon, for a run of about this length. */
+  public void start(long runNanos) {
+    wanted = Math.min(load.leases, runNanos / NANOS_PER_LEASE);
     machine.schedule(this::takeLeases, rng.around(300 * MILLI));
     faults.start(load.faultEveryMillis);
   }
@@ -109,7 +114,7 @@ public final class SimLeaseKeeper {
   }
 
   private void takeLeases() {
-    while (!stopping && asked < AT_ONCE && held.size() + asked < load.leases) {
+    while (!stopping && asked < AT_ONCE && held.size() + asked < wanted) {
       takeLease();
     }
     engine.flush();

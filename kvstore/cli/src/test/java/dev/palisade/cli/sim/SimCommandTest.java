@@ -88,10 +88,10 @@ class SimCommandTest {
     assertThat(text(err)).contains("mutants, replay, run, shrink or storm");
   }
 
-  /** Fixed timeouts are too short for zones that are far apart. */
+  /** Fixed timeouts are too short for machines with busy processors. */
   @Test
   void aFailurePrintsTheCommandThatRepeatsItWithItsSettings() {
-    String run = "sim run --profile zones --from 3 --seeds 1 --set max-election-timeout-millis=0";
+    String run = "sim run --profile starved --from 3 --seeds 1 --set max-election-timeout-millis=0";
     assertThat(palisade(run.split(" "))).isEqualTo(ExitCode.VIOLATION);
     assertThat(text(out)).contains("1 with max-election-timeout-millis=0");
     String failure = text(out).substring(text(out).indexOf("seed 3: "));
