@@ -1,6 +1,5 @@
 package dev.palisade.cli.mutant;
 
-import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.mutant.Mutant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,6 @@ final class Mutants {
           "wall-clock-lease",
           "No wall clock decides whether a leader may answer a read alone.",
           1,
-          Profile.EVERYTHING,
           List.of(
               new Mutant.Edit(
                   "dev/palisade/raft/core/Peer.java",
@@ -79,8 +77,7 @@ final class Mutants {
       edits.addAll(mutant.edits());
       mechanism.append(mechanism.isEmpty() ? "" : " ").append(mutant.mechanism());
     }
-    return new Mutant(
-        String.join("+", names), mechanism.toString(), 1, Profile.EVERYTHING, List.copyOf(edits));
+    return new Mutant(String.join("+", names), mechanism.toString(), 1, List.copyOf(edits));
   }
 
   private static Mutant one(String name) {

@@ -14,7 +14,6 @@ import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.Role;
 import dev.palisade.client.Roles;
-import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.mutant.Mutant;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +53,6 @@ class UpgradeIT {
           "older-program",
           "Supports the oldest feature level only.",
           1,
-          Profile.EVERYTHING,
           List.of(
               new Mutant.Edit(
                   "dev/palisade/raft/FeatureLevel.java",
