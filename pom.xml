@@ -870,7 +870,7 @@
       <id>full</id>
       <properties>
         <excludedGroups/>
-        <tests.sizes>-Dmutants=all -Dsim.seeds=300 -Dsim.commit.seeds=100 -Dsim.repeated.seeds=8 -Dsim.detected.seeds=8 -Dlog.seeds=4 -Draft.runs=8000 -Dpalisade.agreement.histories=50000 -Dpalisade.nil.histories=1500 -Droles.operations=100000</tests.sizes>
+        <tests.sizes>-Dmutants=all -Dsim.seeds=300 -Dsim.commit.seeds=100 -Dsim.repeated.seeds=8 -Dsim.detected.seeds=8 -Dlog.seeds=4 -Draft.runs=8000 -Dpalisade.agreement.histories=50000 -Dpalisade.nil.histories=1500 -Droles.operations=100000 -Dpalisade.seeds=3</tests.sizes>
       </properties>
     </profile>
     <!-- Without Error Prone, for builds that only want the program: -Dlint.skip. -->

@@ -66,7 +66,11 @@ final class JsonEndpoint implements Endpoint {
       if (status != 200) {
         return new Answer.Failure(
             "HTTP %d, code %s, error %s, message %s"
-                .formatted(status, body.get("code"), body.get("error"), body.get("message")));
+                .formatted(
+                    KnownDifferences.httpStatusOf(status, body),
+                    body.get("code"),
+                    KnownDifferences.errorOf(body),
+                    body.get("message")));
       }
       return rpc.isStream() ? item(body, rpc.emptyResponse()) : parse(body, rpc.emptyResponse());
     } catch (IOException e) {

@@ -15,13 +15,15 @@ import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.ResponseHeader;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.WatchCreateRequest;
+import io.grpc.Status;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * All that the comparison leaves out: what differs between two servers of etcd as well, the bugs of
- * etcd 3.4.23, and the limits that docs/etcd.md states.
+ * etcd 3.4.23, what its versions disagree on, and the limits that docs/etcd.md states.
  */
 final class KnownDifferences {
   /** Unspecified: the order of pairs that sort as equal. Up to this many, etcd keeps key order. */
@@ -148,8 +150,15 @@ final class KnownDifferences {
     return event.getType() == Event.EventType.DELETE && event.getKv().getModRevision() == compacted;
   }
 
-  /** Bug, fixed later: etcd reports progress although a watch of the stream has not begun. */
-  static boolean agreeOnProgress(long lastStartRevision, EtcdHistory history) {
-    return lastStartRevision <= history.revision();
+  /** A newer gateway answers a failed precondition with 400 instead of 412. */
+  static int httpStatusOf(int status, JsonNode body) {
+    return status == 400 && body.path("code").asInt(0) == Status.Code.FAILED_PRECONDITION.value()
+        ? 412
+        : status;
+  }
+
+  /** A newer gateway no longer repeats the message of an error in the field {@code error}. */
+  static JsonNode errorOf(JsonNode body) {
+    return body.path(body.has("error") ? "error" : "message");
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(7_200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SameAsEtcdIT {
-  private static final int SEEDS = Integer.getInteger("palisade.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("palisade.seeds", 1);
   private static final long FIRST_SEED = Long.getLong("palisade.firstSeed", 1);
   private static final int REQUESTS = Integer.getInteger("palisade.requests", 1_000);
   private static final int MOST_SHOWN = 12;

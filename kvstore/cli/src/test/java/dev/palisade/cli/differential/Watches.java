@@ -47,6 +47,7 @@ final class Watches implements AutoCloseable {
   private final List<Streams> streams = new ArrayList<>();
   private final List<Watch> open = new ArrayList<>();
   private long nextChosenId = 1_000;
+  private boolean hasCompactedWatch;
 
   Watches(Endpoint etcd, Endpoint other, EtcdHistory history, Differences differences) {
     this.etcd = etcd;
@@ -74,7 +75,8 @@ final class Watches implements AutoCloseable {
   }
 
   private void create(WatchCreateRequest request) {
-    if (streams.isEmpty() || !etcd.isDuplex()) {
+    if (streams.isEmpty() || !etcd.isDuplex() || (hasCompactedWatch && open.isEmpty())) {
+      hasCompactedWatch = false;
       streams.add(new Streams(new WatchStream(etcd), new WatchStream(other)));
     }
     Streams both = streams.getLast();
@@ -83,6 +85,7 @@ final class Watches implements AutoCloseable {
     if (reply instanceof Answer.Response(WatchResponse created) && !created.getCanceled()) {
       if (start != 0 && start < history.compacted()) {
         differences.compare(request, both.etcd().nextReply(), both.other().nextReply());
+        hasCompactedWatch = true;
       } else {
         long first = start == 0 ? history.revision() + 1 : start;
         open.add(new Watch(request, created.getWatchId(), first, history.compacted(), both));
@@ -102,14 +105,25 @@ final class Watches implements AutoCloseable {
     }
   }
 
+  /**
+   * A newer etcd drops a request for progress while a watch of the stream has not begun, reads the
+   * history, or was compacted. An older one answers too early.
+   */
   private void askForProgress() {
     compareEvents();
-    long lastStart =
-        open.stream().mapToLong(each -> each.request().getStartRevision()).max().orElseThrow();
-    if (etcd.isDuplex() && KnownDifferences.agreeOnProgress(lastStart, history)) {
+    if (etcd.isDuplex() && !hasCompactedWatch && open.stream().allMatch(this::isSurelyCurrent)) {
       WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
       ask(streams.getLast(), WatchRequest.newBuilder().setProgressRequest(progress).build());
     }
+  }
+
+  private boolean isSurelyCurrent(Watch watch) {
+    return watch.first() <= history.revision() && !mayReadHistory(watch);
+  }
+
+  private boolean mayReadHistory(Watch watch) {
+    return watch.request().getStartRevision() != 0
+        && history.events().stream().noneMatch(watch::expects);
   }
 
   private Answer ask(Streams both, WatchRequest request) {
@@ -125,9 +139,7 @@ final class Watches implements AutoCloseable {
   void settleBefore(long compaction) {
     compareEvents();
     for (Watch watch : List.copyOf(open)) {
-      if (watch.request().getStartRevision() != 0
-          && watch.first() < compaction
-          && history.events().stream().noneMatch(watch::expects)) {
+      if (watch.first() < compaction && mayReadHistory(watch)) {
         open.remove(watch);
         cancel(watch);
       }
