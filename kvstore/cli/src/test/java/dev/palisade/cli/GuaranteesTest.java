@@ -46,7 +46,8 @@ class GuaranteesTest {
 
   /** The formatter leaves no empty line between a method and its annotations. */
   private static boolean alwaysRuns(String source, String method) {
-    int declaration = source.indexOf("void " + method + "(");
+    int declaration =
+        Math.max(source.indexOf("void " + method + "("), source.indexOf("> " + method + "("));
     if (declaration < 0) {
       return false;
     }

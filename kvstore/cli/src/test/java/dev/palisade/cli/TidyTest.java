@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -205,7 +206,8 @@ class TidyTest {
   private static boolean hasMethod(String type, String method) {
     return tree.java().entrySet().stream()
         .filter(source -> source.getKey().endsWith("/" + type + ".java"))
-        .anyMatch(source -> source.getValue().contains(" void " + method + "("));
+        .map(Map.Entry::getValue)
+        .anyMatch(Pattern.compile("( void|>) " + method + "\\(").asPredicate());
   }
 
   /** Otherwise a test could fail after the results were judged, and the build would pass. */
