@@ -248,7 +248,7 @@ public final class ServerCluster implements AutoCloseable {
     channels.values().forEach(ManagedChannel::shutdownNow);
     for (NodeId id : running()) {
       try {
-        stop(id);
+        servers.remove(id).abandon(); // The last leader would wait in vain for a successor.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
