@@ -46,7 +46,6 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,20 +180,6 @@ class CertificatesOnEveryPortTest {
     question.getAskPartsBuilder();
     assertThatThrownBy(() -> stub.snapshot(question.build()))
         .hasMessageContaining("n4 is not a member of this cluster");
-  }
-
-  @Test
-  void aConnectionThatShowsNoCertificateIsClosedOnBothPortsInFiveSeconds() throws Exception {
-    long begin = System.nanoTime();
-    try (Socket peer = new Socket("127.0.0.1", peers);
-        Socket client = new Socket("127.0.0.1", clients)) {
-      for (Socket silent : List.of(peer, client)) {
-        silent.setSoTimeout(20_000);
-        assertThat(silent.getInputStream().read()).as("closed by the node").isEqualTo(-1);
-      }
-    }
-    // Netty alone would close them after ten.
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(9));
   }
 
   @Test

@@ -256,16 +256,19 @@ class ListenersTest {
     try (Socket peer = new Socket("127.0.0.1", peers);
         Socket client = new Socket("127.0.0.1", clients);
         Socket visitor = new Socket("127.0.0.1", admin);
+        Socket silentPeer = new Socket("127.0.0.1", peers);
+        Socket silentClient = new Socket("127.0.0.1", clients);
         Socket silentVisitor = new Socket("127.0.0.1", admin)) {
       for (Socket slow : List.of(peer, client, visitor)) {
         slow.getOutputStream().write(new byte[] {22, 3, 1}); // A record of a handshake begins.
       }
-      for (Socket slow : List.of(peer, client, visitor, silentVisitor)) {
+      for (Socket slow : List.of(peer, client, visitor, silentPeer, silentClient, silentVisitor)) {
         slow.setSoTimeout(30_000);
         InputStream in = slow.getInputStream();
         while (in.read() >= 0) {} // An alert may come first.
       }
     }
+    // Netty alone would close them after ten seconds.
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(9));
   }
 

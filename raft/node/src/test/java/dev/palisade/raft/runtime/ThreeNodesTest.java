@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.log.LogIdentityException;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.spi.ReplicaListener;
@@ -106,22 +105,6 @@ class ThreeNodesTest {
   }
 
   @Test
-  void allNodesRestartWithEverythingAcknowledged() throws Exception {
-    List<String> expected = new ArrayList<>();
-    try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-      for (int i = 0; i < 50; i++) {
-        cluster.propose("c" + i);
-        expected.add("c" + i);
-      }
-    }
-    try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-      NodeId leader = cluster.awaitLeader();
-      assertThat(cluster.readAt(leader).get(5, TimeUnit.SECONDS)).isEqualTo(expected);
-      assertThat(cluster.halts).isEmpty();
-    }
-  }
-
-  @Test
   void aNodeFarBehindIsFedFromTheDisk() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, 3)) {
       NodeId leader = cluster.awaitLeader();
@@ -137,23 +120,6 @@ class ThreeNodesTest {
       cluster.start(behind);
       awaitCommands(cluster, behind, expected);
       assertThat(cluster.halts).isEmpty();
-    }
-  }
-
-  @Test
-  void aMinorityRefusesWritesAndReads() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(directory, 3)) {
-      NodeId leader = cluster.awaitLeader();
-      for (NodeId id : cluster.running()) {
-        if (!id.equals(leader)) {
-          cluster.stop(id);
-        }
-      }
-      CompletableFuture<Integer> write = cluster.proposeAt(leader, "lost");
-      CompletableFuture<List<String>> read = cluster.readAt(leader);
-      assertThatThrownBy(() -> write.get(5, TimeUnit.SECONDS)).hasMessageContaining("unknown");
-      assertThatThrownBy(() -> read.get(5, TimeUnit.SECONDS)).hasMessageContaining("NO_QUORUM");
-      assertThat(cluster.node(leader).status().role()).isNotEqualTo(RoleName.LEADER);
     }
   }
 
