@@ -101,7 +101,7 @@
                   <skip>false</skip>
                   <mainClass>dev.palisade.results.TestResults</mainClass>
                   <arguments>
-                    <argument>${project.parent.basedir}</argument>
+                    <argument>${project.basedir}/../..</argument>
                     <argument>${maven.build.timestamp}</argument>
                   </arguments>
                 </configuration>
