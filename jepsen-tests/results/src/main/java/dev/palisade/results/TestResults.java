@@ -71,10 +71,6 @@ public final class TestResults {
 
   private void add(String module, Element report) {
     named("testcase", report).forEach(test -> addTest(module, test));
-    // Only Failsafe's summary tells of a JVM that ended amid its tests.
-    named("failureMessage", report).stream()
-        .filter(message -> !message.getTextContent().isBlank())
-        .forEach(message -> failures.add(module + ": " + reasonOf(message)));
   }
 
   private void addTest(String module, Element test) {

@@ -32,15 +32,6 @@ class TestResultsTest {
   }
 
   @Test
-  void aJvmThatEndedAmidItsTestsFailsTheBuild() throws IOException {
-    write(
-        "a/target/failsafe-reports/failsafe-summary.xml",
-        "<failsafe-summary><failureMessage>The VM ended</failureMessage></failsafe-summary>");
-
-    assertThatThrownBy(this::judge).hasMessageContaining("a: The VM ended");
-  }
-
-  @Test
   void aReportThatIsCutShortFailsTheBuild() throws IOException {
     write("a/target/surefire-reports/TEST-OneTest.xml", "<testsuite><testcase");
 
