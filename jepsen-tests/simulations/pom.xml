@@ -14,9 +14,10 @@
   <!-- The tests of the simulator. They take minutes, and nothing waits for this module. -->
   <properties>
     <module.internal>true</module.internal>
-    <!-- No module waits for these tests, and others have deadlines. At the lowest priority (nice
-         19), they take only the time that those leave. -->
-    <jvm.priority>-XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=19 -XX:JavaPriority5_To_OSPriority=19</jvm.priority>
+    <!-- Other tests have deadlines, so these run at a lower priority. At the lowest, they would take
+         hours beside a busy program; only the long runs of the full build accept that. -->
+    <jvm.nice>4</jvm.nice>
+    <jvm.priority>-XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=${jvm.nice} -XX:JavaPriority5_To_OSPriority=${jvm.nice}</jvm.priority>
     <jvm.flags.tests>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${jvm.priority}</jvm.flags.tests>
   </properties>
   <dependencies>
@@ -34,6 +35,7 @@
     <profile>
       <id>full</id>
       <properties>
+        <jvm.nice>19</jvm.nice>
         <jvm.flags.tests>-XX:+UseSerialGC ${jvm.priority}</jvm.flags.tests>
       </properties>
     </profile>
