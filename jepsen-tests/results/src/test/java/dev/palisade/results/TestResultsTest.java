@@ -52,6 +52,14 @@ class TestResultsTest {
         .containsExactly("Skipped in TwoIT: no etcd", "Tests: 1 passed, 0 failed, 1 skipped");
   }
 
+  @Test
+  void aClassThatRanNoTestIsNamed() throws IOException {
+    write("a/target/surefire-reports/TEST-OneTest.xml", "<testsuite name='OneTest' tests='0'/>");
+
+    assertThat(TestResults.read(root, BEGAN).summary().getFirst())
+        .startsWith("No test ran in OneTest: ");
+  }
+
   private void judge() throws IOException {
     TestResults.read(root, BEGAN).requireNoFailure();
   }

@@ -2,7 +2,6 @@ package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -41,6 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(300)
 @Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(Lifecycle.PER_CLASS)
+@EnabledIf(value = "hasBrowser", disabledReason = "no Chromium on the path")
 class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> PAGES =
@@ -53,10 +54,13 @@ class ConsoleIT {
   /** Another node serves the page, so a test may kill this one. */
   private int firstLeader;
 
+  static boolean hasBrowser() {
+    return Browser.program().isPresent();
+  }
+
   @BeforeAll
   void open(@TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
-    assumeThat(program).as("a Chromium on the path, which this test drives").isPresent();
     temporary = TemporaryCluster.create(3);
     LocalClusterStart.startAll(temporary.cluster());
     LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);

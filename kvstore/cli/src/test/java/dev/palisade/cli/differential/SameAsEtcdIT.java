@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.harness.net.Programs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(7_200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledIf(value = "hasEtcd", disabledReason = "etcd is not installed")
 class SameAsEtcdIT {
   private static final int SEEDS = Integer.getInteger("palisade.seeds", 1);
   private static final long FIRST_SEED = Long.getLong("palisade.firstSeed", 1);
@@ -33,6 +36,10 @@ class SameAsEtcdIT {
   private RealEtcd etcd;
   private TemporaryCluster palisade;
   private String[] addresses;
+
+  static boolean hasEtcd() {
+    return System.getProperty("palisade.compare") != null || Programs.find("etcd").isPresent();
+  }
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
