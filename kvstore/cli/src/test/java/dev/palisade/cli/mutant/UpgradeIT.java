@@ -93,7 +93,7 @@ class UpgradeIT {
         }
         await("the level rises")
             .atMost(PATIENCE)
-            .until(() -> levels(client, cluster).equals(List.of(3, 3, 3)));
+            .until(() -> levels(client, cluster).equals(List.of(4, 4, 4)));
         await("states are compared")
             .atMost(PATIENCE)
             .until(
