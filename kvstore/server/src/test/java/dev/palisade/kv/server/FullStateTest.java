@@ -73,7 +73,11 @@ class FullStateTest {
       }
       kv.compact(CompactRequest.newBuilder().setRevision(revision).build());
 
-      await("room").until(() -> accepts(put(KEYS, 1)));
+      // A flush alone makes room for a small put: files are smaller than memtables.
+      for (int key = 1; key <= LIMIT_BYTES / 2 / VALUE_BYTES; key++) {
+        PutRequest large = put(key, VALUE_BYTES);
+        await("room for put " + key).until(() -> accepts(large));
+      }
       assertThat(kv.get(GetRequest.newBuilder().setKey(key(0)).build()).getKv().getValue())
           .isEqualTo(put(0, VALUE_BYTES).getValue());
       assertThat(halts).isEmpty();
