@@ -18,6 +18,7 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +53,11 @@ class UnfinishedCallsTest {
         for (int i = 0; i < 40; i++) {
           ends.add(leaveOpen(greedy, KvGrpc.getPutMethod(), large));
         }
-        assertThat(ends.getFirst().get(20, TimeUnit.SECONDS).getCode())
-            .isEqualTo(Status.Code.UNAVAILABLE);
+        // If a write notices the closed connection before a read does, gRPC's client says UNKNOWN.
+        assertThat(ends.getFirst().get(20, TimeUnit.SECONDS))
+            .satisfiesAnyOf(
+                end -> assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE),
+                end -> assertThat(end.getCause()).isInstanceOf(ClosedChannelException.class));
       } finally {
         greedy.shutdownNow();
       }
