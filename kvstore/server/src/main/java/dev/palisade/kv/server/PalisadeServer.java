@@ -29,6 +29,7 @@ import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.EtcdPort;
+import dev.palisade.kv.server.port.EtcdScheduler;
 import dev.palisade.kv.server.port.Passwords;
 import dev.palisade.kv.server.service.AccessService;
 import dev.palisade.kv.server.service.DiagnosticsService;
@@ -200,7 +201,7 @@ public final class PalisadeServer implements AutoCloseable {
             edge,
             state::machine,
             leadership,
-            eventLoops.next());
+            new EtcdScheduler(eventLoops.next()));
     return new EtcdPort(
         address.listen(),
         port,

@@ -5,7 +5,6 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
-import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdCall<R> {
   private final EtcdNode node;
-  private final @Nullable Deadline deadline = Context.current().getDeadline();
+
   private final ServerCallStreamObserver<R> client;
   private final EtcdCaller caller = EtcdCaller.current();
   private WaitingRoom.@Nullable Ticket running;
@@ -191,6 +190,7 @@ public final class EtcdCall<R> {
   }
 
   private long remainingNanos() {
+    Deadline deadline = caller.deadline();
     return deadline == null
         ? WaitingRoom.DEFAULT_TIMEOUT_NANOS
         : deadline.timeRemaining(TimeUnit.NANOSECONDS);

@@ -7,8 +7,6 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.proto.etcd.ResponseHeader;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,7 +18,7 @@ public final class EtcdNode {
   private final Edge edge;
   private final Supplier<KvStateMachine> state;
   private final Leadership leadership;
-  private final ScheduledExecutorService clients;
+  private final Scheduler clients;
   private final WaitingRoom room;
 
   /**
@@ -33,7 +31,7 @@ public final class EtcdNode {
       Edge edge,
       Supplier<KvStateMachine> state,
       Leadership leadership,
-      ScheduledExecutorService clients) {
+      Scheduler clients) {
     this.clusterId = clusterId;
     this.self = self;
     this.edge = edge;
@@ -63,7 +61,7 @@ public final class EtcdNode {
     return leadership;
   }
 
-  public ScheduledExecutorService clients() {
+  public Scheduler clients() {
     return clients;
   }
 
@@ -123,11 +121,11 @@ public final class EtcdNode {
 
     @Override
     public long nowNanos() {
-      return System.nanoTime();
+      return clients.nowNanos();
     }
 
     @Override
-    public Future<?> after(long nanos, Runnable work) {
+    public Scheduler.Timer after(long nanos, Runnable work) {
       return clients.schedule(work, nanos, TimeUnit.NANOSECONDS);
     }
   }

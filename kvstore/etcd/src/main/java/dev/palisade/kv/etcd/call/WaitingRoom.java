@@ -8,11 +8,10 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ final class WaitingRoom {
 
     long nowNanos();
 
-    Future<?> after(long nanos, Runnable work);
+    Scheduler.Timer after(long nanos, Runnable work);
   }
 
   /**
@@ -67,7 +66,7 @@ final class WaitingRoom {
 
   private final Node node;
   private final long mostBytes;
-  private final Map<Kind, Line> lines = new HashMap<>();
+  private final Map<Kind, Line> lines = new LinkedHashMap<>();
   private long tickets;
   private int waitingOperations;
   private long waitingBytes;
@@ -115,7 +114,7 @@ final class WaitingRoom {
     private @Nullable Line line;
 
     /** Set while it waits. */
-    private @Nullable Future<?> expiry;
+    private Scheduler.@Nullable Timer expiry;
 
     private Ticket(EtcdCaller caller, Operation operation, long timeoutNanos) {
       this.caller = caller;
@@ -277,11 +276,11 @@ final class WaitingRoom {
 
     /** Returns whether it was waiting. */
     private boolean leave(Ticket ticket) {
-      Future<?> expiry = ticket.expiry;
+      Scheduler.Timer expiry = ticket.expiry;
       if (expiry == null) {
         return false;
       }
-      expiry.cancel(false);
+      expiry.cancel();
       ticket.expiry = null;
       waiting.remove(ticket);
       waitingOperations--;

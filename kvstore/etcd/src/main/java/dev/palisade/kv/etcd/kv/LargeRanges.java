@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.kv;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.kv.Operation;
@@ -10,7 +11,6 @@ import io.grpc.Status;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ final class LargeRanges {
     private final SerializedAnswer serialized = new SerializedAnswer();
     private long bytes;
     private boolean hasBegun;
-    private @Nullable Future<?> timer;
+    private Scheduler.@Nullable Timer timer;
 
     /** Read, but not yet within the budget. */
     private @Nullable RangeResponse pending;
@@ -145,7 +145,7 @@ final class LargeRanges {
 
     private void stopTimer() {
       if (timer != null) {
-        timer.cancel(false);
+        timer.cancel();
       }
     }
 

@@ -3,12 +3,12 @@ package dev.palisade.kv.etcd.kv;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.call.FenceKeys;
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.RangeStreamResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class StreamedRange {
   private @Nullable RangePieces pieces;
 
   /** Set while it waits for the client. */
-  private @Nullable Future<?> patience;
+  private Scheduler.@Nullable Timer patience;
 
   StreamedRange(EtcdNode node, StreamObserver<RangeStreamResponse> observer) {
     this.node = node;
@@ -70,7 +70,7 @@ final class StreamedRange {
 
   private void stopWaiting() {
     if (patience != null) {
-      patience.cancel(false);
+      patience.cancel();
       patience = null;
     }
   }

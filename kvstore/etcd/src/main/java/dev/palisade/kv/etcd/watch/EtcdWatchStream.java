@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchRequest;
@@ -23,7 +24,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +49,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private final WatchIds ids = new WatchIds();
   private final Set<EtcdWatch> withEvents = new LinkedHashSet<>();
   private @Nullable Creation creation;
-  private @Nullable Future<?> periods;
+  private Scheduler.@Nullable Timer periods;
   private long lastIdAtEdge;
   private boolean awaitsRequest;
   private boolean awaitsProgress;
@@ -216,10 +216,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     EtcdWatch watch = new EtcdWatch(id, asked.idAtEdge(), request, node.compactedRevision());
     ids.add(watch);
     if (watch.wantsProgress() && periods == null && !isOver) {
-      periods =
-          node.clients()
-              .scheduleWithFixedDelay(
-                  this::endPeriod, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+      beginPeriod();
     }
     tell(answer.setWatchId(id).setCreated(true).build());
     return watch;
@@ -254,7 +251,12 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     }
   }
 
+  private void beginPeriod() {
+    periods = node.clients().schedule(this::endPeriod, PROGRESS_SECONDS, TimeUnit.SECONDS);
+  }
+
   private void endPeriod() {
+    beginPeriod();
     boolean isDue = false;
     for (EtcdWatch watch : ids.running()) {
       isDue |= watch.endPeriod();
@@ -318,7 +320,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     isOver = true;
     edge.end();
     if (periods != null) {
-      periods.cancel(false);
+      periods.cancel();
     }
   }
 

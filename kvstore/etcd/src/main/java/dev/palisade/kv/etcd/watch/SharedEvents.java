@@ -1,12 +1,12 @@
 package dev.palisade.kv.etcd.watch;
 
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.etcd.kv.EtcdPairs;
 import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.concurrent.Executor;
 
 /**
  * Converts revisions into etcd's events. The edge gives the same object to all watches that ask for
@@ -14,10 +14,10 @@ import java.util.concurrent.Executor;
  * the thread that serves clients.
  */
 final class SharedEvents {
-  private final Executor clients;
+  private final Scheduler clients;
   private IdentityHashMap<WatchRevision, List<Event>> ofThisTurn = new IdentityHashMap<>();
 
-  SharedEvents(Executor clients) {
+  SharedEvents(Scheduler clients) {
     this.clients = clients;
   }
 

@@ -1,10 +1,8 @@
 package dev.palisade.kv.etcd.watch;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +14,8 @@ final class WatchIds {
   /** Not every client cancels such a watch, so the oldest ids become free. */
   private static final int MOST_ENDED = 128;
 
-  private final Map<Long, EtcdWatch> byId = new LinkedHashMap<>();
-  private final Map<Long, EtcdWatch> byIdAtEdge = new HashMap<>();
+  private final LinkedHashMap<Long, EtcdWatch> byId = new LinkedHashMap<>();
+  private final LinkedHashMap<Long, EtcdWatch> byIdAtEdge = new LinkedHashMap<>();
   private final SequencedSet<Long> ended = new LinkedHashSet<>();
   private long nextId;
 

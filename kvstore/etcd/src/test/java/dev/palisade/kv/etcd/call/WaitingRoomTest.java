@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -270,10 +269,10 @@ class WaitingRoomTest {
     }
 
     @Override
-    public Future<?> after(long nanos, Runnable work) {
+    public Scheduler.Timer after(long nanos, Runnable work) {
       FutureTask<Void> task = new FutureTask<>(work, null);
       timers.add(new Timer(nowNanos + nanos, task));
-      return task;
+      return () -> task.cancel(false);
     }
   }
 }

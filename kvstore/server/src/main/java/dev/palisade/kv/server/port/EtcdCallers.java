@@ -26,9 +26,8 @@ final class EtcdCallers implements ServerInterceptor {
             ClientConnection.current(),
             AccessGuard.shown(),
             "true".equals(headers.get(NEEDS_LEADER)),
-            fences == null
-                ? List.of()
-                : StreamSupport.stream(fences.spliterator(), false).toList());
+            fences == null ? List.of() : StreamSupport.stream(fences.spliterator(), false).toList(),
+            Context.current().getDeadline());
     return Contexts.interceptCall(
         Context.current().withValue(EtcdCaller.KEY, caller), call, headers, next);
   }
