@@ -12,6 +12,7 @@ package dev.palisade.raft;
  *   <li>2: {@link EntryKind#STATE_MARK} and {@link EntryKind#STATE_VERDICT}
  *   <li>3: {@link #DRAINING}
  *   <li>4: {@link #ANY_NODE}
+ *   <li>5: {@link #ONE_TRANSACTION}
  * </ul>
  */
 public final class FeatureLevel {
@@ -33,7 +34,13 @@ public final class FeatureLevel {
    */
   public static final int ANY_NODE = 4;
 
-  private static final int NEWEST = 4;
+  /**
+   * From this level on, all APIs write one kind of transaction, whose steps include those on
+   * fences, and the same rules of ownership hold for all of them.
+   */
+  public static final int ONE_TRANSACTION = 5;
+
+  private static final int NEWEST = 5;
 
   private FeatureLevel() {}
 
