@@ -47,7 +47,9 @@ class ComposeIT {
         await()
             .atMost(Duration.ofMinutes(2))
             .untilAsserted(() -> assertThat(Outcome.of(transfer).text()).contains(leads));
-        assertThat(shell(machine, commandsIn(steps[1]))).contains("revision");
+        // On a busy machine, the first TLS handshakes of a new JVM outlast the default timeout.
+        String put = commandsIn(steps[1]) + " --timeout 2m";
+        assertThat(shell(machine, put)).contains("revision");
       }
     } finally {
       for (Process process : processes) {
