@@ -155,8 +155,8 @@ class AnotherClusterTest {
     CompletableFuture<LossReason> loss = new CompletableFuture<>();
     old.onLost(loss::complete);
     replaceBy("second");
-    Lease fresh = client.leases().grant(TTL);
-    assertThat(fresh.id()).isEqualTo(old.id());
+    long fresh = client.leases().grantUnrenewed(old.id(), Duration.ofHours(1));
+    assertThat(fresh).isEqualTo(old.id());
     WriteOptions attached = WriteOptions.none().attachedTo(old);
 
     assertThatExceptionOfType(LeaseLostException.class)
@@ -166,7 +166,7 @@ class AnotherClusterTest {
     assertThat(loss).succeedsWithin(PATIENCE).isEqualTo(LossReason.CLUSTER_CHANGED);
     old.close();
 
-    assertThat(client.leases().state(fresh.id())).isPresent();
+    assertThat(client.leases().state(fresh)).isPresent();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AcquireOptions;
+import dev.palisade.client.LeaseState;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import java.io.IOException;
@@ -52,7 +53,10 @@ class HoldingCommandsIT {
     String lease = ok("lease", "grant", "1h").out().strip();
     ok("put", "nodes/a", "up", "--lease", lease);
     assertThat(ok("lease", "ttl", lease).out())
-        .matches("LEASE +TTL +REMAINING +KEYS +LOCKS\n +" + lease + " +1h +\\S+ +1 +0\n");
+        .matches(
+            "LEASE +TTL +REMAINING +KEYS +LOCKS +HEX\n +"
+                + lease
+                + " +1h +\\S+ +1 +0 +00\\w{14}\n");
     assertThat(ok("lease", "list").out()).contains(lease);
     assertThat(ok("lease", "renew", lease).out()).isEqualTo("renewed\n");
     ok("txn", "--then", "put nodes/t up " + lease);
@@ -63,6 +67,27 @@ class HoldingCommandsIT {
       Run gone = run("lease", again, lease);
       assertThat(gone.exitCode()).as(again).isEqualTo(ExitCode.NOT_FOUND);
       assertThat(gone.err()).contains("lease " + lease + " has ended");
+    }
+  }
+
+  @Test
+  void anIdOfEtcdctlNeverNamesAnotherLease() {
+    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints.split(",")).build()) {
+      for (long id : new long[] {10, 0x10, 0x6a, 1234567890123456L, 0x1234567890123456L}) {
+        client.leases().grantUnrenewed(id, Duration.ofHours(1));
+      }
+
+      ok("lease", "revoke", "0000000000000010");
+      ok("lease", "revoke", "000000000000006a");
+      assertThat(run("lease", "revoke", "1234567890123456").err()).contains("is ambiguous");
+      ok("lease", "revoke", "0x1234567890123456");
+
+      assertThat(client.leases().list())
+          .extracting(LeaseState::lease)
+          .contains(10L, 1234567890123456L)
+          .doesNotContain(0x10L, 0x6aL, 0x1234567890123456L);
+      ok("lease", "revoke", "10");
+      ok("lease", "revoke", "1234567890123456");
     }
   }
 

@@ -182,6 +182,7 @@ public final class NaiveModel {
   /** The rules of this feature level apply from the next entry on. */
   public void continueAt(int level) {
     featureLevel = level;
+    ownership.picksByTime = level >= FeatureLevel.ONE_TRANSACTION;
     fences.drains = level >= FeatureLevel.DRAINING;
   }
 

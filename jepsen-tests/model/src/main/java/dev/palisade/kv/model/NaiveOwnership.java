@@ -28,6 +28,9 @@ final class NaiveOwnership {
   /** Of every lease that was granted. */
   private final TreeMap<Long, String> owners = new TreeMap<>();
 
+  boolean picksByTime;
+  private long lastPicked;
+
   NaiveOwnership(int most, NaiveKeys keys, NaiveFences fences, NaiveLocks.Revisions revisions) {
     this.most = most;
     this.keys = keys;
@@ -119,13 +122,23 @@ final class NaiveOwnership {
     }
     int free = most - leases.size();
     fences.noRoomIf(free <= 0 || fences.hasItsShare(owner, of(owner).size(), free));
-    long id = chosen != 0 ? chosen : index;
-    while (leases.containsKey(id)) {
-      id += 1L << 53;
-    }
+    long id = chosen != 0 ? chosen : pick(index);
     owners.put(id, owner);
     leases.put(id, new LeaseView(id, ttl, ttl, chosen != 0 ? index : 0, term, 0, 0));
     return new Outcome.LeaseGranted(id, ttl);
+  }
+
+  private long pick(long index) {
+    long micros = (revisions.hlc() >>> 16) * 1_000;
+    long id = index;
+    if (picksByTime) {
+      id = Math.max(Math.max(id, lastPicked + 1), micros <= 1L << 52 ? micros : 0);
+    }
+    while (leases.containsKey(id)) {
+      id += picksByTime ? 1 : 1L << 53;
+    }
+    lastPicked = picksByTime ? id : 0;
+    return id;
   }
 
   private List<Long> of(String owner) {

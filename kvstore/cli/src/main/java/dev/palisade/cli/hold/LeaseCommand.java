@@ -67,9 +67,15 @@ public final class LeaseCommand implements Runnable {
       name = "renew",
       mixinStandardHelpOptions = true,
       description = "Renew a lease for its full TTL. Exits with 3 if it has ended.")
-  int renew(@Parameters(paramLabel = "LEASE", description = "Id of the lease.") long lease) {
+  int renew(
+      @Parameters(
+              paramLabel = "LEASE",
+              converter = LeaseId.Converter.class,
+              description = LeaseId.HELP)
+          LeaseId id) {
+    long lease = id.number();
     try (PalisadeClient client = Connection.open(options)) {
-      if (!client.leases().renew(lease)) {
+      if (!client.leases().renew(id.resolve(client))) {
         throw ended(lease);
       }
     }
@@ -81,10 +87,16 @@ public final class LeaseCommand implements Runnable {
       name = "ttl",
       mixinStandardHelpOptions = true,
       description = "Show how much time a lease has left. Exits with 3 if it has ended.")
-  int ttl(@Parameters(paramLabel = "LEASE", description = "Id of the lease.") long lease) {
+  int ttl(
+      @Parameters(
+              paramLabel = "LEASE",
+              converter = LeaseId.Converter.class,
+              description = LeaseId.HELP)
+          LeaseId id) {
+    long lease = id.number();
     LeaseState state;
     try (PalisadeClient client = Connection.open(options)) {
-      state = client.leases().state(lease).orElseThrow(() -> ended(lease));
+      state = client.leases().state(id.resolve(client)).orElseThrow(() -> ended(lease));
     }
     options.show(() -> json(state), () -> options.fit(table(List.of(state))).toString());
     return ExitCode.OK;
@@ -96,9 +108,15 @@ public final class LeaseCommand implements Runnable {
       description =
           "End a lease now, delete its keys and release its locks. Exits with 3 if it had already"
               + " ended.")
-  int revoke(@Parameters(paramLabel = "LEASE", description = "Id of the lease.") long lease) {
+  int revoke(
+      @Parameters(
+              paramLabel = "LEASE",
+              converter = LeaseId.Converter.class,
+              description = LeaseId.HELP)
+          LeaseId id) {
+    long lease = id.number();
     try (PalisadeClient client = Connection.open(options)) {
-      if (!client.leases().revoke(lease)) {
+      if (!client.leases().revoke(id.resolve(client))) {
         throw ended(lease);
       }
     }
@@ -123,14 +141,15 @@ public final class LeaseCommand implements Runnable {
   }
 
   private static Table table(List<LeaseState> leases) {
-    Table table = new Table("LEASE", "TTL", "REMAINING", "KEYS", "LOCKS");
+    Table table = new Table("LEASE", "TTL", "REMAINING", "KEYS", "LOCKS", "HEX");
     for (LeaseState lease : leases) {
       table.row(
           lease.lease(),
           TtlText.show(lease.ttl()),
           TtlText.show(lease.remaining()),
           lease.keys(),
-          lease.places());
+          lease.places(),
+          LeaseId.hexadecimal(lease.lease()));
     }
     return table;
   }
@@ -141,6 +160,7 @@ public final class LeaseCommand implements Runnable {
         .put("ttl_ms", lease.ttl().toMillis())
         .put("remaining_ms", lease.remaining().toMillis())
         .put("keys", lease.keys())
-        .put("locks", lease.places());
+        .put("locks", lease.places())
+        .put("lease_hex", LeaseId.hexadecimal(lease.lease()));
   }
 }

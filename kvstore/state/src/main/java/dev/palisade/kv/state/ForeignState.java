@@ -8,6 +8,7 @@ import dev.palisade.kv.state.lease.Leases;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.FeatureLevel;
@@ -23,7 +24,7 @@ public final class ForeignState {
   private final Store store;
   private final AppliedPosition position = new AppliedPosition();
   private final StateHash hash = new StateHash(0, 0);
-  private final Leases leases = new Leases(hash, Bounds.STANDARD.leases());
+  private final Leases leases = new Leases(hash, Bounds.STANDARD.leases(), new MembershipRow(hash));
   private final LeasedKeys leased;
   private Batch batch = new Batch();
 

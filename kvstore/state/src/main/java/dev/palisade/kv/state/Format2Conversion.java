@@ -18,6 +18,7 @@ import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
@@ -52,7 +53,7 @@ final class Format2Conversion {
     position = old.position();
     store = empty;
     keyspace = new Keyspace(store, hash, log);
-    noLeases = new LeasedKeys(store, hash, new Leases(hash, 0));
+    noLeases = new LeasedKeys(store, hash, new Leases(hash, 0, new MembershipRow(hash)));
   }
 
   /**

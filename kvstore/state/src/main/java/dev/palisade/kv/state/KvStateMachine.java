@@ -118,7 +118,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     protections = new Protections(hash, bounds);
     membership = new MembershipRow(hash);
     access = new Access(hash, membership::drains, () -> position.revision);
-    ownership = new Ownership(store, hash, bounds, fences, membership::drains);
+    ownership = new Ownership(store, hash, bounds, fences, membership);
     sessions = new Sessions(hash, bounds, membership::drains);
     CommandExecutor.Guarding guarding = new CommandExecutor.Guarding(fences, protections, access);
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
@@ -394,6 +394,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     log.recent().jumpTo(position.revision);
     fences.endAll(position.revision, hlc);
     ownership.endPlaces();
+    ownership.leases().ids().restored(position.lastHlc, hlc, batch);
     sessions.closeAll();
     batch.delete(Layout.RESTORED_KEY);
     restored = false;

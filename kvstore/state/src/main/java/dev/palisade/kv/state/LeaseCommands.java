@@ -37,9 +37,6 @@ final class LeaseCommands {
   /** How many keys cost as much as a place: both limits are reached at the same time. */
   private static final long PLACE_COST = Limits.DELETED_KEYS / Limits.LEASE_PLACES;
 
-  /** No entry's id reaches this, not even after a restore. */
-  private static final long SPARE_ID_STEP = 1L << 53;
-
   private final Leases leases;
   private final LeasedKeys leased;
   private final Keyspace keyspace;
@@ -66,13 +63,13 @@ final class LeaseCommands {
   }
 
   /**
-   * Runs a command of an entry of this term; a lease that it grants gets this id and owner. The
+   * Runs a command of the entry with this id and term; a lease that it grants gets this owner. The
    * store must contain everything applied so far if the command ends leases.
    */
   Outcome run(Command.LeaseCommand command, long id, String owner, long entryTerm, Batch batch) {
     return switch (command) {
-      case Command.GrantLease(var ttlMillis) -> grant(freeId(id), owner, ttlMillis, entryTerm);
-      case Command.GrantLeaseAs grant -> grantAs(grant, id, owner, entryTerm);
+      case Command.GrantLease(var ttlMillis) -> grant(id, owner, ttlMillis, entryTerm, batch);
+      case Command.GrantLeaseAs grant -> grantAs(grant, id, owner, entryTerm, batch);
       case Command.RenewLeases(var ids) -> renew(ids, entryTerm);
       case Command.CheckpointLeases(var term, var remaining) ->
           new Outcome.LeasesCheckpointed(
@@ -83,21 +80,10 @@ final class LeaseCommands {
     };
   }
 
-  /**
-   * The id of an entry, or a spare one if a client has chosen that. No other entry has the same
-   * spare ids, so the store never gives an id twice. Negative if clients have chosen them all.
-   */
-  private long freeId(long entryId) {
-    long id = entryId;
-    while (id > 0 && leases.find(id) != null) {
-      id += SPARE_ID_STEP;
-    }
-    return id;
-  }
-
-  private Outcome grantAs(Command.GrantLeaseAs grant, long entryId, String owner, long term) {
+  private Outcome grantAs(
+      Command.GrantLeaseAs grant, long entryId, String owner, long term, Batch batch) {
     if (grant.lease() == 0) {
-      return grant(freeId(entryId), owner, grant.ttlMillis(), term);
+      return grant(entryId, owner, grant.ttlMillis(), term, batch);
     }
     if (leases.find(grant.lease()) != null) {
       return new Outcome.Impossible(
@@ -113,7 +99,8 @@ final class LeaseCommands {
     return new Outcome.LeaseGranted(grant.lease(), grant.ttlMillis());
   }
 
-  private Outcome grant(long id, String owner, long ttlMillis, long term) {
+  private Outcome grant(long entryId, String owner, long ttlMillis, long term, Batch batch) {
+    long id = leases.ids().next(entryId, revisions.hlc());
     Outcome noRoom =
         id < 0
             ? new Outcome.NoRoom("clients have chosen every id that this lease could get")
@@ -121,6 +108,7 @@ final class LeaseCommands {
     if (noRoom != null) {
       return noRoom;
     }
+    leases.ids().advanceTo(id, batch);
     leases.grant(id, ttlMillis, term, owner);
     return new Outcome.LeaseGranted(id, ttlMillis);
   }

@@ -91,13 +91,11 @@ public final class Scrub {
     addHistory();
     checkQuotas();
     addChanges();
-    byte[] membership = store.get(Layout.MEMBERSHIP_KEY);
-    if (membership != null) {
-      hash.add(Layout.META, Layout.MEMBERSHIP_KEY, membership);
-    }
-    byte[] identity = store.get(Layout.CLUSTER_KEY);
-    if (identity != null) {
-      hash.add(Layout.META, Layout.CLUSTER_KEY, identity);
+    for (byte[] key : List.of(Layout.MEMBERSHIP_KEY, Layout.CLUSTER_KEY, Layout.LAST_LEASE_KEY)) {
+      byte[] row = store.get(key);
+      if (row != null) {
+        hash.add(Layout.META, key, row);
+      }
     }
     addRows(Layout.EPOCHS);
     addRows(Layout.FENCES);

@@ -109,6 +109,9 @@ function Queue({ fence }) {
         h("td", { class: "number" }, place.lease)))));
 }
 
+/** An id as etcdctl prints it. */
+const hexadecimal = (id) => (id < 0n ? `-${(-id).toString(16).padStart(15, "0")}` : id.toString(16).padStart(16, "0"));
+
 function Leases() {
   const { leases = [], at, more } = store.leases ?? {};
   return h(Panel, { title: "Leases", aside: part(leases, more) },
@@ -116,11 +119,12 @@ function Leases() {
       ? h(Denied, { what: "leases" }, "There are no leases. Keys and locks that are attached to a lease go with it.")
       : h(Table, {
         label: "Leases",
-        heads: [["Lease"], ["Time left"], ["", "number"], ["Keys", "number"], ["Locks", "number"]],
+        heads: [["Lease"], ["Hex"], ["Time left"], ["", "number"], ["Keys", "number"], ["Locks", "number"]],
       }, leases.slice(0, MOST_ROWS).map((lease) => {
         const left = Math.max(0, Number(lease.remainingMillis) - (now() - at));
         return h("tr", { key: lease.lease },
           h("td", null, lease.lease),
+          h("td", null, hexadecimal(BigInt(lease.lease))),
           h("td", { style: { width: "40%" } }, h("div", { class: "left" },
             h("div", { style: { width: `${(100 * left) / Number(lease.ttlMillis)}%` } }))),
           h("td", { class: "number" }, duration(left / 1000)),

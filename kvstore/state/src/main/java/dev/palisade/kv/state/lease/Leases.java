@@ -4,6 +4,7 @@ import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Leases {
   private final StateHash hash;
   private final Shares shares;
+  private final LeaseIds ids;
   private final TreeMap<Long, Lease> leases = new TreeMap<>(Long::compareUnsigned);
   private final GrantOrder grantOrder = new GrantOrder();
   private final TreeSet<Long> changed = new TreeSet<>();
@@ -29,13 +31,15 @@ public final class Leases {
   private volatile boolean isEmpty = true;
 
   /** Allows at most {@code most} leases. */
-  public Leases(StateHash hash, int most) {
+  public Leases(StateHash hash, int most, MembershipRow membership) {
     this.hash = hash;
     shares = new Shares(most);
+    ids = new LeaseIds(hash, membership, leases::containsKey);
   }
 
   /** Reads all leases of the store. */
   public void load(Store store) {
+    ids.load(store);
     byte[] from = {Layout.LEASES};
     try (Store.Cursor rows =
         store.scan(from, Layout.endOf(Layout.LEASES), Store.Direction.ASCENDING)) {
@@ -53,6 +57,10 @@ public final class Leases {
 
   public @Nullable Lease find(long id) {
     return leases.get(id);
+  }
+
+  public LeaseIds ids() {
+    return ids;
   }
 
   public GrantOrder grantOrder() {

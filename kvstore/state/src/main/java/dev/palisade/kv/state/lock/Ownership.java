@@ -10,11 +10,11 @@ import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lease.Leases;
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +28,11 @@ public final class Ownership {
   private final Locks locks;
 
   public Ownership(
-      Store store, StateHash hash, Bounds bounds, Fences fences, BooleanSupplier drains) {
+      Store store, StateHash hash, Bounds bounds, Fences fences, MembershipRow membership) {
     this.fences = fences;
-    leases = new Leases(hash, bounds.leases());
+    leases = new Leases(hash, bounds.leases(), membership);
     leased = new LeasedKeys(store, hash, leases);
-    locks = new Locks(hash, bounds, leases, drains);
+    locks = new Locks(hash, bounds, leases, membership::drains);
   }
 
   /** Reads all of them from the store. The fences must be loaded. */

@@ -49,6 +49,9 @@ public final class Layout {
   /** The identity of the cluster before its first restore; see {@link Lineage}. */
   public static final byte[] CLUSTER_KEY = {META, 2};
 
+  /** The last lease id that the store has picked, from feature level 5 on. */
+  public static final byte[] LAST_LEASE_KEY = {META, 6};
+
   /** Bytes of revision and sub-number at the end of a row's key. */
   static final int STAMP_BYTES = Long.BYTES + Integer.BYTES;
 
