@@ -11,8 +11,8 @@ import dev.palisade.kv.edge.call.Answers;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.call.Routing;
+import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.forward.Forwarding;
-import dev.palisade.kv.edge.forward.Operators;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LeaseAndLockRounds;
 import dev.palisade.kv.edge.lock.LockWaiters;
@@ -153,8 +153,8 @@ public final class Edge {
   }
 
   /** Takes membership changes and leadership transfers to the leader. */
-  public Operators operators() {
-    return forwarding.operators();
+  public AdminRequests adminRequests() {
+    return forwarding.adminRequests();
   }
 
   /** How often this node has sent a call to a leader. */

@@ -244,7 +244,7 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private List<BindableService> services(Replica<Outcome> replica, Diagnostics diagnostics) {
-    edge.operators()
+    edge.adminRequests()
         .servedBy(new LeaderActions(replica, leadership, connections, evictions.evictions()));
     UnaryCalls unary = new UnaryCalls(edge);
     return List.of(
@@ -266,7 +266,7 @@ public final class PalisadeServer implements AutoCloseable {
                 clients,
                 longReads,
                 figures,
-                edge.operators(),
+                edge.adminRequests(),
                 evictions.evictions())),
         snapshots,
         new DiagnosticsService(

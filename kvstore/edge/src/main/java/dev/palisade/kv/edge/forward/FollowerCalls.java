@@ -33,7 +33,7 @@ final class FollowerCalls {
   private static final int MOST_RUNS_OF_A_NODE = 8;
 
   private final Calls calls;
-  private final Operators operators;
+  private final AdminRequests adminRequests;
   private final Peers peers;
   private final ClientTurns turns;
   private final Connections connections;
@@ -47,9 +47,13 @@ final class FollowerCalls {
   private volatile long term;
 
   FollowerCalls(
-      Calls calls, Operators operators, Peers peers, ClientTurns turns, Connections connections) {
+      Calls calls,
+      AdminRequests adminRequests,
+      Peers peers,
+      ClientTurns turns,
+      Connections connections) {
     this.calls = calls;
-    this.operators = operators;
+    this.adminRequests = adminRequests;
     this.peers = peers;
     this.turns = turns;
     this.connections = connections;
@@ -79,7 +83,7 @@ final class FollowerCalls {
         FollowerReply reply = replyTo(call, frame, follower, nowNanos);
         last = new Arrival(nowNanos, nowNanos, reply, proposals);
         if (call.hasOperator()) {
-          operators.runForFollower(call.getOperator(), reply);
+          adminRequests.runForFollower(call.getOperator(), reply);
         } else {
           take.accept(operationOf(call), last);
         }

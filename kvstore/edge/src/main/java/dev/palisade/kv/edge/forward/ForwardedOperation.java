@@ -44,10 +44,10 @@ public abstract class ForwardedOperation extends InFlight {
   }
 
   /** An attempt leaves now; this may complete its call. */
-  protected abstract void departs(Trip trip, ForwardedCall.Builder call);
+  protected abstract void departs(Attempt attempt, ForwardedCall.Builder call);
 
   /** This node no longer follows the leader that got this attempt. */
-  protected abstract void leaderLost(Trip trip);
+  protected abstract void leaderLost(Attempt attempt);
 
   /** The leader has answered with this result. */
   protected abstract void answered(Result result);
@@ -58,14 +58,14 @@ public abstract class ForwardedOperation extends InFlight {
     if (forwarder.isRepairing()) {
       end(errorOf(Refusal.REPAIRING));
     } else {
-      forwarder.add(new Trip());
+      forwarder.add(new Attempt());
     }
   }
 
   /** The last attempt has changed nothing; makes another at once. Any thread. */
   protected final void forwardAgain() {
     place.compareAndSet(Place.AWAY, Place.HERE);
-    forwarder.soon(() -> forwarder.add(new Trip()));
+    forwarder.soon(() -> forwarder.add(new Attempt()));
   }
 
   /** Makes sure that no further attempt leaves; returns false if one is under way. */
@@ -80,11 +80,11 @@ public abstract class ForwardedOperation extends InFlight {
   }
 
   /** One attempt. */
-  protected final class Trip implements Errand {
+  protected final class Attempt implements LeaderRequest {
     private final AtomicBoolean isOver = new AtomicBoolean();
     private volatile @Nullable Departure departure;
 
-    private Trip() {}
+    private Attempt() {}
 
     /** The mark of its command in the log. */
     public Origin origin() {

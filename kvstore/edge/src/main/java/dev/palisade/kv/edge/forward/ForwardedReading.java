@@ -19,11 +19,11 @@ final class ForwardedReading extends ForwardedOperation {
   }
 
   @Override
-  protected void departs(Trip trip, ForwardedCall.Builder call) {}
+  protected void departs(Attempt attempt, ForwardedCall.Builder call) {}
 
   @Override
-  protected void leaderLost(Trip trip) {
-    trip.notRun();
+  protected void leaderLost(Attempt attempt) {
+    attempt.notRun();
   }
 
   @Override

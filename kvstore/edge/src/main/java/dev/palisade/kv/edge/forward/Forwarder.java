@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The follower's end: sends errands to the leader in batches, as fast as the link takes them. They
+ * The follower's end: sends requests to the leader in batches, as fast as the link takes them. They
  * were admitted here, which bounds their number and their bytes, also for each connection.
  *
- * <p>F1: an errand is sent once. If it stays open, a probe asks about it, and the leader says so if
+ * <p>F1: a request is sent once. If it stays open, a probe asks about it, and the leader says so if
  * it never arrived or if its answer is lost; see {@link Slots}. Only turns that serve clients may
  * call the methods, except those that say otherwise.
  */
@@ -31,22 +31,22 @@ public final class Forwarder {
 
   static final int FRAME_CALLS = 1_024;
 
-  /** An errand gets a probe after this time, and then after twice as long each time. */
+  /** A request gets a probe after this time, and then after twice as long each time. */
   private static final long FIRST_PROBE_NANOS = 100_000_000;
 
   private static final long LAST_PROBE_NANOS = 800_000_000;
 
-  /** An errand that has left. */
+  /** A request that has left. */
   private static final class Sent {
-    private final Errand errand;
-    private final Errand.Departure departure;
+    private final LeaderRequest request;
+    private final LeaderRequest.Departure departure;
     private final int slot;
     private long pauseNanos = FIRST_PROBE_NANOS;
     private long probeNanos;
     private boolean hasLostLeader;
 
-    Sent(Errand errand, Errand.Departure departure, int slot, long nowNanos) {
-      this.errand = errand;
+    Sent(LeaderRequest request, LeaderRequest.Departure departure, int slot, long nowNanos) {
+      this.request = request;
       this.departure = departure;
       this.slot = slot;
       probeNanos = nowNanos + pauseNanos;
@@ -62,7 +62,7 @@ public final class Forwarder {
   private final Peers peers;
   private final TimeSource time;
   private final long run;
-  private final ArrayDeque<Errand> waiting = new ArrayDeque<>();
+  private final ArrayDeque<LeaderRequest> waiting = new ArrayDeque<>();
 
   /** By the number of the attempt. */
   private final LinkedHashMap<Long, Sent> sent = new LinkedHashMap<>();
@@ -81,8 +81,8 @@ public final class Forwarder {
     run = replica.awaited().newOrigin().run();
   }
 
-  void add(Errand errand) {
-    waiting.addLast(errand);
+  void add(LeaderRequest request) {
+    waiting.addLast(request);
     isBusy = true;
     if (!isFlushDue) {
       isFlushDue = true;
@@ -112,20 +112,20 @@ public final class Forwarder {
     return isBusy;
   }
 
-  /** How many errands were sent. Any thread. */
+  /** How many requests were sent. Any thread. */
   long departures() {
     return departures.get();
   }
 
-  /** Sends what waits. If no other node leads, the errands are not run. */
+  /** Sends what waits. If no other node leads, the requests are not run. */
   void flush() {
     isFlushDue = false;
     Leadership.View view = leadership.view();
     NodeId leader = view.leader();
     if (leader == null || leader.equals(replica.self())) {
-      List<Errand> all = List.copyOf(waiting);
+      List<LeaderRequest> all = List.copyOf(waiting);
       waiting.clear();
-      all.forEach(Errand::notRun);
+      all.forEach(LeaderRequest::notRun);
       return;
     }
     while (mayDepart() && peers.isReady(leader)) {
@@ -145,15 +145,15 @@ public final class Forwarder {
     return !waiting.isEmpty() && sent.size() < Slots.MOST;
   }
 
-  /** Adds the errand to the frame, unless it has ended; returns its bytes. Keeps F1. */
-  private int depart(Errand errand, NodeId leader, long term, ForwardFrame.Builder frame) {
+  /** Adds the request to the frame, unless it has ended; returns its bytes. Keeps F1. */
+  private int depart(LeaderRequest request, NodeId leader, long term, ForwardFrame.Builder frame) {
     Origin origin = replica.awaited().newOrigin();
-    Errand.Departure departure = new Errand.Departure(leader, term, origin);
+    LeaderRequest.Departure departure = new LeaderRequest.Departure(leader, term, origin);
     ForwardedCall.Builder call = ForwardedCall.newBuilder();
-    if (!errand.depart(departure, call)) {
+    if (!request.depart(departure, call)) {
       return 0;
     }
-    Sent left = new Sent(errand, departure, usedSlots.nextClearBit(0), time.monotonicNanos());
+    Sent left = new Sent(request, departure, usedSlots.nextClearBit(0), time.monotonicNanos());
     usedSlots.set(left.slot);
     sent.put(origin.number(), left);
     ForwardedCall built = call.setAttempt(left.attempt()).build();
@@ -174,14 +174,14 @@ public final class Forwarder {
       sent.remove(answer.getNumber());
       release(left);
       if (answer.getAnswerCase() == ForwardedAnswer.AnswerCase.ANSWER_NOT_SET) {
-        left.errand.notRun();
+        left.request.notRun();
       } else {
-        left.errand.answered(answer);
+        left.request.answered(answer);
       }
     }
   }
 
-  /** Drops the errands that are over, tells the others of a change of leader, and sends probes. */
+  /** Drops the requests that are over, tells the others of a change of leader, and sends probes. */
   void round() {
     long now = time.monotonicNanos();
     Leadership.View view = leadership.view();
@@ -193,9 +193,9 @@ public final class Forwarder {
       boolean isOfLeader = leader != null && left.departure.term() == view.term();
       if (!isOfLeader && !left.hasLostLeader) {
         left.hasLostLeader = true;
-        left.errand.leaderLost();
+        left.request.leaderLost();
       }
-      if (left.errand.isOver()) {
+      if (left.request.isOver()) {
         each.remove();
         release(left);
       } else if (isOfLeader
@@ -210,7 +210,7 @@ public final class Forwarder {
     if (leader != null && probes.getProbesCount() > 0) {
       peers.send(leader, probes.build());
     }
-    waiting.removeIf(Errand::isOver);
+    waiting.removeIf(LeaderRequest::isOver);
     flush();
     isBusy = !waiting.isEmpty() || !sent.isEmpty();
   }

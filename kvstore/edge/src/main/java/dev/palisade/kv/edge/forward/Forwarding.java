@@ -22,7 +22,7 @@ public final class Forwarding {
   private final ClientTurns turns;
   private final TimeSource time;
   private final Forwarder forwarder;
-  private final Operators operators;
+  private final AdminRequests adminRequests;
   private final FollowerCalls followers;
   private final AtomicBoolean isRoundDue = new AtomicBoolean();
   private volatile long leaderRoundNanos;
@@ -39,8 +39,8 @@ public final class Forwarding {
     this.time = time;
     Routing routing = calls.routing();
     forwarder = new Forwarder(routing.replica(), routing.leadership(), peers, time);
-    operators = new Operators(routing, forwarder, policy, turns, time);
-    followers = new FollowerCalls(calls, operators, peers, turns, connections);
+    adminRequests = new AdminRequests(routing, forwarder, policy, turns, time);
+    followers = new FollowerCalls(calls, adminRequests, peers, turns, connections);
     leaderRoundNanos = time.monotonicNanos();
   }
 
@@ -48,8 +48,8 @@ public final class Forwarding {
     return forwarder;
   }
 
-  public Operators operators() {
-    return operators;
+  public AdminRequests adminRequests() {
+    return adminRequests;
   }
 
   /**

@@ -73,14 +73,14 @@ final class ForwardedMutation extends ForwardedOperation {
   }
 
   @Override
-  protected void departs(Trip trip, ForwardedCall.Builder call) {
+  protected void departs(Attempt attempt, ForwardedCall.Builder call) {
     call.setAllowsLongAnswer(readBytes == 0 || reservedBytes.get() > 0);
-    mutations.await(trip.origin(), trip.term(), new InLog(trip));
+    mutations.await(attempt.origin(), attempt.term(), new InLog(attempt));
   }
 
   /** It may be in the log, so it must not be sent again before the log has shown that. */
   @Override
-  protected void leaderLost(Trip trip) {}
+  protected void leaderLost(Attempt attempt) {}
 
   @Override
   protected void answered(Result refusal) {
@@ -116,15 +116,15 @@ final class ForwardedMutation extends ForwardedOperation {
 
   /** Looks for the command of one attempt. */
   private final class InLog implements AwaitedEntry<Outcome> {
-    private final Trip trip;
+    private final Attempt attempt;
 
-    InLog(Trip trip) {
-      this.trip = trip;
+    InLog(Attempt attempt) {
+      this.attempt = attempt;
     }
 
     @Override
     public void applied(Outcome outcome) {
-      if (!trip.finish()) {
+      if (!attempt.finish()) {
         return;
       }
       if (outcome instanceof Outcome.AnswerNotShort) {
@@ -140,7 +140,7 @@ final class ForwardedMutation extends ForwardedOperation {
         if (result.hasError() && mutations.hidesAnswer(result.getError(), once)) {
           result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
         }
-        trip.confirm();
+        attempt.confirm();
         acknowledge(result);
       }
       mutations.answerLockWaiters();
@@ -148,12 +148,12 @@ final class ForwardedMutation extends ForwardedOperation {
 
     @Override
     public void lost() {
-      trip.notRun();
+      attempt.notRun();
     }
 
     @Override
     public void untraceable() {
-      if (trip.finish()) {
+      if (attempt.finish()) {
         end(
             WireErrors.noQuorum(
                 "this node is stopping or fell behind, and cannot see the outcome: the operation"

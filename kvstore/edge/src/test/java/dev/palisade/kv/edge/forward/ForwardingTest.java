@@ -440,7 +440,7 @@ class ForwardingTest {
     List<Proof> served = new ArrayList<>();
     leader
         .edge
-        .operators()
+        .adminRequests()
         .servedBy(
             (_, proof, then) -> {
               served.add(proof);
@@ -482,7 +482,7 @@ class ForwardingTest {
         OperatorRequest.newBuilder()
             .setTransfer(TransferLeadershipRequest.getDefaultInstance())
             .build();
-    follower.edge.operators().run(request, proof, 1_000, answers::add);
+    follower.edge.adminRequests().run(request, proof, 1_000, answers::add);
     cluster.until(() -> !answers.isEmpty());
     return answers.getFirst();
   }

@@ -51,7 +51,7 @@ final class LeaderAction<R> {
   void run(OperatorRequest.Builder request, Function<OperatorAnswer, R> answerOf) {
     long millis = deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     node.edge()
-        .operators()
+        .adminRequests()
         .run(
             request.build(),
             call.caller().proof(),

@@ -2,7 +2,7 @@ package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connections;
-import dev.palisade.kv.edge.forward.Operator;
+import dev.palisade.kv.edge.forward.AdminHandler;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.eviction.Evictions;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /** The actions of operators that only the leader takes, for its own clients and for followers. */
 public record LeaderActions(
     Replica<?> replica, Leadership leadership, Connections connections, Evictions evictions)
-    implements Operator {
+    implements AdminHandler {
   @Override
   public void run(OperatorRequest request, Proof proof, Consumer<OperatorAnswer> then) {
     if (request.hasTransfer()) {

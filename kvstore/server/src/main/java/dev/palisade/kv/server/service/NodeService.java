@@ -3,7 +3,7 @@ package dev.palisade.kv.server.service;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.NodeReadings;
-import dev.palisade.kv.edge.forward.Operators;
+import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.read.RangeReader;
@@ -76,7 +76,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   private final Semaphore recomputing = new Semaphore(1);
   private final String version;
   private final ServerFigures figures;
-  private final Operators operators;
+  private final AdminRequests adminRequests;
   private final Evictions evictions;
   private final long startedNanos = System.nanoTime();
 
@@ -86,7 +86,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
       ClientLoop clients,
       LongReads longReads,
       ServerFigures figures,
-      Operators operators,
+      AdminRequests adminRequests,
       Evictions evictions) {}
 
   public NodeService(
@@ -103,7 +103,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     clients = helpers.clients();
     longReads = helpers.longReads();
     figures = helpers.figures();
-    operators = helpers.operators();
+    adminRequests = helpers.adminRequests();
     evictions = helpers.evictions();
     String implementation = NodeService.class.getPackage().getImplementationVersion();
     version = implementation == null ? "development" : implementation;
@@ -191,7 +191,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
       StreamObserver<T> caller,
       Function<OperatorAnswer, T> response) {
     LoopObserver<T> observer = new LoopObserver<>(caller, clients);
-    operators.run(
+    adminRequests.run(
         request.build(),
         AccessGuard.shown(),
         UnaryCalls.remainingMillis(),

@@ -9,7 +9,7 @@ import dev.palisade.raft.Origin;
  * One attempt to have the leader run a call. The {@link Forwarder} sends it at most once, and calls
  * the methods in turns that serve clients.
  */
-interface Errand {
+interface LeaderRequest {
   /** The attempt as it is sent: to which leader of which term, and under which mark. */
   record Departure(NodeId leader, long term, Origin origin) {}
 

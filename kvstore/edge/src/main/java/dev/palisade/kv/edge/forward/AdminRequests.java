@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes membership changes and leadership transfers to the leader's {@link Operator}. They are sent
- * at most once: if the answer is lost, the outcome is unknown.
+ * Takes membership changes and leadership transfers to the leader's {@link AdminHandler}. They are
+ * sent at most once: if the answer is lost, the outcome is unknown.
  */
-public final class Operators {
+public final class AdminRequests {
   private static final int MOST_UNDER_WAY = 16;
   private static final long DEFAULT_TIMEOUT_MILLIS = 60_000;
 
@@ -35,10 +35,10 @@ public final class Operators {
   private final Supplier<Policy> policy;
   private final ClientTurns turns;
   private final TimeSource time;
-  private volatile Operator operator = (_, _, then) -> then.accept(of(WireErrors.stopping()));
+  private volatile AdminHandler handler = (_, _, then) -> then.accept(of(WireErrors.stopping()));
   private int underWay;
 
-  Operators(
+  AdminRequests(
       Routing routing,
       Forwarder forwarder,
       Supplier<Policy> policy,
@@ -52,8 +52,8 @@ public final class Operators {
   }
 
   /** Sets who takes the actions on this node. Call it before clients can connect. */
-  public void servedBy(Operator now) {
-    operator = now;
+  public void servedBy(AdminHandler now) {
+    handler = now;
   }
 
   /**
@@ -66,7 +66,7 @@ public final class Operators {
   public void run(
       OperatorRequest request, Proof proof, long timeoutMillis, Consumer<OperatorAnswer> then) {
     if (routing.leadership().isHere() || !routing.mayForward(proof)) {
-      operator.run(request, proof, answer -> tell(then, answer));
+      handler.run(request, proof, answer -> tell(then, answer));
     } else if (underWay == MOST_UNDER_WAY) {
       tell(then, of(WireErrors.overloaded(underWay + " actions of operators wait for the leader")));
     } else {
@@ -83,7 +83,7 @@ public final class Operators {
         Authorizer.judge(
             now, now.callerOf(reply.proof()), List.of(new Need.OfCluster(Verb.MEMBER)));
     if (denied == null) {
-      operator.run(request, reply.proof(), reply::add);
+      handler.run(request, reply.proof(), reply::add);
     } else {
       reply.add(of(WireErrors.of(denied)));
     }
@@ -99,7 +99,7 @@ public final class Operators {
   }
 
   /** An action on its way to the leader. */
-  private final class Action implements Errand {
+  private final class Action implements LeaderRequest {
     private final OperatorRequest request;
     private final Proof proof;
     private final Consumer<OperatorAnswer> then;

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Changes the membership or transfers leadership on this node; a port. */
 @FunctionalInterface
-public interface Operator {
+public interface AdminHandler {
   /**
    * Takes the action, or refuses it if this node does not lead. Called in a turn that serves
    * clients.
