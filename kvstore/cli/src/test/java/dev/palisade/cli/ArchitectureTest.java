@@ -388,7 +388,7 @@ class ArchitectureTest {
             "Step",
             "StepResult",
             "Store",
-            "WholeRange")
+            "RangeQuery")
         .anyMatch(each -> name.equals(each) || name.startsWith(each + "$"));
   }
 

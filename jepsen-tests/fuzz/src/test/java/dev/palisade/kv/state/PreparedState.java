@@ -12,10 +12,10 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -96,7 +96,7 @@ public final class PreparedState {
                     range("a", "z"), Command.Compare.Operator.LESS, Condition.Field.LEASE, 1),
                 new Condition.Value(range("a", "b"), Command.Compare.Operator.EQUAL, bytes("2"))),
             List.of(
-                new Step.Range(WholeRange.of(range("a", "z")), new Query.At.Watchable(5)),
+                new Step.Range(RangeQuery.of(range("a", "z")), new Query.At.Watchable(5)),
                 new Step.Put(bytes("a"), null, -1L, true),
                 new Step.Get(bytes("a"))),
             List.of());

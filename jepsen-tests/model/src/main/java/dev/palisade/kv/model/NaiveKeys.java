@@ -2,13 +2,12 @@ package dev.palisade.kv.model;
 
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Outcome.TxnResult;
-import dev.palisade.kv.state.command.WholeRange;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.store.Store;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,9 +61,9 @@ final class NaiveKeys {
     return found;
   }
 
-  /** The result of reading a range at the revision. */
-  RangeResult range(RangeQuery query, long revision) {
-    List<KeyValue> found = select(query.range(), revision);
+  /** The result of reading a page at the revision. */
+  private RangeResult page(RangeQuery query, long revision) {
+    List<KeyValue> found = select(query.keys(), revision);
     if (query.shape() == Shape.COUNT) {
       return new RangeResult(List.of(), found.size(), false);
     }
@@ -73,7 +72,7 @@ final class NaiveKeys {
     }
     boolean more = found.size() > query.limit();
     if (more) {
-      found = found.subList(0, query.limit());
+      found = found.subList(0, (int) query.limit());
     }
     return new RangeResult(
         query.shape() == Shape.KEYS ? found.stream().map(NaiveKeys::withoutValue).toList() : found,
@@ -81,8 +80,11 @@ final class NaiveKeys {
         more);
   }
 
-  /** The result of reading a whole range at the revision. */
-  RangeResult range(WholeRange range, long revision) {
+  /** The result of reading a range at the revision. */
+  RangeResult range(RangeQuery range, long revision) {
+    if (range.isPage()) {
+      return page(range, revision);
+    }
     List<KeyValue> all = select(range.keys(), revision);
     Comparator<KeyValue> order =
         switch (range.sorting().order()) {
@@ -105,7 +107,7 @@ final class NaiveKeys {
     return new RangeResult(more ? found.subList(0, (int) range.limit()) : found, all.size(), more);
   }
 
-  private static boolean isWithin(long revision, WholeRange.Window window) {
+  private static boolean isWithin(long revision, RangeQuery.Window window) {
     boolean isTooOld = window.least() != 0 && revision < window.least();
     boolean isTooNew = window.most() != 0 && revision > window.most();
     return !isTooOld && !isTooNew;

@@ -494,8 +494,6 @@ public final class NaiveModel {
       case Query.Get(var key, _) -> new Query.Answer.Got(keys.get(key, revision), revision);
       case Query.Range(var range, _) ->
           new Query.Answer.Ranged(keys.range(range, revision), revision);
-      case Query.Whole(var range, _) ->
-          new Query.Answer.Ranged(keys.range(range, revision), revision);
       case Query.Txn(var root) ->
           new Query.Answer.Transacted(
               new NaiveWholeTxn(root, List.of(), keys, fences, revision).run(hlc));

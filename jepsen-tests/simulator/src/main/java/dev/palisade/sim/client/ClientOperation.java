@@ -41,9 +41,8 @@ sealed interface ClientOperation {
     return switch (this) {
       case StaleRead _ -> Kind.STALE_READ;
       case Read(Query.Get(_, Query.At.Newest _)) -> Kind.READ;
-      case Read(Query.Range(_, Query.At.Newest _)) -> Kind.READ;
-      case Read(Query.Whole(_, Query.At.Newest _)), Read(Query.Txn _) -> Kind.READ;
-      case Read(Query.Get _), Read(Query.Range _), Read(Query.Whole _) -> Kind.READ_AS_OF;
+      case Read(Query.Range(_, Query.At.Newest _)), Read(Query.Txn _) -> Kind.READ;
+      case Read(Query.Get _), Read(Query.Range _) -> Kind.READ_AS_OF;
       case Read(Query.CheckFence _), Read(Query.ListFences _), Read(Query.PastOfFence _) ->
           Kind.READ;
       case Write(var command, _) ->

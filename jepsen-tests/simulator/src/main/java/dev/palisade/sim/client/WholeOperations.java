@@ -5,12 +5,11 @@ import static dev.palisade.sim.client.OperationGenerator.bytes;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.sim.world.Rng;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +69,7 @@ final class WholeOperations {
 
   private Query query() {
     return rng.chance(0.5)
-        ? new Query.Whole(
+        ? new Query.Range(
             range(),
             rng.chance(0.3) ? new Query.At.Revision(parts.revision()) : new Query.At.Newest())
         : new Query.Txn(choice(1, this::anyRead));
@@ -121,15 +120,15 @@ final class WholeOperations {
         parts.modRevisionOf(key));
   }
 
-  private WholeRange range() {
+  private RangeQuery range() {
     RangeQuery plain = parts.rangeQuery();
-    return new WholeRange(
-        plain.range(),
+    return new RangeQuery(
+        plain.keys(),
         rng.below(4),
-        new WholeRange.Sorting(rng.pick(List.of(WholeRange.Order.values())), plain.direction()),
+        new RangeQuery.Sorting(rng.pick(List.of(RangeQuery.Order.values())), plain.direction()),
         plain.shape(),
-        new WholeRange.Window(rng.chance(0.2) ? parts.revision() : 0, 0),
-        new WholeRange.Window(0, rng.chance(0.2) ? parts.revision() : 0));
+        new RangeQuery.Window(rng.chance(0.2) ? parts.revision() : 0, 0),
+        new RangeQuery.Window(0, rng.chance(0.2) ? parts.revision() : 0));
   }
 
   private List<Step> some(Supplier<Step> step) {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Compare;
@@ -125,11 +125,11 @@ final class WireRequests {
                   .setConsistency(consistency)
                   .setAtRevision(revision(at))
                   .setAtHlc(query.asOfHlc()));
-      case Query.Range(var range, var at) ->
+      case Query.Range(var range, var at) when range.isPage() ->
           operation.setRange(
               RangeRequest.newBuilder()
-                  .setKey(bytes(range.range().from()))
-                  .setRangeEnd(end(range.range()))
+                  .setKey(bytes(range.keys().from()))
+                  .setRangeEnd(end(range.keys()))
                   .setLimit(range.limit())
                   .setDescending(range.direction() == Store.Direction.DESCENDING)
                   .setKeysOnly(range.shape() == RangeQuery.Shape.KEYS)
@@ -137,7 +137,7 @@ final class WireRequests {
                   .setConsistency(consistency)
                   .setAtRevision(revision(at))
                   .setAtHlc(query.asOfHlc()));
-      case Query.Whole(var range, var at) ->
+      case Query.Range(var range, var at) ->
           operation.setRange(
               WireWholeRequests.range(range)
                   .setConsistency(consistency)
@@ -178,8 +178,8 @@ final class WireRequests {
           operation
               .setRange(
                   TxnRange.newBuilder()
-                      .setKey(bytes(range.range().from()))
-                      .setRangeEnd(end(range.range()))
+                      .setKey(bytes(range.keys().from()))
+                      .setRangeEnd(end(range.keys()))
                       .setLimit(range.limit())
                       .setDescending(range.direction() == Store.Direction.DESCENDING)
                       .setKeysOnly(range.shape() == RangeQuery.Shape.KEYS)

@@ -4,10 +4,10 @@ import static dev.palisade.sim.client.WireRequests.bytes;
 import static dev.palisade.sim.client.WireRequests.end;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.RangeRequest;
@@ -31,7 +31,7 @@ final class WireWholeRequests {
     return txn;
   }
 
-  static RangeRequest.Builder range(WholeRange range) {
+  static RangeRequest.Builder range(RangeQuery range) {
     return RangeRequest.newBuilder()
         .setKey(bytes(range.keys().from()))
         .setRangeEnd(end(range.keys()))

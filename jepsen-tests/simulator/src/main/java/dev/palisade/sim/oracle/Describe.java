@@ -66,8 +66,8 @@ public final class Describe {
   public static String of(Query query) {
     return switch (query) {
       case Query.Get(var key, var at) -> "get " + text(key) + of(at);
-      case Query.Range(var range, var at) -> "range " + text(range.range().from()) + of(at);
-      case Query.Whole(var range, var at) -> "whole range " + text(range.keys().from()) + of(at);
+      case Query.Range(var range, var at) ->
+          (range.isPage() ? "range " : "whole range ") + text(range.keys().from()) + of(at);
       case Query.Txn(var root) -> "read " + of(root);
       case Query.CheckFence(var fence, var token) -> "check " + fence + "#" + token;
       case Query.ListFences list -> "list fences after '" + list.afterFence() + "'";

@@ -95,7 +95,7 @@ public final class ChangeReader {
    * @param check is called at regular intervals, and can stop the read
    * @throws StateDamagedException if rows are missing or unreadable
    */
-  public Part read(long fromRevision, Wanted wanted, StateView.Check check) {
+  public Part read(long fromRevision, Wanted wanted, Runnable check) {
     Invariant.check(
         fromRevision > position.compactedRevision,
         "changes are read after the compacted revision: from %d, compacted %d",
@@ -121,7 +121,7 @@ public final class ChangeReader {
           return new Part(found, through, bytes);
         }
         expected = epochs.following(through);
-        check.throwIfStopped();
+        check.run();
       }
     }
     if (expected <= position.revision) {

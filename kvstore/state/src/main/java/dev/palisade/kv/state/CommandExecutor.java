@@ -273,7 +273,7 @@ final class CommandExecutor {
   /** A put is a transaction of one operation, and so is a deletion. */
   private Outcome put(Command.Put put) {
     TxnOp op = new TxnOp.Put(put.key(), put.value(), put.returnPrevious(), put.lease());
-    Transaction transaction = new Transaction(keyspace, protections, leased, budget);
+    Transaction transaction = new Transaction(keyspace, protections, leased, reader());
     Refused refusal = write(transaction, List.of(op), put.guards());
     if (refusal != null) {
       return refusal;
@@ -284,7 +284,7 @@ final class CommandExecutor {
 
   private Outcome delete(Command.Delete delete) {
     TxnOp op = new TxnOp.Delete(delete.range(), delete.returnPrevious());
-    Transaction transaction = new Transaction(keyspace, protections, leased, budget);
+    Transaction transaction = new Transaction(keyspace, protections, leased, reader());
     Refused refusal = write(transaction, List.of(op), delete.guards());
     if (refusal != null) {
       return refusal;
@@ -298,7 +298,7 @@ final class CommandExecutor {
     if (refusal != null) {
       return refusal;
     }
-    Transaction transaction = new Transaction(keyspace, protections, leased, budget);
+    Transaction transaction = new Transaction(keyspace, protections, leased, reader());
     boolean succeeded = transaction.holds(txn.compares());
     refusal = write(transaction, succeeded ? txn.success() : txn.failure(), txn.guards());
     return refusal == null
@@ -306,12 +306,16 @@ final class CommandExecutor {
         : refusal;
   }
 
+  private KeyReader reader() {
+    return new KeyReader(keyspace, past, budget);
+  }
+
   private Outcome wholeTxn(Command.WholeTxn txn) {
     Refused refusal = fences.check(txn.guards());
     if (refusal != null) {
       return refusal;
     }
-    KeyReader reader = new KeyReader(keyspace, past, budget, () -> {});
+    KeyReader reader = reader();
     TxnPath path =
         new TxnPath(txn.root(), txn.guards(), reader, token -> fences.check(token) == null);
     WholeWrites writes = new WholeWrites(keyspace, protections, leased, reader);

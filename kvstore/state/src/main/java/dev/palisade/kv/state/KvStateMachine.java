@@ -17,8 +17,9 @@ import dev.palisade.kv.state.command.Usage;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
-import dev.palisade.kv.state.keys.ListCounts;
+import dev.palisade.kv.state.keys.KnownCounts;
 import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
@@ -70,7 +71,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       new Outcome.NoRoom("no room for a long answer until clients acknowledge earlier ones");
 
   private final Store store;
-  private final ListCounts listCounts = new ListCounts();
+  private final KnownCounts counts = new KnownCounts();
   private final Bounds bounds;
   private final AppliedPosition position = new AppliedPosition();
   private final StateHash hash;
@@ -124,7 +125,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
     executor =
         new CommandExecutor(position, versions, guarding, sessions, ownership, membership::drains);
-    reads = new Reads(store, position, keyspace, history, guarding);
+    reads = new Reads(store, fences, token -> fences.check(token) == null);
     epochs.load(store);
     fences.load();
     keyspace.quotas().load(store);
@@ -314,13 +315,18 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return StateView.of(
         store,
         log.recent(),
-        listCounts,
+        counts,
         tokens.stream().filter(token -> fences.check(token) == null).toList());
   }
 
   /** Reads the state after the last batch. Called by the applying thread, between batches. */
   public Query.Answer read(Query query) {
-    return reads.answer(query);
+    return read(query, () -> {});
+  }
+
+  /** The same, but a read that takes long calls the pause, which may throw to end it. */
+  public Query.Answer read(Query query, Runnable pause) {
+    return reads.answer(query, new KeyReader(keyspace, history, counts), pause);
   }
 
   /**

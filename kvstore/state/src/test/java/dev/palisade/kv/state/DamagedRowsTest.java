@@ -11,6 +11,7 @@ import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
@@ -317,8 +318,6 @@ class DamagedRowsTest {
 
   private static Query all(At at, Store.Direction direction) {
     return new Query.Range(
-        new Command.RangeQuery(
-            TestMachine.range("", "z"), 100, direction, Command.RangeQuery.Shape.PAIRS),
-        at);
+        new RangeQuery(TestMachine.range("", "z"), 100, direction, RangeQuery.Shape.PAIRS), at);
   }
 }

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;

@@ -11,8 +11,8 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.Random;
@@ -56,7 +56,7 @@ public final class RandomWholeRequests {
   public Query query() {
     return switch (random.nextInt(5)) {
       case 0 -> new Query.Get(parts.key(), at());
-      case 1, 2 -> new Query.Whole(range(), at());
+      case 1, 2 -> new Query.Range(range(), at());
       default -> new Query.Txn(choice(2, random.nextInt(20) == 0));
     };
   }
@@ -129,15 +129,15 @@ public final class RandomWholeRequests {
     return new Condition.Number(keys, Operator.EQUAL, field, number);
   }
 
-  private WholeRange range() {
-    return new WholeRange(
+  private RangeQuery range() {
+    return new RangeQuery(
         random.nextBoolean() ? parts.range() : new KeyRange(new byte[0], null),
         random.nextInt(4),
-        new WholeRange.Sorting(
-            parts.pick(WholeRange.Order.values()), parts.pick(Store.Direction.values())),
-        parts.pick(Command.RangeQuery.Shape.values()),
-        new WholeRange.Window(bound(), bound()),
-        new WholeRange.Window(bound(), bound()));
+        new RangeQuery.Sorting(
+            parts.pick(RangeQuery.Order.values()), parts.pick(Store.Direction.values())),
+        parts.pick(RangeQuery.Shape.values()),
+        new RangeQuery.Window(bound(), bound()),
+        new RangeQuery.Window(bound(), bound()));
   }
 
   private long bound() {

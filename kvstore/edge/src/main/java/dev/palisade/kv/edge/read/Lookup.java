@@ -99,10 +99,24 @@ final class Lookup extends Reading {
         lookup.query() instanceof Query.Txn(var root) ? root.allTokens() : List.of();
     noteEnded(compared);
     long newestRevision = state().revision();
-    if (lookup.query() instanceof Query.Scan scan && !scan.isOfSingleKeys()) {
-      lookups.readLong(connection(), state().view(compared), new ScanRead(scan, newestRevision));
-    } else {
+    if (!(lookup.query() instanceof Query.Scan scan)) {
       read(state().read(lookup.query()), newestRevision);
+    } else if (!scan.isOfSingleKeys() || !readIfShort(scan, newestRevision)) {
+      lookups.readLong(connection(), state().view(compared), new ScanRead(scan, newestRevision));
+    }
+  }
+
+  /** Single keys can be many and large, so the applying thread gives up at the first pause. */
+  private boolean readIfShort(Query.Scan scan, long newestRevision) {
+    Runnable giveUp =
+        () -> {
+          throw new OutOfTime();
+        };
+    try {
+      read(state().read(scan, giveUp), newestRevision);
+      return true;
+    } catch (OutOfTime takesLong) {
+      return false;
     }
   }
 
@@ -174,12 +188,12 @@ final class Lookup extends Reading {
     }
   }
 
-  /** The caller no longer waits for this range. */
+  /** Ends a read that may not take longer. */
   private static final class OutOfTime extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     OutOfTime() {
-      super("the deadline passed", null, false, false);
+      super("the read is out of time", null, false, false);
     }
   }
 }

@@ -21,7 +21,8 @@ public interface RangeReader {
      * Runs the read; a failure ends only this read.
      *
      * @param pause is called every few rows, to let other threads go first. If it throws, the read
-     *     passes the exception on, and must be ready to run again from the beginning.
+     *     passes the exception on, and runs again on the same view, where a query continues its
+     *     work.
      */
     void run(StateView view, Runnable pause);
 

@@ -2,10 +2,11 @@ package dev.palisade.kv.edge.wire;
 
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
@@ -110,14 +111,14 @@ public final class WireQueries {
             ? asOf(range.getAsOfToken(), range.getAtRevision(), range.getAtHlc())
             : at(range.getAtRevision(), range.getAtHlc());
     At at = range.getAfterCompacted() ? watchable(asked) : asked;
-    Query query =
+    RangeQuery query =
         range.hasWhole()
-            ? new Query.Whole(
-                WireTxns.wholeRange(keys, range.getLimit(), direction, shape, range.getWhole()), at)
-            : new Query.Range(
-                WireCommands.rangeQuery(keys, range.getLimit(), direction, shape), at);
+            ? WireTxns.wholeRange(keys, range.getLimit(), direction, shape, range.getWhole())
+            : WireCommands.rangeQuery(keys, range.getLimit(), direction, shape);
     return new Lookup(
-        query, WireCommands.guards(range.getGuardsList()), isStale(range.getConsistency()));
+        new Query.Range(query, at),
+        WireCommands.guards(range.getGuardsList()),
+        isStale(range.getConsistency()));
   }
 
   private static Lookup txn(TxnRequest txn) {

@@ -3,13 +3,13 @@ package dev.palisade.kv.edge.wire;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
-import dev.palisade.kv.state.command.WholeRange;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.TxnOperation;
@@ -148,6 +148,7 @@ public final class WireTxns {
   }
 
   private static Step range(TxnRange range) {
+
     long revision = range.getAtRevision();
     return new Step.Range(
         wholeRange(
@@ -161,29 +162,29 @@ public final class WireTxns {
             : range.getAfterCompacted() ? new At.Watchable(revision) : new At.Revision(revision));
   }
 
-  static WholeRange wholeRange(
+  static RangeQuery wholeRange(
       KeyRange keys,
       long limit,
       Direction direction,
       Shape shape,
       dev.palisade.proto.kv.WholeRange whole) {
-    WholeRange.Order order =
+    RangeQuery.Order order =
         switch (whole.getOrder()) {
-          case KEY -> WholeRange.Order.KEY;
-          case VERSION -> WholeRange.Order.VERSION;
-          case CREATE_REVISION -> WholeRange.Order.CREATE_REVISION;
-          case MOD_REVISION -> WholeRange.Order.MOD_REVISION;
-          case VALUE -> WholeRange.Order.VALUE;
+          case KEY -> RangeQuery.Order.KEY;
+          case VERSION -> RangeQuery.Order.VERSION;
+          case CREATE_REVISION -> RangeQuery.Order.CREATE_REVISION;
+          case MOD_REVISION -> RangeQuery.Order.MOD_REVISION;
+          case VALUE -> RangeQuery.Order.VALUE;
           case UNRECOGNIZED ->
               throw new IllegalArgumentException("unknown order " + whole.getOrderValue());
         };
-    return new WholeRange(
+    return new RangeQuery(
         keys,
         limit,
-        new WholeRange.Sorting(order, direction),
+        new RangeQuery.Sorting(order, direction),
         shape,
-        new WholeRange.Window(whole.getMinModRevision(), whole.getMaxModRevision()),
-        new WholeRange.Window(whole.getMinCreateRevision(), whole.getMaxCreateRevision()));
+        new RangeQuery.Window(whole.getMinModRevision(), whole.getMaxModRevision()),
+        new RangeQuery.Window(whole.getMinCreateRevision(), whole.getMaxCreateRevision()));
   }
 
   private static Condition condition(Compare compare) {

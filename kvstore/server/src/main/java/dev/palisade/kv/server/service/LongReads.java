@@ -4,6 +4,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.observe.LowPriority;
 import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.store.SnapshotGivenUpException;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.Invariant;
@@ -20,15 +21,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs ranges and other reads that may take long on threads of their own, each on the state as it
  * was when the read became ready. Most take less than a millisecond, and must not wait for the long
- * ones: each read first runs for at most 2 ms on the first thread. If that is not enough, it starts
- * again on the second, which has a low priority. The number of waiting reads is limited, in total
- * and for each connection, so that no client keeps the others from reading. Thread-safe.
+ * ones: each read first runs for at most 2 ms on the first thread. If that is not enough, it
+ * continues on the second, which has a low priority. The number of waiting reads is limited, in
+ * total and for each connection, so that no client keeps the others from reading. Thread-safe.
  */
 public final class LongReads implements RangeReader, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
   private static final int WAITING = 64;
   private static final int OF_ONE_CONNECTION = 8;
   private static final int FIRST_MILLIS = 2;
+
+  /** The waiting reads share this for the parts of answers that they have read so far. */
+  private static final long INTERRUPTED_BYTES = Limits.ANSWER_BYTES;
+
   private static final long JOIN_SECONDS = 10;
 
   private final Consumer<RuntimeException> broken;
@@ -58,7 +63,7 @@ public final class LongReads implements RangeReader, AutoCloseable {
   /** Like {@link #run}, for a read that always takes long and never pauses. */
   void runLong(Connection connection, StateView view, LongRead read) {
     Waiting waiting = new Waiting(connection, view, read);
-    run(waiting, second, waiting::runAgain);
+    run(waiting, second, waiting::runRest);
   }
 
   private void run(Waiting waiting, ExecutorService thread, Runnable work) {
@@ -104,14 +109,15 @@ public final class LongReads implements RangeReader, AutoCloseable {
               }
             });
       } catch (TakesLong later) {
-        if (!hand(second, this::runAgain)) {
+        view.holdAtMost(INTERRUPTED_BYTES / underWay.get());
+        if (!hand(second, this::runRest)) {
           end();
           read.failed("this node stops");
         }
       }
     }
 
-    private void runAgain() {
+    private void runRest() {
       run(new ReadSlices(System::nanoTime, Thread::yield));
     }
 
@@ -147,7 +153,7 @@ public final class LongReads implements RangeReader, AutoCloseable {
     }
   }
 
-  /** Ends the first attempt of a read that takes long. */
+  /** Interrupts a read that takes long. */
   private static final class TakesLong extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

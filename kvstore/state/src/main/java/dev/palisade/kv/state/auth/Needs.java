@@ -9,9 +9,9 @@ import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.Step;
-import dev.palisade.kv.state.command.WholeRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,11 +45,7 @@ public final class Needs {
         needs.keys(Verb.READ, Interval.of(key));
         needs.moment(at);
       }
-      case Query.Range(var range, var at) -> {
-        needs.keys(Verb.READ, range.range());
-        needs.moment(at);
-      }
-      case Query.Whole(var range, var at) -> needs.read(range, at);
+      case Query.Range(var range, var at) -> needs.read(range, at);
       case Query.Txn(var root) -> needs.walk(root, Verb.READ);
       case Query.PastOfFence(var fence) -> needs.fence(Verb.READ, fence);
       case Query.CheckFence(var fence, _) -> needs.fence(Verb.READ, fence);
@@ -187,7 +183,7 @@ public final class Needs {
       case TxnOp.Put(var key, _, var returnPrevious, var lease) -> put(key, returnPrevious, lease);
       case TxnOp.Delete(var range, var returnPrevious) -> delete(range, returnPrevious);
       case TxnOp.Get(var key) -> keys(Verb.READ, Interval.of(key));
-      case TxnOp.Range(var query) -> keys(Verb.READ, query.range());
+      case TxnOp.Range(var query) -> keys(Verb.READ, query.keys());
     }
   }
 
@@ -219,7 +215,7 @@ public final class Needs {
     }
   }
 
-  private void read(WholeRange range, Query.At at) {
+  private void read(RangeQuery range, Query.At at) {
     keys(Verb.READ, range.keys());
     moment(at);
   }

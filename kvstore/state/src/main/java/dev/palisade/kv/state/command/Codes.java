@@ -2,9 +2,9 @@ package dev.palisade.kv.state.command;
 
 import dev.palisade.kv.state.command.Command.Compare.Field;
 import dev.palisade.kv.state.command.Command.Compare.Operator;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
+import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.store.Store.Direction;
 import java.util.function.ToIntFunction;
 
@@ -92,7 +92,7 @@ public final class Codes {
     return constant(reader, Condition.Field.values(), Codes::of, "compare field");
   }
 
-  static int of(WholeRange.Order order) {
+  static int of(RangeQuery.Order order) {
     return switch (order) {
       case KEY -> 0;
       case VERSION -> 1;
@@ -102,8 +102,8 @@ public final class Codes {
     };
   }
 
-  static WholeRange.Order order(PayloadReader reader) {
-    return constant(reader, WholeRange.Order.values(), Codes::of, "range order");
+  static RangeQuery.Order order(PayloadReader reader) {
+    return constant(reader, RangeQuery.Order.values(), Codes::of, "range order");
   }
 
   static int of(Outcome.Impossible.Reason reason) {

@@ -2,7 +2,6 @@ package dev.palisade.kv.state.command;
 
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Role;
-import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.FeatureLevel;
 import java.util.Arrays;
 import java.util.List;
@@ -312,19 +311,5 @@ public sealed interface Command {
     record Get(byte[] key) implements TxnOp {}
 
     record Range(RangeQuery query) implements TxnOp {}
-  }
-
-  /**
-   * What to read of a range.
-   *
-   * @param limit at most this many pairs, at least 1
-   */
-  record RangeQuery(KeyRange range, int limit, Store.Direction direction, Shape shape) {
-    /** How much of each pair to return. */
-    public enum Shape {
-      PAIRS,
-      KEYS,
-      COUNT
-    }
   }
 }

@@ -8,7 +8,6 @@ import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -181,8 +180,9 @@ public final class Limits {
   public static @Nullable Breach check(Query query) {
     return switch (query) {
       case Query.Get(var key, var at) -> first(checkKey(key), checkAt(at));
-      case Query.Range(var range, var at) -> first(checkRangeQuery(range), checkAt(at));
-      case Query.Whole(var range, var at) -> first(WholeLimits.check(range), checkAt(at));
+      case Query.Range(var range, var at) ->
+          first(range.isPage() ? checkRangeQuery(range) : WholeLimits.check(range), checkAt(at));
+
       case Query.Txn txn -> WholeLimits.check(txn);
       case Query.CheckFence(var fence, var token) ->
           token < 0
@@ -368,7 +368,7 @@ public final class Limits {
       case TxnOp.Put put -> (long) put.key().length + put.value().length;
       case TxnOp.Delete(var range, var returnPrevious) -> bytesOf(range);
       case TxnOp.Get(var key) -> key.length;
-      case TxnOp.Range(var query) -> bytesOf(query.range());
+      case TxnOp.Range(var query) -> bytesOf(query.keys());
     };
   }
 
@@ -393,7 +393,7 @@ public final class Limits {
     return query.limit() < 1 || query.limit() > RANGE_PAIRS
         ? new Breach.Malformed(
             "invalid range limit " + query.limit() + "; expected 1 to " + RANGE_PAIRS)
-        : checkRange(query.range());
+        : checkRange(query.keys());
   }
 
   /**

@@ -197,8 +197,7 @@ public sealed interface Outcome {
   /**
    * The result of reading a range.
    *
-   * @param count all keys of the range for the shape COUNT and for a {@link WholeRange}, otherwise
-   *     -1
+   * @param count all keys of the range for the shape COUNT and for a whole range, otherwise -1
    * @param more there are more keys in the range than were returned
    */
   record RangeResult(List<KeyValue> pairs, long count, boolean more) {}

@@ -1,6 +1,5 @@
 package dev.palisade.kv.state.command;
 
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
@@ -13,19 +12,16 @@ public sealed interface Query {
 
   /** A read of possibly many rows; it runs on another thread than the applying one. */
   sealed interface Scan extends Query {
-    /** Whether it names only single keys after all, which the applying thread reads. */
+    /** Whether it names only single keys after all, which the applying thread tries itself. */
     default boolean isOfSingleKeys() {
       return false;
     }
   }
 
-  record Range(RangeQuery query, At at) implements Scan {}
-
-  /** Reads a range with a true count, and an answer that is refused rather than shortened. */
-  record Whole(WholeRange range, At at) implements Scan {
+  record Range(RangeQuery query, At at) implements Scan {
     @Override
     public boolean isOfSingleKeys() {
-      return Keys.isSingleKey(range.keys());
+      return Keys.isSingleKey(query.keys());
     }
   }
 

@@ -4,7 +4,6 @@ import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.TxnOp;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -605,11 +604,11 @@ public final class RequestCodec {
         writer.number8(OP_GET);
         writer.bytes(key);
       }
-      case TxnOp.Range(RangeQuery(var range, var limit, var direction, var shape)) -> {
+      case TxnOp.Range(RangeQuery(var range, var limit, var sorting, var shape, _, _, _)) -> {
         writer.number8(OP_RANGE);
         writeRange(writer, range);
         writer.varint(limit);
-        writer.number8(Codes.of(direction));
+        writer.number8(Codes.of(sorting.direction()));
         writer.number8(Codes.of(shape));
       }
     }

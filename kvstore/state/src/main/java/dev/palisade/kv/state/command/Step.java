@@ -31,7 +31,7 @@ public sealed interface Step {
   record Get(byte[] key) implements Step {}
 
   /** Reads the newest state, or a revision from before the transaction. */
-  record Range(WholeRange range, Query.At at) implements Step {}
+  record Range(RangeQuery range, Query.At at) implements Step {}
 
   /** Runs {@code success} if all conditions hold, and {@code failure} otherwise. */
   record Choice(List<Condition> conditions, List<Step> success, List<Step> failure)

@@ -175,26 +175,26 @@ final class StepCodec {
     return new Step.Put(key, value, lease, reader.bool());
   }
 
-  private static void writeRange(PayloadWriter writer, WholeRange range) {
+  private static void writeRange(PayloadWriter writer, RangeQuery range) {
     RequestCodec.writeRange(writer, range.keys());
     writer.varint(range.limit());
     writer.number8(Codes.of(range.sorting().order()));
     writer.number8(Codes.of(range.sorting().direction()));
     writer.number8(Codes.of(range.shape()));
-    for (WholeRange.Window window : List.of(range.modified(), range.created())) {
+    for (RangeQuery.Window window : List.of(range.modified(), range.created())) {
       writer.varint(window.least());
       writer.varint(window.most());
     }
   }
 
-  private WholeRange readRange() {
-    return new WholeRange(
+  private RangeQuery readRange() {
+    return new RangeQuery(
         RequestCodec.readRange(reader),
         reader.varint(),
-        new WholeRange.Sorting(Codes.order(reader), Codes.direction(reader)),
+        new RangeQuery.Sorting(Codes.order(reader), Codes.direction(reader)),
         Codes.shape(reader),
-        new WholeRange.Window(reader.varint(), reader.varint()),
-        new WholeRange.Window(reader.varint(), reader.varint()));
+        new RangeQuery.Window(reader.varint(), reader.varint()),
+        new RangeQuery.Window(reader.varint(), reader.varint()));
   }
 
   private static void writeAt(PayloadWriter writer, At at) {

@@ -47,7 +47,7 @@ final class WholeLimits {
   }
 
   /** How the range exceeds the limits, or null. */
-  static @Nullable Breach check(WholeRange range) {
+  static @Nullable Breach check(RangeQuery range) {
     return range.limit() < 0
         ? new Breach.Malformed("limit " + range.limit() + " is negative; give 0 for no limit")
         : Limits.checkRange(range.keys());

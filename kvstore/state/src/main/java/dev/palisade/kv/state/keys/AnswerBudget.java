@@ -1,15 +1,9 @@
 package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Bounds;
-import dev.palisade.kv.state.command.Command.RangeQuery;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.Outcome.KeyValue;
-import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Request;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -85,6 +79,11 @@ public final class AnswerBudget {
     return limitBytes - leftBytes;
   }
 
+  /** The size of the pairs and values that a read holds in memory. */
+  public long heldBytes() {
+    return takenBytes() + limitBytes - leftExaminedBytes;
+  }
+
   /** Whether the command needs more than the short answer that its request asked for. */
   public boolean isTooShort() {
     return isShort && isExceeded;
@@ -110,12 +109,12 @@ public final class AnswerBudget {
     leftBytes += bytesOf(version, 0);
   }
 
-  private static long bytesOf(Version version, int valueBytes) {
+  static long bytesOf(Version version, int valueBytes) {
     return (long) version.key().length + valueBytes + Limits.PAIR_OVERHEAD_BYTES;
   }
 
   /** Whether every replica does this work, so that it is limited too, and not only its memory. */
-  boolean limitsWork() {
+  private boolean limitsWork() {
     return leftKeys != ANY_KEYS;
   }
 
@@ -191,60 +190,11 @@ public final class AnswerBudget {
     }
   }
 
-  /** Reads the first piece of a range: {@link Limits#RANGE_BYTES}, or one pair that is larger. */
-  public static RangeResult readPiece(VersionScan scan, RangeQuery query) {
-    return query.shape() == Shape.COUNT
-        ? new RangeResult(List.of(), count(scan, Long.MAX_VALUE), false)
-        : new AnswerBudget(Limits.RANGE_BYTES).read(scan, query, query.limit(), 1);
-  }
-
   /**
-   * Reads a range within a transaction, which every replica does when it applies it. The result
-   * ends at the limit of the range or when the transaction has no room left, and {@code more} says
-   * so. There is no count if it would be incomplete.
+   * Whether a range that may end early does so before a pair of this size. A short answer is never
+   * cut.
    */
-  RangeResult readWithin(VersionScan scan, RangeQuery query) {
-    if (query.shape() == Shape.COUNT) {
-      long count = count(scan, leftKeys + 1L);
-      boolean isCut = count > leftKeys;
-      isExceeded |= isCut;
-      leftKeys -= isCut ? leftKeys : (int) count;
-      return new RangeResult(List.of(), isCut ? -1 : count, isCut);
-    }
-    RangeResult result = read(scan, query, Math.min(query.limit(), leftKeys), 0);
-    isExceeded |= result.more() && result.pairs().size() == leftKeys && leftKeys < query.limit();
-    leftKeys -= result.pairs().size();
-    return result;
-  }
-
-  private RangeResult read(VersionScan scan, RangeQuery query, int mostPairs, int leastPairs) {
-    List<KeyValue> pairs = new ArrayList<>();
-    for (Version version = scan.next(); version != null; version = scan.next()) {
-      if (pairs.size() == mostPairs) {
-        return new RangeResult(pairs, -1, true);
-      }
-      boolean isWhole = query.shape() != Shape.KEYS;
-      if (!take(version, isWhole ? version.valueBytes() : 0)) {
-        if (pairs.size() >= leastPairs) {
-          return new RangeResult(pairs, -1, true);
-        }
-        leftBytes = 0; // This pair is larger than a piece, and the only one in it.
-      }
-      pairs.add(version.pair(isWhole ? scan.valueOf(version) : Version.NO_VALUE));
-    }
-    return new RangeResult(pairs, -1, false);
-  }
-
-  /** The result for a range that cannot contain a key. */
-  public static RangeResult nothing(Shape shape) {
-    return new RangeResult(List.of(), shape == Shape.COUNT ? 0 : -1, false);
-  }
-
-  private static long count(VersionScan scan, long most) {
-    long count = 0;
-    while (count < most && scan.next() != null) {
-      count++;
-    }
-    return count;
+  boolean cutsBefore(long bytes) {
+    return !isShort && (leftKeys == 0 || bytes > leftBytes);
   }
 }

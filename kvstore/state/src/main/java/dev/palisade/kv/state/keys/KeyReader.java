@@ -1,7 +1,5 @@
 package dev.palisade.kv.state.keys;
 
-import static dev.palisade.kv.state.store.Store.Direction.ASCENDING;
-
 import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
@@ -10,10 +8,8 @@ import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Query;
-import dev.palisade.kv.state.command.Query.Answer;
-import dev.palisade.kv.state.command.WholeRange;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
-import dev.palisade.kv.state.store.Store;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,76 +17,84 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys for one whole range or transaction, within its budget. A single key costs no scan.
+ * Reads keys for one query or command, within its budget, with a {@link RangeCursor} for each read.
  * Once the budget is exceeded, results are incomplete, and the caller must refuse. Not thread-safe.
  */
 public final class KeyReader {
-  /** How many versions a scan passes between two calls of its check. */
-  private static final int CHECKED_EVERY = 1_024;
-
-  private final Keyspace keyspace;
-  private final RevisionHistory past;
+  private final RangeCursor.Source source;
   private final AnswerBudget budget;
-  private final Runnable check;
-  private int passed;
 
-  /**
-   * @param check is called at regular intervals, and throws to end a long read
-   */
-  public KeyReader(Keyspace keyspace, RevisionHistory past, AnswerBudget budget, Runnable check) {
-    this.keyspace = keyspace;
-    this.past = past;
+  /** One for each read so far, in order. */
+  private final List<RangeCursor> cursors = new ArrayList<>();
+
+  private int reads;
+
+  /** For a log entry, which never pauses. */
+  public KeyReader(Keyspace keyspace, RevisionHistory past, AnswerBudget budget) {
     this.budget = budget;
-    this.check = check;
+    source = new RangeCursor.Source(keyspace, past, budget, new ReadPace(), null);
   }
 
-  /** Answers a range that is not part of a transaction. */
-  public Answer answer(Query.Whole query) {
-    return switch (past.resolve(query.at())) {
-      case Resolved.At(var revision) -> {
-        RangeResult result = read(query.range(), revision);
-        yield result == null
-            ? new Answer.Refused(budget.refusal())
-            : new Answer.Ranged(result, revision);
-      }
-      case Resolved.Unreadable(var reason) -> new Answer.Refused(reason);
-    };
+  /** For a query. */
+  public KeyReader(Keyspace keyspace, RevisionHistory past, KnownCounts counts) {
+    budget = AnswerBudget.ofRead();
+    source = new RangeCursor.Source(keyspace, past, budget, new ReadPace(), counts);
+  }
+
+  /**
+   * Begins a query, or resumes it on the same state. The caller then asks for the same reads in the
+   * same order: those that had ended cost nothing, and the interrupted one continues.
+   *
+   * @param pause is called at regular intervals, and throws to interrupt the query
+   */
+  public void resume(Runnable pause) {
+    reads = 0;
+    source.pace().pauseWith(pause);
   }
 
   /** The revision of the store, including the changes of the current command so far. */
-  long revision() {
-    return past.newest() + (keyspace.hasChanges() ? 1 : 0);
+  public long revision() {
+    return source.revision();
   }
 
-  Resolved resolve(Query.At at) {
-    return at instanceof Query.At.Newest ? new Resolved.At(revision()) : past.resolve(at);
+  public Resolved resolve(Query.At at) {
+    return at instanceof Query.At.Newest ? new Resolved.At(revision()) : source.past().resolve(at);
   }
 
-  AnswerBudget budget() {
+  public AnswerBudget budget() {
     return budget;
   }
 
   /** The newest pair of a key; null if it is absent. */
-  @Nullable KeyValue get(byte[] key) {
-    Version version = keyspace.find(key);
-    return version != null && budget.take(version) ? keyspace.pairOf(version) : null;
+  public @Nullable KeyValue get(byte[] key) {
+    return get(key, revision());
+  }
+
+  /** The same at a revision that can be read. */
+  public @Nullable KeyValue get(byte[] key, long atRevision) {
+    RangeResult found = read(RangeQuery.of(KeyRange.ofKey(key)), atRevision);
+    return found == null || found.pairs().isEmpty() ? null : found.pairs().getFirst();
   }
 
   /** Reads a range at a revision that can be read; null if it exceeds the budget. */
-  @Nullable RangeResult read(WholeRange range, long atRevision) {
-    RangeSelection selection = new RangeSelection(range, keyspace, budget);
-    return visit(range.keys(), atRevision, selection.direction(), selection::offer)
-        ? selection.result()
-        : null;
+  public @Nullable RangeResult read(RangeQuery range, long atRevision) {
+    return cursor(range, atRevision).read();
+  }
+
+  /**
+   * Passes on the newest versions of a range while the visitor says true; returns whether it did.
+   */
+  public boolean allMatch(KeyRange keys, Predicate<Version> visitor) {
+    return cursor(RangeQuery.of(keys), revision()).allMatch(visitor);
   }
 
   /** Whether the condition holds in the newest state. */
-  boolean holds(Condition.OfKeys condition) {
-    int before = passed;
-    if (!visit(condition.keys(), revision(), ASCENDING, version -> holds(condition, version))) {
+  public boolean holds(Condition.OfKeys condition) {
+    RangeCursor cursor = cursor(RangeQuery.of(condition.keys()), revision());
+    if (!cursor.allMatch(version -> holds(condition, version))) {
       return false;
     }
-    return passed != before
+    return cursor.passed() > 0
         || (condition instanceof Condition.Number(_, var operator, _, var number)
             && Transaction.holds(operator, Long.compare(0, number)));
   }
@@ -114,7 +118,7 @@ public final class KeyReader {
     if (!budget.examine(bytes)) {
       return false;
     }
-    int order = Arrays.compareUnsigned(keyspace.valueOf(version), condition.value());
+    int order = Arrays.compareUnsigned(source.valueOf(version), condition.value());
     budget.dropped(bytes);
     return Transaction.holds(operator, order);
   }
@@ -128,42 +132,11 @@ public final class KeyReader {
     };
   }
 
-  /** Passes on the live versions of a range while the visitor says true; returns whether it did. */
-  private boolean visit(
-      KeyRange range, long atRevision, Store.Direction direction, Predicate<Version> visitor) {
-    boolean isNewest = atRevision == revision();
-    if (Keys.isSingleKey(range)) {
-      Version version =
-          isNewest ? keyspace.find(range.from()) : past.find(range.from(), atRevision);
-      // A key of the past comes with its value, whether that is needed or not.
-      return version == null || ((isNewest || examineOnce(version)) && pass(version, visitor));
+  private RangeCursor cursor(RangeQuery range, long atRevision) {
+    if (reads == cursors.size()) {
+      cursors.add(new RangeCursor(source, range, atRevision));
     }
-    if (Keys.isEmpty(range)) {
-      return true;
-    }
-    if (!isNewest && budget.limitsWork() && !past.takeHistory(range, budget)) {
-      return false;
-    }
-    try (VersionScan scan =
-        isNewest ? keyspace.scan(range, direction) : past.scan(range, atRevision, direction)) {
-      for (Version version = scan.next(); version != null; version = scan.next()) {
-        if ((isNewest && !budget.takeKey()) || !pass(version, visitor)) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
-  private boolean examineOnce(Version version) {
-    return !budget.limitsWork() || budget.examine(version.valueBytes());
-  }
-
-  private boolean pass(Version version, Predicate<Version> visitor) {
-    if (++passed % CHECKED_EVERY == 0) {
-      check.run();
-    }
-    return visitor.test(version);
+    return cursors.get(reads++);
   }
 
   /** The key of a lock that was created first, and of those the lowest; null if it has none. */
@@ -178,8 +151,7 @@ public final class KeyReader {
           return true;
         };
     boolean isComplete =
-        visit(KeyRange.ofKey(lock.key()), revision(), ASCENDING, keepFirst)
-            && visit(lock.queue(), revision(), ASCENDING, keepFirst);
+        allMatch(KeyRange.ofKey(lock.key()), keepFirst) && allMatch(lock.queue(), keepFirst);
     return isComplete && !first.isEmpty() ? first.getFirst().key() : null;
   }
 }

@@ -117,9 +117,7 @@ public final class Keyspace {
 
   /** A tombstone for a key that has no row. */
   private static Version headOf(byte[] key, byte @Nullable [] row) {
-    return row == null
-        ? new Version(key, null, 0, 0, 0, 0, 0, 0, 0, Version.Digest.NONE)
-        : Version.ofLatestRow(key, row);
+    return row == null ? Version.absent(key) : Version.ofLatestRow(key, row);
   }
 
   /**

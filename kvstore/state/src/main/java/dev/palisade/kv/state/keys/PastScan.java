@@ -10,15 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the versions of a range that were the newest at a revision. It reads the whole history of
  * the range, so the cost grows with the number of versions. It also reads the latest versions, to
- * notice missing rows.
+ * notice missing rows. A key that was absent comes as a tombstone, so that a reader can pause among
+ * any number of them.
  */
-public final class PastScan implements VersionScan {
+final class PastScan implements VersionScan {
   private final Store.Cursor history;
   private final LatestVersionsCheck latest;
   private final long atRevision;
   private final boolean ascending;
 
-  public PastScan(Store store, KeyRange range, long atRevision, Store.Direction direction) {
+  PastScan(Store store, KeyRange range, long atRevision, Store.Direction direction) {
     this.atRevision = atRevision;
     this.ascending = direction == Store.Direction.ASCENDING;
     byte[] toExclusive = range.toExclusive();
@@ -35,7 +36,7 @@ public final class PastScan implements VersionScan {
    *
    * @throws StateDamagedException if rows of this key are missing
    */
-  public static @Nullable Version find(Store store, byte[] key, long atRevision) {
+  static @Nullable Version find(Store store, byte[] key, long atRevision) {
     byte[] latest = store.get(Layout.key(Layout.LATEST, key));
     if (latest != null) {
       Version newest = Version.ofLatestRow(key, latest);
@@ -73,11 +74,8 @@ public final class PastScan implements VersionScan {
 
   @Override
   public @Nullable Version next() {
-    while (history.valid()) {
-      Version version = ascending ? ascend() : descend();
-      if (version != null) {
-        return version;
-      }
+    if (history.valid()) {
+      return ascending ? ascend() : descend();
     }
     latest.end();
     return null;
@@ -96,7 +94,7 @@ public final class PastScan implements VersionScan {
   }
 
   /** Reads the rows of a key, oldest first: the last one that is not too new is visible. */
-  private @Nullable Version ascend() {
+  private Version ascend() {
     byte[] first = history.key();
     byte[] visibleKey = null;
     byte[] visible = null;
@@ -119,7 +117,7 @@ public final class PastScan implements VersionScan {
   }
 
   /** Reads the rows of a key, newest first: the first one that is not too new is visible. */
-  private @Nullable Version descend() {
+  private Version descend() {
     byte[] first = history.key();
     byte[] visibleKey = null;
     byte[] visible = null;
@@ -138,13 +136,13 @@ public final class PastScan implements VersionScan {
     return versionOf(visibleKey == null ? first : visibleKey, visible, successor);
   }
 
-  private static @Nullable Version versionOf(
+  private static Version versionOf(
       byte[] historyKey, byte @Nullable [] visible, byte @Nullable [] successor) {
     if (successor != null) {
       requireSuccessor(Layout.userKeyOfHistory(historyKey), visible, successor);
     }
     return visible == null || Version.isTombstoneRow(visible)
-        ? null
+        ? Version.absent(Layout.userKeyOfHistory(historyKey))
         : Version.ofHistoryRow(historyKey, visible);
   }
 }

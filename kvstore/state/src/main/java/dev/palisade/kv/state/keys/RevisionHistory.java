@@ -78,6 +78,19 @@ public final class RevisionHistory {
     return position.revision;
   }
 
+  /** Whether the changes after this revision are still there, if it has any. */
+  boolean reaches(long revision) {
+    return position.compactedRevision <= revision && revision <= position.revision;
+  }
+
+  /** The rows of the changes, from the one with this revision on. */
+  Store.Cursor changesFrom(long revision) {
+    return store.scan(
+        ChangeRow.keyFrom(store, revision),
+        Layout.endOf(Layout.CHANGES),
+        Store.Direction.ASCENDING);
+  }
+
   /** The version of a key at a revision that can be read, with its value; null if it was absent. */
   @Nullable Version find(byte[] key, long atRevision) {
     return PastScan.find(store, key, atRevision);

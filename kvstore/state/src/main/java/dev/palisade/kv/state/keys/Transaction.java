@@ -2,15 +2,14 @@ package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Command.RangeQuery;
 import dev.palisade.kv.state.command.Command.TxnOp;
-import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Outcome.Refused;
 import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ public final class Transaction {
   private final Keyspace keyspace;
   private final Protections protections;
   private final LeasedKeys leased;
+  private final KeyReader reader;
   private final AnswerBudget budget;
   private List<TxnResult> results = List.of();
   private long deleted;
@@ -37,11 +37,12 @@ public final class Transaction {
   private boolean comparesTooMuch;
 
   public Transaction(
-      Keyspace keyspace, Protections protections, LeasedKeys leased, AnswerBudget budget) {
+      Keyspace keyspace, Protections protections, LeasedKeys leased, KeyReader reader) {
     this.keyspace = keyspace;
     this.protections = protections;
     this.leased = leased;
-    this.budget = budget;
+    this.reader = reader;
+    budget = reader.budget();
   }
 
   /** The results, one for each operation that ran. */
@@ -174,16 +175,8 @@ public final class Transaction {
   }
 
   private @Nullable Refused range(RangeQuery query) {
-    RangeResult result;
-    if (Keys.isEmpty(query.range())) {
-      result = AnswerBudget.nothing(query.shape());
-    } else {
-      try (VersionScan scan = keyspace.scan(query.range(), query.direction())) {
-        result = budget.readWithin(scan, query);
-      }
-    }
-    // Otherwise a client that continues after the last pair would make no progress.
-    if (budget.isTooShort() || (result.more() && result.pairs().isEmpty())) {
+    RangeResult result = reader.read(query, reader.revision());
+    if (result == null) {
       return tooMuch();
     }
     results.add(new TxnResult.Range(result));

@@ -52,6 +52,11 @@ public record Version(
   private static final int AT_LEASE = 25;
   private static final int AT_VALUE = 33;
 
+  /** A tombstone for a key that does not exist. */
+  static Version absent(byte[] key) {
+    return new Version(key, null, 0, 0, 0, 0, 0, 0, 0, Digest.NONE);
+  }
+
   public boolean isTombstone() {
     return version == 0;
   }

@@ -2,7 +2,7 @@ package dev.palisade.kv.state.keys;
 
 import org.jspecify.annotations.Nullable;
 
-/** The live versions of a range at some revision, in ascending or descending order of keys. */
+/** The versions of a range at some revision, in ascending or descending order of keys. */
 public interface VersionScan extends AutoCloseable {
   /** The next one, or null after the last. */
   @Nullable Version next();

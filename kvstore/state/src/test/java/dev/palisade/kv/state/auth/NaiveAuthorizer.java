@@ -91,9 +91,7 @@ final class NaiveAuthorizer {
   boolean mayRead(String who, Query query) {
     return switch (query) {
       case Query.Get get -> at(who, Verb.READ, get.key()) && maySee(who, get.at());
-      case Query.Range range ->
-          all(who, Verb.READ, range.query().range()) && maySee(who, range.at());
-      case Query.Whole(var range, var at) -> all(who, Verb.READ, range.keys()) && maySee(who, at);
+      case Query.Range(var range, var at) -> all(who, Verb.READ, range.keys()) && maySee(who, at);
       case Query.Txn(var root) -> mayRun(who, root, fence -> mayLookAt(who, fence));
       case Query.PastOfFence(var fence) -> mayLookAt(who, fence);
       case Query.CheckFence _, Query.ListFences _ ->
@@ -114,7 +112,7 @@ final class NaiveAuthorizer {
       case TxnOp.Put put -> mayPut(who, put.key(), put.returnPrevious(), put.lease());
       case TxnOp.Delete delete -> mayDelete(who, delete.range(), delete.returnPrevious());
       case TxnOp.Get get -> at(who, Verb.READ, get.key());
-      case TxnOp.Range range -> all(who, Verb.READ, range.query().range());
+      case TxnOp.Range range -> all(who, Verb.READ, range.query().keys());
     };
   }
 

@@ -91,12 +91,9 @@ class SharesTest {
     store.run(put("a", "x".repeat(3_000)));
     store.run(put("b", "x".repeat(3_000)));
     untilNoRoom(i -> store.run(greedy, i, put("k", "v")));
-    Command.RangeQuery both =
-        new Command.RangeQuery(
-            TestMachine.range("a", "c"),
-            10,
-            Store.Direction.ASCENDING,
-            Command.RangeQuery.Shape.PAIRS);
+    RangeQuery both =
+        new RangeQuery(
+            TestMachine.range("a", "c"), 10, Store.Direction.ASCENDING, RangeQuery.Shape.PAIRS);
     Command.Txn txn =
         new Command.Txn(
             List.of(),

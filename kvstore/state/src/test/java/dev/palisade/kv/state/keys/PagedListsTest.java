@@ -7,13 +7,13 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.RangeQuery.Shape;
+import dev.palisade.kv.state.command.RangeQuery.Sorting;
+import dev.palisade.kv.state.command.RangeQuery.Window;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.WholeRange;
-import dev.palisade.kv.state.command.WholeRange.Sorting;
-import dev.palisade.kv.state.command.WholeRange.Window;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MemoryStore;
@@ -156,8 +156,8 @@ class PagedListsTest {
 
   private static long count(StateView view) {
     Command.KeyRange keys = new Command.KeyRange(bytes("list/"), bytes("list0"));
-    WholeRange range = new WholeRange(keys, 0, Sorting.BY_KEY, Shape.COUNT, Window.ALL, Window.ALL);
-    Query.Answer answer = view.read(new Query.Whole(range, new Query.At.Newest()), () -> {});
+    RangeQuery range = new RangeQuery(keys, 0, Sorting.BY_KEY, Shape.COUNT, Window.ALL, Window.ALL);
+    Query.Answer answer = view.read(new Query.Range(range, new Query.At.Newest()), () -> {});
     return ((Query.Answer.Ranged) answer).result().count();
   }
 
@@ -197,10 +197,10 @@ class PagedListsTest {
 
   private Query.Answer read(String from, int limit, long revision) {
     Command.KeyRange keys = new Command.KeyRange(bytes(from), bytes("list0"));
-    WholeRange range =
-        new WholeRange(keys, limit, Sorting.BY_KEY, Shape.PAIRS, Window.ALL, Window.ALL);
+    RangeQuery range =
+        new RangeQuery(keys, limit, Sorting.BY_KEY, Shape.PAIRS, Window.ALL, Window.ALL);
     try (StateView view = machine.view()) {
-      return view.read(new Query.Whole(range, new Query.At.Revision(revision)), () -> {});
+      return view.read(new Query.Range(range, new Query.At.Revision(revision)), () -> {});
     }
   }
 
