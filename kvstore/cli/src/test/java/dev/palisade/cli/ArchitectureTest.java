@@ -130,7 +130,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theRoomsOfTheServerAreLayers =
-      layers("dev.palisade.kv.server", "service", "observe", "eviction", "port", "config");
+      layers("dev.palisade.kv.server", "etcd", "service", "observe", "eviction", "port", "config");
 
   @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, RAFT, EDGE);
 

@@ -4,9 +4,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.palisade.raft.LogLimiter;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
@@ -25,7 +25,7 @@ final class LibraryLogLimiter extends TurboFilter {
   private static final Marker REWRITTEN = MarkerFactory.getDetachedMarker("rewritten");
 
   /** By logger; at most as many as the libraries have classes. */
-  private final ConcurrentHashMap<String, AtomicLong> times = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, LogLimiter> times = new ConcurrentHashMap<>();
 
   @Override
   public FilterReply decide(
@@ -41,8 +41,7 @@ final class LibraryLogLimiter extends TurboFilter {
         || !level.isGreaterOrEqual(logger.getEffectiveLevel())) {
       return FilterReply.NEUTRAL;
     }
-    long now = times.computeIfAbsent(logger.getName(), _ -> new AtomicLong()).incrementAndGet();
-    if (Long.bitCount(now) > 1) {
+    if (!times.computeIfAbsent(logger.getName(), _ -> new LogLimiter()).note(_ -> {})) {
       return FilterReply.DENY;
     }
     Throwable thrown = cause == null ? MessageFormatter.getThrowableCandidate(arguments) : cause;

@@ -13,6 +13,9 @@ import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeConfigs;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.etcd.EtcdPort;
+import dev.palisade.kv.server.etcd.EtcdScheduler;
+import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.eviction.EvictionHook;
 import dev.palisade.kv.server.observe.AnomalyWatch;
 import dev.palisade.kv.server.observe.CallEvents;
@@ -28,24 +31,15 @@ import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.ClientSecurity;
-import dev.palisade.kv.server.port.EtcdPort;
-import dev.palisade.kv.server.port.EtcdScheduler;
+import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
-import dev.palisade.kv.server.service.AccessService;
 import dev.palisade.kv.server.service.DiagnosticsService;
-import dev.palisade.kv.server.service.FenceService;
-import dev.palisade.kv.server.service.KvService;
 import dev.palisade.kv.server.service.LeaderActions;
-import dev.palisade.kv.server.service.LeaseService;
-import dev.palisade.kv.server.service.LockService;
 import dev.palisade.kv.server.service.LongReads;
 import dev.palisade.kv.server.service.NodeService;
 import dev.palisade.kv.server.service.NodeStorage;
-import dev.palisade.kv.server.service.QuotaService;
-import dev.palisade.kv.server.service.SessionService;
+import dev.palisade.kv.server.service.OperationServices;
 import dev.palisade.kv.server.service.SnapshotService;
-import dev.palisade.kv.server.service.UnaryCalls;
-import dev.palisade.kv.server.service.WatchService;
 import dev.palisade.kv.server.service.WireFigures;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.command.Outcome;
@@ -152,7 +146,7 @@ public final class PalisadeServer implements AutoCloseable {
                 new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
                 this::halted));
     audit = config.security().audit().open(config.data()); // Not before: a start may fail.
-    passwords = new Passwords(this::policy);
+    passwords = new Passwords(this::policy, clients::run);
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
@@ -177,13 +171,15 @@ public final class PalisadeServer implements AutoCloseable {
             () -> withEtcd(accepted.traffic()));
     anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
     snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
-    AccessGuard access = new AccessGuard(this::policy, this::isCurrent, passwords, clients, audit);
+    AccessGuard access = new AccessGuard(this::policy, audit);
     port =
         new ClientPort(
             config.listen().clients(),
             eventLoops,
             accepted,
-            new ClientPort.Served(services(replica, diagnostics), access),
+            new ClientPort.Served(
+                services(replica, diagnostics),
+                new NativeAccess(access, passwords, this::isCurrent)),
             e -> halted("clients", e));
     etcd = etcdPort(access);
   }
@@ -206,8 +202,8 @@ public final class PalisadeServer implements AutoCloseable {
         address.listen(),
         port,
         new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config)),
-        new EtcdServices(served, access, passwords)
-            .served(new EtcdOperations(config, node, storage, snapshots, figures)),
+        new EtcdServices(config, node, storage, snapshots, figures, access, passwords, clients)
+            .on(served),
         e -> halted("clients", e));
   }
 
@@ -246,16 +242,8 @@ public final class PalisadeServer implements AutoCloseable {
   private List<BindableService> services(Replica<Outcome> replica, Diagnostics diagnostics) {
     edge.adminRequests()
         .servedBy(new LeaderActions(replica, leadership, connections, evictions.evictions()));
-    UnaryCalls unary = new UnaryCalls(edge);
-    return List.of(
-        new KvService(edge, unary),
-        new WatchService(edge),
-        new FenceService(unary),
-        new LeaseService(unary),
-        new LockService(unary),
-        new SessionService(unary),
-        new AccessService(unary),
-        new QuotaService(unary),
+    List<BindableService> services = new ArrayList<>(new OperationServices(edge).all());
+    services.add(
         new NodeService(
             config,
             replica,
@@ -267,10 +255,12 @@ public final class PalisadeServer implements AutoCloseable {
                 longReads,
                 figures,
                 edge.adminRequests(),
-                evictions.evictions())),
-        snapshots,
+                evictions.evictions())));
+    services.add(snapshots);
+    services.add(
         new DiagnosticsService(
             config.self().value(), diagnostics, figures, timer.thread(), clients));
+    return services;
   }
 
   /**
@@ -350,6 +340,10 @@ public final class PalisadeServer implements AutoCloseable {
   /** All methods that clients can call. */
   List<String> methods() {
     return port.methods();
+  }
+
+  Edge edge() {
+    return edge;
   }
 
   ClientLoop clients() {
@@ -475,8 +469,8 @@ public final class PalisadeServer implements AutoCloseable {
     port.start();
     if (etcd != null) {
       etcd.start();
-      node.announcements().announce(EtcdOperations.urlOf(config));
-      LOG.info("serves etcd's API at {}", EtcdOperations.urlOf(config));
+      node.announcements().announce(EtcdServices.urlOf(config));
+      LOG.info("serves etcd's API at {}", EtcdServices.urlOf(config));
     }
     timer.start(edge, connections, leadership, port);
     evictions.start();

@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
@@ -53,6 +54,7 @@ class DirectMemoryTest {
         new CallGuard(
             new ClientConnections(10, new Connections(new SystemTime()), ClientSecurity.NONE),
             10,
+            Api.NATIVE,
             broken::add);
     RecordedCall<PutRequest, PutResponse> call = new RecordedCall<>(KvGrpc.getPutMethod());
     guard

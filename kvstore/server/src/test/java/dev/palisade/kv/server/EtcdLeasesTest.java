@@ -7,6 +7,7 @@ import static dev.palisade.kv.server.EtcdRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Futures;
+import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.LeaseGrantRequest;
 import dev.palisade.proto.etcd.LeaseGrantResponse;
@@ -18,6 +19,7 @@ import dev.palisade.proto.etcd.LeaseRevokeRequest;
 import dev.palisade.proto.etcd.LeaseStatus;
 import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
 import dev.palisade.proto.etcd.LeaseTimeToLiveResponse;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -117,6 +119,28 @@ class EtcdLeasesTest {
   }
 
   @Test
+  void aLeaseOfAnotherUserEndsOnlyItsOwnRenewal(@TempDir Path directory) throws Exception {
+    try (EtcdCluster one = EtcdCluster.ofOne(directory)) {
+      EtcdUsers users = new EtcdUsers(one);
+      users.add("root");
+      users.grantRole("root", "root");
+      users.add("app");
+      users.root().authEnable(AuthEnableRequest.getDefaultInstance());
+      Channel app = EtcdUsers.as("app", one.channel());
+      LeaseGrpc.newBlockingStub(EtcdUsers.as("root", one.channel())).leaseGrant(request(7, 600));
+      LeaseGrpc.newBlockingStub(app).leaseGrant(request(8, 600));
+
+      Renewals stream = new Renewals(app);
+      LongStream.of(7, 8, 8, 7, 8).forEach(stream::renew);
+      stream.requests.onCompleted();
+
+      assertThat(stream.end.get(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.OK);
+      assertThat(stream.answers)
+          .containsExactly("7 for 0", "8 for 600", "8 for 600", "7 for 0", "8 for 600");
+    }
+  }
+
+  @Test
   void aStreamOutlastsTheLossOfTheLeader(@TempDir Path directory) throws Exception {
     try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
       ManagedChannel follower = three.channel();
@@ -157,7 +181,7 @@ class EtcdLeasesTest {
     private final CompletableFuture<Status.Code> end = new CompletableFuture<>();
     private final StreamObserver<LeaseKeepAliveRequest> requests;
 
-    Renewals(ManagedChannel channel) {
+    Renewals(Channel channel) {
       Metadata headers = new Metadata();
       headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
       requests =

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins on the etcd port. */
-@Tag("slow")
 class EtcdPasswordsTest {
   private static final String WRONG =
       "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password";
@@ -75,7 +74,24 @@ class EtcdPasswordsTest {
     return outcomeOf(() -> auth(channel).authStatus(AuthStatusRequest.getDefaultInstance()));
   }
 
+  /** Go's client would end its watches for good after a text that begins with "etcdserver". */
   @Test
+  void aStoppingNodeTellsALoginToTryAgain(@TempDir Path directory) throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.ofOne(directory)) {
+      Channel channel = cluster.channel();
+      add(channel, "root", "secret");
+      enable(channel);
+
+      cluster.nodes().server(cluster.nodes().leader()).edge().stop();
+
+      assertThat(outcomeOf(() -> logIn(channel, "root", "secret")))
+          .startsWith("UNAVAILABLE palisade: ");
+      assertThat(status(as("login.cm9vdA.AAAA", channel))).startsWith("UNAVAILABLE palisade: ");
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void aTokenOfOneNodeIsValidOnOthersUntilItsPasswordOrItsUserGoes(@TempDir Path directory)
       throws Exception {
     try (EtcdCluster cluster = EtcdCluster.ofThree(directory)) {
@@ -114,6 +130,7 @@ class EtcdPasswordsTest {
   }
 
   @Test
+  @Tag("slow")
   void withTlsAClientLogsInWithItsCertificateOrWithoutOne(@TempDir Path directory)
       throws Exception {
     CertificateFolder certificates =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.proto.etcd.ClusterGrpc;
 import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.etcd.MemberListResponse;
@@ -150,7 +151,7 @@ class EtcdPortWithTlsTest {
             "listen-etcd", "0.0.0.0:2379");
     ServerConfig config = ServerConfig.load(open, Map.of(), Optional.empty());
 
-    assertThat(EtcdOperations.urlOf(config)).isEqualTo("http://localhost:2379");
+    assertThat(EtcdServices.urlOf(config)).isEqualTo("http://localhost:2379");
     assertThatThrownBy(() -> Exposure.check(config))
         .hasMessageStartingWith("refused to listen on 0.0.0.0:2379 without TLS");
   }

@@ -95,6 +95,8 @@ class EtcdRolesTest {
           Map.entry(LeaseGrpc.getLeaseLeasesMethod(), "lease/leases"),
           Map.entry(ClusterGrpc.getMemberListMethod(), "cluster/member/list"),
           Map.entry(ClusterGrpc.getMemberRemoveMethod(), "cluster/member/remove"),
+          Map.entry(MaintenanceGrpc.getHashMethod(), "maintenance/hash"),
+          Map.entry(MaintenanceGrpc.getHashKVMethod(), "maintenance/hashkv"),
           Map.entry(MaintenanceGrpc.getAlarmMethod(), "maintenance/alarm"),
           Map.entry(MaintenanceGrpc.getSnapshotMethod(), "maintenance/snapshot"),
           Map.entry(AuthGrpc.getUserListMethod(), "auth/user/list"));
@@ -166,6 +168,8 @@ class EtcdRolesTest {
     expect(DENIED, "idle", KVGrpc.getCompactMethod(), "{revision: 2}");
     expect(DENIED, "idle", ClusterGrpc.getMemberRemoveMethod(), "{ID: 3}");
     expect(DENIED, "idle", MaintenanceGrpc.getSnapshotMethod(), "{}");
+    expect(DENIED, "idle", MaintenanceGrpc.getHashMethod(), "{}");
+    expect(DENIED, "idle", MaintenanceGrpc.getHashKVMethod(), "{}");
     expect(DENIED, "idle", AuthGrpc.getUserListMethod(), "{}");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.admission.Connections;
+import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientSecurity;
@@ -35,6 +36,7 @@ class OpenCallsTest {
       new CallGuard(
           new ClientConnections(10, new Connections(new SystemTime()), ClientSecurity.NONE),
           MOST,
+          Api.NATIVE,
           broken -> {
             throw broken;
           });

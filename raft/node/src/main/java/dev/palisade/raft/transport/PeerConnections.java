@@ -1,5 +1,6 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.raft.LogLimiter;
 import dev.palisade.tls.Handshakes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;

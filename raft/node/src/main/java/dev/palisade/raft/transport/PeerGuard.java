@@ -1,5 +1,6 @@
 package dev.palisade.raft.transport;
 
+import dev.palisade.raft.LogLimiter;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

@@ -6,6 +6,7 @@ import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.proto.raft.SnapshotFrame;
 import dev.palisade.proto.raft.SnapshotReceipt;
 import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import io.grpc.Status;

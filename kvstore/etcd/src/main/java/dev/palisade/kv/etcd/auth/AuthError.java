@@ -11,9 +11,8 @@ public enum AuthError {
   WRONG_PASSWORD(Status.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),
   NOT_ENABLED(Status.FAILED_PRECONDITION, "authentication is not enabled"),
   DENIED(Status.PERMISSION_DENIED, "permission denied"),
-  /** The node cannot find out whether its roles are current. */
-  NO_LEADER(Status.UNAVAILABLE, "no leader"),
-  /** The queue of passwords is full, or other changes of roles always came first. */
+
+  /** Other changes of roles always came first. */
   BUSY(Status.RESOURCE_EXHAUSTED, "too many requests"),
   NO_ROOT_USER(Status.FAILED_PRECONDITION, "root user does not exist"),
   NO_ROOT_ROLE(Status.FAILED_PRECONDITION, "root user does not have root role"),
@@ -33,6 +32,11 @@ public enum AuthError {
   AuthError(Status status, String text) {
     this.code = status.getCode();
     this.text = text;
+  }
+
+  /** Unlike {@link #BUSY}, this makes clients try again. */
+  public static StatusRuntimeException tooManyPasswords() {
+    return EtcdErrors.own(Status.UNAVAILABLE, PasswordChecks.TOO_MANY);
   }
 
   public StatusRuntimeException exception() {

@@ -3,10 +3,13 @@ package dev.palisade.kv.etcd.auth;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ClientCall;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.WhoRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -58,6 +61,19 @@ public final class CurrentRoles {
       waiting.remove(then);
       served.remove(then);
     };
+  }
+
+  /**
+   * The error for a call whose wait has failed. Go's client logs in before it continues its
+   * watches, and gives them up after any of etcd's own texts. So only a caller that asks for it
+   * hears "no leader".
+   */
+  public StatusRuntimeException unconfirmed(boolean needsLeader) {
+    return needsLeader && !node.leadership().isKnown()
+        ? EtcdErrors.noLeader()
+        : EtcdErrors.own(
+            Status.UNAVAILABLE,
+            "cannot check the login: this node is stopping or has no leader; try again");
   }
 
   private void read() {

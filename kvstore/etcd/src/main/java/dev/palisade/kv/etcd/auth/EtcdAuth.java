@@ -85,7 +85,7 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
         roles.await(
             isCurrent -> {
               if (!isCurrent) {
-                call.fail(AuthError.NO_LEADER.exception());
+                call.fail(roles.unconfirmed(call.caller().needsLeader()));
               } else if (!policy().isEnforced()) {
                 call.fail(AuthError.NOT_ENABLED.exception());
               } else if (isTooLong(login.name())) {
@@ -93,18 +93,16 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
               } else if (isTooLong(login.password())) {
                 call.fail(passwordTooLong());
               } else {
-                passwords.check(
-                    call.caller().connection(),
-                    login.name(),
-                    login.password(),
-                    proof -> checked(call, login, proof));
+                call.whenOver(
+                    passwords.check(
+                        call.caller().connection(), login, proof -> checked(call, login, proof)));
               }
             }));
   }
 
   private void checked(EtcdCall<AuthenticateResponse> call, Login login, @Nullable Proof proof) {
     if (proof == null) {
-      call.fail(AuthError.BUSY.exception());
+      call.fail(AuthError.tooManyPasswords());
       return;
     }
     Policy policy = policy();
@@ -166,7 +164,7 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
     } else {
       hash(
           call,
-          request.getPassword(),
+          new Login(request.getName(), request.getPassword()),
           password -> edit(call, listing -> UserEdits.add(listing, name, password), answer));
     }
   }
@@ -182,7 +180,7 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
     }
     hash(
         call,
-        request.getPassword(),
+        new Login(request.getName(), request.getPassword()),
         password ->
             edit(
                 call,
@@ -350,8 +348,8 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
   }
 
   /** Hashing is slow, so the caller first shows that it is an administrator. */
-  private void hash(EtcdCall<?> call, String password, Consumer<AccessCredential> then) {
-    if (isTooLong(password)) {
+  private void hash(EtcdCall<?> call, Login login, Consumer<AccessCredential> then) {
+    if (isTooLong(login.password())) {
       call.fail(passwordTooLong());
       return;
     }
@@ -360,10 +358,10 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
         _ ->
             passwords.hash(
                 call.caller().connection(),
-                password,
+                login,
                 hashed -> {
                   if (hashed == null) {
-                    call.fail(AuthError.BUSY.exception());
+                    call.fail(AuthError.tooManyPasswords());
                   } else {
                     then.accept(UserEdits.credentialOf(hashed));
                   }

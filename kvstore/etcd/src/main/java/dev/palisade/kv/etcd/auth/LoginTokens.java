@@ -113,7 +113,8 @@ public final class LoginTokens {
     }
   }
 
-  private static Credential.@Nullable Password passwordOf(String name, Policy policy) {
+  /** The stored password of a principal; null if there is none. */
+  public static Credential.@Nullable Password passwordOf(String name, Policy policy) {
     Principal principal = policy.principal(name);
     if (principal != null) {
       for (Credential each : principal.credentials()) {

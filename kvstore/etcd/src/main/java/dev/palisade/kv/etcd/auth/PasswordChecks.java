@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.auth;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +12,15 @@ import org.jspecify.annotations.Nullable;
  * are null if too many passwords wait.
  */
 public interface PasswordChecks {
-  /** Finds out what a password proves; a wrong one proves nothing. */
-  void check(Connection from, String name, String password, Consumer<@Nullable Proof> then);
+  String TOO_MANY = "too many passwords are being checked; try again later, or use a token";
+
+  /**
+   * Finds out what a password proves; a wrong one proves nothing.
+   *
+   * @return withdraws the check if it still waits
+   */
+  Runnable check(Connection from, Login login, Consumer<@Nullable Proof> then);
 
   /** Makes the credential for a new password. */
-  void hash(Connection from, String password, Consumer<Credential.@Nullable Password> then);
+  void hash(Connection from, Login login, Consumer<Credential.@Nullable Password> then);
 }

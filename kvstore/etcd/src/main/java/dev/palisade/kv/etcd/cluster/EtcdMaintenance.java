@@ -134,8 +134,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     EtcdCall<HashKVResponse> call = new EtcdCall<>(node, observer);
     long newest = node.header().getRevision();
     if (request.getRevision() > newest) {
-      call.fail(
-          EtcdErrors.known(Status.OUT_OF_RANGE, "mvcc: required revision is a future revision"));
+      call.fail(EtcdErrors.futureRevision());
       return;
     }
     long revision = request.getRevision() > 0 ? request.getRevision() : newest;

@@ -1,6 +1,5 @@
 package dev.palisade.kv.etcd.cluster;
 
-import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.proto.etcd.ClusterGrpc;
@@ -50,7 +49,7 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-    EtcdCall<MemberListResponse> call = new EtcdCall<>(node, observer);
+    LeaderAction<MemberListResponse> call = new LeaderAction<>(node, replica, observer);
     Runnable answer =
         () ->
             call.answer(
@@ -59,7 +58,7 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
                     .addAllMembers(members())
                     .build());
     if (request.getLinearizable()) {
-      replica.read(new CaughtUp(node, call, answer));
+      call.withMembers(_ -> answer.run());
     } else {
       answer.run();
     }

@@ -7,10 +7,11 @@ import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.proto.kv.WhoRequest;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
-import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -30,7 +31,6 @@ final class LeaderAction<R> {
   private final EtcdNode node;
   private final Replica<?> replica;
   private final EtcdCall<R> call;
-  private final @Nullable Deadline deadline = Context.current().getDeadline();
 
   LeaderAction(EtcdNode node, Replica<?> replica, StreamObserver<R> observer) {
     this.node = node;
@@ -43,12 +43,18 @@ final class LeaderAction<R> {
     return membership.members().stream().filter(each -> each.value() == id).findAny().orElse(null);
   }
 
-  /** Continues with the current members, so that a follower does not refuse by old ones. */
+  /**
+   * Continues with the current members, so that a follower does not refuse by old ones. After any
+   * linearizable read, this node has them.
+   */
   void withMembers(Consumer<Membership> then) {
-    replica.read(new CaughtUp(node, call, () -> then.accept(replica.membership())));
+    call.run(
+        Operation.newBuilder().setWho(WhoRequest.getDefaultInstance()),
+        _ -> then.accept(replica.membership()));
   }
 
   void run(OperatorRequest.Builder request, Function<OperatorAnswer, R> answerOf) {
+    Deadline deadline = call.caller().deadline();
     long millis = deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     node.edge()
         .adminRequests()

@@ -8,9 +8,9 @@ import dev.palisade.proto.etcd.LeaseKeepAliveRequest;
 import dev.palisade.proto.etcd.LeaseKeepAliveResponse;
 import dev.palisade.proto.etcd.ResponseHeader;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RenewLeasesRequest;
-import dev.palisade.proto.kv.Result;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -22,7 +22,8 @@ import java.util.List;
  * thread that serves clients.
  *
  * <p>A time to live of 0 makes a client give up its locks. So only the leader's word that a lease
- * has ended is answered that way; any failure ends the stream, and the client opens another.
+ * has ended, or that the caller may not renew it, is answered that way; any failure ends the
+ * stream, and the client opens another.
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   /** How often a renewal is sent whose outcome a change of leader has left unknown. */
@@ -86,39 +87,56 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         List<Long> leases = List.copyOf(waiting);
         waiting.clear();
         isRenewing = true;
-        renew(leases, 1);
+        renew(leases, 1, () -> renewed(leases.size()));
       }
     }
   }
 
-  private void renew(List<Long> leases, int attempt) {
+  private void renew(List<Long> leases, int attempt, Runnable then) {
     RenewLeasesRequest.Builder renewal =
         RenewLeasesRequest.newBuilder().addAllLeases(leases).setWithTtl(true);
     call.attempt(
         Operation.newBuilder().setRenewLeases(renewal),
         result -> {
+          Error error = result.getError();
           if (!result.hasError()) {
-            answer(leases, result);
-          } else if (result.getError().getOutcome() == Error.Outcome.UNKNOWN
-              && attempt < MOST_ATTEMPTS) {
-            renew(leases, attempt + 1);
+            answer(leases, result.getRenewLeases().getTtlMillisList(), then);
+          } else if (error.getCode() == ErrorCode.NOT_ALLOWED && !leases.isEmpty()) {
+            narrowDown(leases, then);
+          } else if (error.getOutcome() == Error.Outcome.UNKNOWN && attempt < MOST_ATTEMPTS) {
+            renew(leases, attempt + 1, then);
           } else {
-            call.fail(result.getError());
+            call.fail(error);
           }
         });
   }
 
-  private void answer(List<Long> leases, Result result) {
+  /**
+   * One lease of another user makes the edge refuse all, so each half is tried alone. If even a
+   * renewal of no lease is refused, the caller has no right to leases, and the stream ends.
+   */
+  private void narrowDown(List<Long> leases, Runnable then) {
+    int half = leases.size() / 2;
+    List<Long> rest = leases.subList(half, leases.size());
+    Runnable next = half == 0 ? () -> answer(rest, List.of(0L), then) : () -> renew(rest, 1, then);
+    renew(leases.subList(0, half), 1, next);
+  }
+
+  private void answer(List<Long> leases, List<Long> ttlMillis, Runnable then) {
     ResponseHeader header = node.header();
     for (int i = 0; i < leases.size(); i++) {
       client.onNext(
           LeaseKeepAliveResponse.newBuilder()
               .setHeader(header)
               .setID(leases.get(i))
-              .setTTL(EtcdLeases.secondsOf(result.getRenewLeases().getTtlMillis(i)))
+              .setTTL(EtcdLeases.secondsOf(ttlMillis.get(i)))
               .build());
     }
-    client.request(leases.size());
+    then.run();
+  }
+
+  private void renewed(int count) {
+    client.request(count);
     isRenewing = false;
     advance();
   }

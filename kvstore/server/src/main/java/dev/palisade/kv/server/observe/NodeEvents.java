@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -30,9 +31,9 @@ public final class NodeEvents implements ReplicaListener {
   private final RecentEvents recent;
   private final Tracing tracing;
   private RoleName lastRole = RoleName.FOLLOWER;
-  private long clockRefusals;
-  private long contradictions;
-  private long refusedMessages;
+  private final LogLimiter clockRefusals = new LogLimiter();
+  private final LogLimiter contradictions = new LogLimiter();
+  private final LogLimiter refusedMessages = new LogLimiter();
 
   /**
    * @param removed runs when this node is no longer a member; must not block
@@ -114,31 +115,29 @@ public final class NodeEvents implements ReplicaListener {
 
   @Override
   public void contradicted(NodeId from, EntryId entry) {
-    // Log the first one, then fewer and fewer: the leader repeats them.
-    if (Long.bitCount(++contradictions) == 1) {
-      LOG.atError()
-          .addKeyValue("peer", from.value())
-          .addKeyValue("entry", entry.toString())
-          .log(
-              "{} sent entry {}, which contradicts the log of this node: one of the two logs is"
-                  + " wrong, and this node takes no more entries from it ({} times); compare the"
-                  + " logs of all nodes with palisade inspect log, and replace the node that"
-                  + " differs from the others",
-              from,
-              entry,
-              contradictions);
-    }
+    contradictions.note(
+        times ->
+            LOG.atError()
+                .addKeyValue("peer", from.value())
+                .addKeyValue("entry", entry.toString())
+                .log(
+                    "{} sent entry {}, which contradicts the log of this node: one of the two logs is"
+                        + " wrong, and this node takes no more entries from it ({} times); compare the"
+                        + " logs of all nodes with palisade inspect log, and replace the node that"
+                        + " differs from the others",
+                    from,
+                    entry,
+                    times));
   }
 
   @Override
   public void messageRefused(NodeId from, String why) {
     counts.messageRefused();
-    // Log the first one, then fewer and fewer: such a peer usually sends more.
-    if (Long.bitCount(++refusedMessages) == 1) {
-      LOG.atWarn()
-          .addKeyValue("peer", from.value())
-          .log("a message of {} was refused: {} ({} refused so far)", from, why, refusedMessages);
-    }
+    refusedMessages.note(
+        times ->
+            LOG.atWarn()
+                .addKeyValue("peer", from.value())
+                .log("a message of {} was refused: {} ({} refused so far)", from, why, times));
   }
 
   @Override
@@ -182,17 +181,16 @@ public final class NodeEvents implements ReplicaListener {
   @Override
   public void clockRefused(NodeId from, long aheadMillis) {
     counts.clockRefused();
-    // Log the first one, then fewer and fewer: a wrong clock affects every message.
-    if (Long.bitCount(++clockRefusals) == 1) {
-      LOG.atWarn()
-          .addKeyValue("peer", from.value())
-          .addKeyValue("aheadMillis", aheadMillis)
-          .log(
-              "timestamps of {} are {} ms ahead of this clock and are not merged ({} times)",
-              from,
-              aheadMillis,
-              clockRefusals);
-    }
+    clockRefusals.note(
+        times ->
+            LOG.atWarn()
+                .addKeyValue("peer", from.value())
+                .addKeyValue("aheadMillis", aheadMillis)
+                .log(
+                    "timestamps of {} are {} ms ahead of this clock and are not merged ({} times)",
+                    from,
+                    aheadMillis,
+                    times));
   }
 
   @Override

@@ -3,222 +3,123 @@ package dev.palisade.kv.server.port;
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.access.Rights;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out for each call who makes it, and refuses methods that the caller may not call. When
- * roles change, it ends running streams whose callers lost their right. {@link EtcdAccess} brings
- * it the callers of the etcd port. Thread-safe.
+ * Lets a call reach its service if the roles allow its caller that method, and ends running streams
+ * whose callers lose that right. Each port identifies callers and words refusals in its own way;
+ * see {@link NativeAccess}. Only for the thread that serves clients, unless a method says
+ * otherwise.
  */
-public final class AccessGuard implements ServerInterceptor {
+public final class AccessGuard {
   /** What the caller of the current call has shown. */
-  static final Context.Key<Proof> PROOF = Context.key("proof");
+  static final Context.Key<Proof> PROOF = Context.keyWithDefault("proof", Proof.NOTHING);
 
-  static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-  /** In the trailers of a refusal: this node's roles may be out of date, so ask again. */
-  private static final Metadata.Key<String> PROVISIONAL =
-      Metadata.Key.of("palisade-provisional", Metadata.ASCII_STRING_MARSHALLER);
-
-  static final String BEARER = "Bearer ";
-  static final String BASIC = "Basic ";
-  static final String LOST_ITS_RIGHT = "its caller lost the right to it";
-  static final String NEEDS_LOGIN =
-      "a client without a certificate needs the token or the password of a principal, and the"
-          + " cluster must enforce roles";
+  public static final String LOST_ITS_RIGHT = "its caller lost the right to it";
 
   private record Running(Runnable end, Proof proof, MethodRule rule, boolean isAnonymous) {}
 
   private final Supplier<Policy> policy;
-  private final BooleanSupplier isCurrent;
-  private final Passwords passwords;
-  private final ClientLoop clients;
   private final AuditTrail trail;
-  private final Map<Object, Running> running = new ConcurrentHashMap<>();
+  private final Map<GuardedCall<?, ?>, Running> running = new ConcurrentHashMap<>();
   private final SubjectSpellings spellings = new SubjectSpellings();
   private volatile Policy judged = Policy.OPEN;
 
-  /**
-   * @param isCurrent whether this node has applied what the cluster has committed, or nearly
-   */
-  public AccessGuard(
-      Supplier<Policy> policy,
-      BooleanSupplier isCurrent,
-      Passwords passwords,
-      ClientLoop clients,
-      AuditTrail trail) {
-    this.isCurrent = isCurrent;
+  public AccessGuard(Supplier<Policy> policy, AuditTrail trail) {
     this.policy = policy;
-    this.passwords = passwords;
-    this.clients = clients;
     this.trail = trail;
   }
 
   /** What the caller of the current call has shown. */
   public static Proof shown() {
-    Proof shown = PROOF.get();
-    return shown == null ? Proof.NOTHING : shown;
-  }
-
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    String method = call.getMethodDescriptor().getFullMethodName();
-    MethodRule rule = MethodRule.of(method).orElse(null);
-    if (rule == null) {
-      return refuse(call, Status.PERMISSION_DENIED, "nobody may call " + method);
-    }
-    String header = headers.get(AUTHORIZATION);
-    if (header == null) {
-      return begin(new Beginning<>(call, headers, next, rule), certificateOf(call));
-    }
-    if (header.startsWith(BEARER)) {
-      Proof token = new Proof.Token(digest(header.substring(BEARER.length()).strip()));
-      return begin(new Beginning<>(call, headers, next, rule), token);
-    }
-    return checkPassword(new Beginning<>(call, headers, next, rule), header);
-  }
-
-  /** What the certificate of the current call's connection proves. */
-  Proof certificateOf(ServerCall<?, ?> call) {
-    return spellings.respell(ClientConnection.current().certificate(sessionOf(call)), policy.get());
-  }
-
-  private static @Nullable SSLSession sessionOf(ServerCall<?, ?> call) {
-    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-  }
-
-  /** A call whose handling has not begun. */
-  record Beginning<Q, R>(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, MethodRule rule) {
-    /** Whether it uses TLS without a certificate. Only in the context of the call. */
-    boolean isAnonymous() {
-      return ClientConnection.current().isAnonymous(sessionOf(call));
-    }
-
-    Beginning<Q, R> through(ServerCall<Q, R> wrapped) {
-      return new Beginning<>(wrapped, headers, next, rule);
-    }
-  }
-
-  ClientLoop clients() {
-    return clients;
-  }
-
-  private <Q, R> ServerCall.Listener<Q> checkPassword(Beginning<Q, R> of, String header) {
-    String[] login = loginOf(header);
-    if (login.length != 2) {
-      return refuse(
-          of.call(),
-          Status.UNAUTHENTICATED,
-          "the header authorization has neither a token (Bearer) nor name:password (Basic)");
-    }
-    Proof known = passwords.known(login[0], login[1]);
-    if (known != null) {
-      return begin(of, known);
-    }
-    DeferredListener<Q> later = new DeferredListener<>();
-    Context context = Context.current();
-    passwords.check(
-        new PasswordQueue.Check(
-            ClientConnection.current().network(),
-            login[0],
-            login[1],
-            proof ->
-                clients.run(() -> context.run(() -> later.begins(() -> beginChecked(of, proof))))));
-    return later;
-  }
-
-  private <Q, R> ServerCall.Listener<Q> beginChecked(Beginning<Q, R> of, @Nullable Proof proof) {
-    return proof == null
-        ? refuse(
-            of.call(),
-            Status.RESOURCE_EXHAUSTED,
-            "too many passwords are being checked; try again later, or use a token")
-        : begin(of, proof);
-  }
-
-  /** The name and the password in a header; fewer than two texts if it has none. */
-  static String[] loginOf(String header) {
-    if (!header.startsWith(BASIC)) {
-      return new String[0];
-    }
-    try {
-      byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
-      return new String(decoded, StandardCharsets.UTF_8).split(":", 2);
-    } catch (IllegalArgumentException malformed) {
-      return new String[0];
-    }
-  }
-
-  private <Q, R> ServerCall.Listener<Q> begin(Beginning<Q, R> of, Proof proof) {
-    Policy now = policy.get();
-    ClientConnection connection = ClientConnection.current();
-    if (of.isAnonymous()) {
-      if (!isLogin(now, proof)) {
-        return refuse(of.call(), Status.UNAUTHENTICATED, NEEDS_LOGIN);
-      }
-      connection.loggedIn();
-    }
-    String refusal = refusalOf(now, proof, of.rule());
-    if (refusal != null) {
-      boolean isKnown = now.isKnown(now.callerOf(proof));
-      ServerCall<Q, R> call = of.rule().isAdministration() ? audited(of.call(), proof) : of.call();
-      return refuse(call, isKnown ? Status.PERMISSION_DENIED : Status.UNAUTHENTICATED, refusal);
-    }
-    return admit(of, proof, now, () -> connection.close(LOST_ITS_RIGHT));
-  }
-
-  /** Whether these roles let the call begin. */
-  static boolean allows(Beginning<?, ?> of, Proof proof, Policy policy) {
-    return (!of.isAnonymous() || isLogin(policy, proof))
-        && refusalOf(policy, proof, of.rule()) == null;
+    return PROOF.get();
   }
 
   /**
-   * Begins a call that these roles allow.
+   * The interceptor for a port.
+   *
+   * @param identify finds out who calls, now or later; it then {@linkplain #admit admits} or closes
+   *     the call
+   */
+  public ServerInterceptor interceptor(BiConsumer<GuardedCall<?, ?>, MethodRule> identify) {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, R> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, R> plain, Metadata headers, ServerCallHandler<Q, R> next) {
+        GuardedCall<Q, R> call = new GuardedCall<>(plain, headers, next);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        MethodRule rule = MethodRule.of(method).orElse(null);
+        if (rule == null) {
+          call.revoke(Status.PERMISSION_DENIED.withDescription("nobody may call " + method));
+        } else if (rule == MethodRule.LOGIN) {
+          beginLogin(call);
+        } else {
+          identify.accept(call, rule);
+        }
+        return call.listener();
+      }
+    };
+  }
+
+  /** Its headers do not count, because clients send an old token. A wrong password is recorded. */
+  private void beginLogin(GuardedCall<?, ?> call) {
+    call.whenClosed(
+        status -> {
+          if (status.getCode() == Status.Code.INVALID_ARGUMENT) {
+            record(call, certificateOf(call), status);
+          }
+        });
+    call.begin(Proof.NOTHING);
+  }
+
+  /** What the certificate of the call's connection proves. */
+  public Proof certificateOf(GuardedCall<?, ?> call) {
+    return spellings.respell(call.connection().certificate(call.session()), policy.get());
+  }
+
+  /**
+   * Begins a call if this node's roles allow it.
    *
    * @param end ends it, from any thread, if it is a stream and its caller loses the right to it
+   * @return why they do not; null if they do
    */
-  <Q, R> ServerCall.Listener<Q> admit(Beginning<Q, R> of, Proof proof, Policy now, Runnable end) {
-    ServerCall<Q, R> call = of.rule().isAdministration() ? audited(of.call(), proof) : of.call();
-    ServerCall.Listener<Q> handling =
-        Contexts.interceptCall(
-            Context.current().withValue(PROOF, proof), call, of.headers(), of.next());
-    if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
-      return handling;
+  public @Nullable Status admit(
+      GuardedCall<?, ?> call, MethodRule rule, Proof proof, Runnable end) {
+    Policy now = policy.get();
+    boolean isAnonymous = call.isAnonymous();
+    if (isAnonymous && isLogin(now, proof)) {
+      call.connection().loggedIn();
     }
-    Stream<Q> stream = new Stream<>(handling, new Running(end, proof, of.rule(), of.isAnonymous()));
-    if (policy.get() != now) {
-      judged = Policy.OPEN; // Roles changed meanwhile, and the check may have missed this stream.
+    Status refusal = refusalOf(now, proof, rule, isAnonymous);
+    if (refusal != null || call.isClosed()) {
+      return refusal;
     }
-    return stream;
+    if (rule.isAdministration()) {
+      audit(call, proof);
+    }
+    call.begin(proof);
+    if (call.getMethodDescriptor().getType() != MethodType.UNARY && !call.isClosed()) {
+      running.put(call, new Running(end, proof, rule.withoutStrangers(), isAnonymous));
+      call.whenOver(() -> running.remove(call));
+      if (policy.get() != now) {
+        judged = Policy.OPEN; // Roles changed meanwhile, and the check may have missed this stream.
+      }
+    }
+    return null;
   }
 
   /** Without roles, everybody who is let in may do everything, so a login is not enough then. */
@@ -226,35 +127,36 @@ public final class AccessGuard implements ServerInterceptor {
     return policy.isEnforced() && policy.isKnown(policy.callerOf(proof));
   }
 
-  private static @Nullable String refusalOf(Policy policy, Proof proof, MethodRule rule) {
-    if (!policy.isEnforced() || rule == MethodRule.EVERYBODY || (rule == MethodRule.BY_OPERATION)) {
+  private static @Nullable Status refusalOf(
+      Policy policy, Proof proof, MethodRule rule, boolean isAnonymous) {
+    if (isAnonymous && !isLogin(policy, proof)) {
+      return Status.UNAUTHENTICATED.withDescription(
+          "a client without a certificate needs the token or the password of a principal, and the"
+              + " cluster must enforce roles");
+    }
+    if (!policy.isEnforced() || rule == MethodRule.EVERYBODY || rule == MethodRule.BY_OPERATION) {
       return null;
     }
     Caller caller = policy.callerOf(proof);
     if (!policy.isKnown(caller)) {
-      return "this cluster serves only its principals, and this call is not identified as one of"
-          + " theirs"
-          + (proof instanceof Proof.Certificate(var name)
-              ? "; it showed the certificate of '" + name + "'"
-              : "");
+      return Status.UNAUTHENTICATED.withDescription(
+          "this cluster serves only its principals, and this call is not identified as one of"
+              + " theirs"
+              + (proof instanceof Proof.Certificate(var name)
+                  ? "; it showed the certificate of '" + name + "'"
+                  : ""));
     }
     Verb verb = rule.verb();
-    Rights rights = policy.rightsOf(caller);
-    return verb == null || rights.allows(verb)
+    return verb == null || policy.rightsOf(caller).allows(verb)
         ? null
-        : "principal '%s' lacks the verb %s".formatted(caller.owner(), verb.word());
+        : Status.PERMISSION_DENIED.withDescription(
+            "principal '%s' lacks the verb %s".formatted(caller.owner(), verb.word()));
   }
 
-  private <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status status, String why) {
-    Metadata trailers = new Metadata();
-    if (!isCurrent.getAsBoolean()) {
-      trailers.put(PROVISIONAL, "true");
-    }
-    call.close(status.withDescription(why), trailers);
-    return new ServerCall.Listener<>() {};
-  }
-
-  /** Ends running streams whose callers have lost their right. Call it every few milliseconds. */
+  /**
+   * Ends running streams whose callers have lost their right. The timer calls it every few
+   * milliseconds.
+   */
   void endRevoked() {
     Policy now = policy.get();
     if (now == judged) {
@@ -262,69 +164,34 @@ public final class AccessGuard implements ServerInterceptor {
     }
     judged = now;
     for (Running each : running.values()) {
-      boolean isStranger =
-          each.rule() == MethodRule.BY_OPERATION && !now.isKnown(now.callerOf(each.proof()));
-      boolean isRefused = isStranger || refusalOf(now, each.proof(), each.rule()) != null;
-      if ((now.isEnforced() && isRefused) || (each.isAnonymous() && !isLogin(now, each.proof()))) {
+      if (refusalOf(now, each.proof(), each.rule(), each.isAnonymous()) != null) {
         each.end().run();
       }
     }
   }
 
-  /** Records how an act of an administrator, or a call that is refused, ended. */
-  <Q, R> ServerCall<Q, R> audited(ServerCall<Q, R> call, Proof proof) {
-    ClientConnection connection = ClientConnection.current();
-    return new SimpleForwardingServerCall<>(call) {
-      @Override
-      public void close(Status status, Metadata trailers) {
-        Policy now = policy.get();
-        String principal = now.callerOf(proof).owner();
-        boolean isStranger = now.isEnforced() && !now.isKnown(now.callerOf(proof));
-        String shown = proof instanceof Proof.Certificate(var name) ? name : "";
-        trail.add(
-            new AuditedAction(
-                isStranger ? AuditedAction.Kind.STRANGER : AuditedAction.Kind.ADMINISTRATION,
-                principal.isEmpty() ? shown : principal,
-                connection.from(),
-                String.valueOf(call.getMethodDescriptor().getBareMethodName()),
-                new byte[0],
-                0,
-                status.isOk() ? "done" : status.getCode().name(),
-                status.getDescription() == null ? "" : status.getDescription(),
-                0,
-                0));
-        super.close(status, trailers);
-      }
-    };
+  /** Records how this call ends. */
+  public void audit(GuardedCall<?, ?> call, Proof proof) {
+    call.whenClosed(status -> record(call, proof, status));
   }
 
-  static String digest(String token) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
-  }
+  private void record(GuardedCall<?, ?> call, Proof proof, Status status) {
 
-  /** Forgets a stream when it ends. */
-  private final class Stream<Q> extends SimpleForwardingServerCallListener<Q> {
-    Stream(ServerCall.Listener<Q> handling, Running what) {
-      super(handling);
-      running.put(this, what);
-    }
-
-    @Override
-    public void onCancel() {
-      running.remove(this);
-      super.onCancel();
-    }
-
-    @Override
-    public void onComplete() {
-      running.remove(this);
-      super.onComplete();
-    }
+    Policy now = policy.get();
+    String principal = now.callerOf(proof).owner();
+    boolean isStranger = now.isEnforced() && !now.isKnown(now.callerOf(proof));
+    String shown = proof instanceof Proof.Certificate(var name) ? name : "";
+    trail.add(
+        new AuditedAction(
+            isStranger ? AuditedAction.Kind.STRANGER : AuditedAction.Kind.ADMINISTRATION,
+            principal.isEmpty() ? shown : principal,
+            call.connection().from(),
+            String.valueOf(call.getMethodDescriptor().getBareMethodName()),
+            new byte[0],
+            0,
+            status.isOk() ? "done" : status.getCode().name(),
+            status.getDescription() == null ? "" : status.getDescription(),
+            0,
+            0));
   }
 }

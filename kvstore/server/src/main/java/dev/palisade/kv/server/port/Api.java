@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /** The API of a port decides how large a request may be, and the words in which it is refused. */
-enum Api {
+public enum Api {
   NATIVE,
   ETCD;
 
@@ -32,7 +32,7 @@ enum Api {
       case NATIVE ->
           Status.RESOURCE_EXHAUSTED.withDescription(
               "the request is too large: %s; send less at once".formatted(why));
-      case ETCD -> EtcdErrors.known(Status.INVALID_ARGUMENT, "request is too large").getStatus();
+      case ETCD -> EtcdErrors.requestTooLarge().getStatus();
     };
   }
 

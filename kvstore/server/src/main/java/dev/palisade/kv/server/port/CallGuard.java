@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.port;
 
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Shares;
 import dev.palisade.raft.transport.FieldLimit;
@@ -49,8 +50,8 @@ public final class CallGuard implements ServerInterceptor {
   /** By connection. Only for etcd's API, whose calls may wait outside the budgets of the edge. */
   private final Shares<Integer> requestBytes = new Shares<>(MOST_REQUEST_BYTES);
 
-  private final AtomicLong unreadable = new AtomicLong();
-  private final AtomicLong failed = new AtomicLong();
+  private final LogLimiter unreadable = new LogLimiter();
+  private final LogLimiter failed = new LogLimiter();
 
   /**
    * Allows at most this many open calls.
@@ -58,11 +59,6 @@ public final class CallGuard implements ServerInterceptor {
    * @param broken gets a broken invariant, after which this node must stop
    */
   public CallGuard(
-      ClientConnections connections, int mostOpen, Consumer<Invariant.Violation> broken) {
-    this(connections, mostOpen, Api.NATIVE, broken);
-  }
-
-  CallGuard(
       ClientConnections connections, int mostOpen, Api api, Consumer<Invariant.Violation> broken) {
     this.api = api;
     this.connections = connections;
@@ -108,11 +104,11 @@ public final class CallGuard implements ServerInterceptor {
   }
 
   /** The open calls; those of operators may exceed the limit. */
-  QueueUse queue() {
+  public QueueUse queue() {
     return new QueueUse("open_calls", open.get(), mostOpen);
   }
 
-  QueueUse requests() {
+  public QueueUse requests() {
     return new QueueUse("etcd_requests", requestBytes.taken(), MOST_REQUEST_BYTES);
   }
 
@@ -134,50 +130,30 @@ public final class CallGuard implements ServerInterceptor {
     if (cause instanceof Invariant.Violation violation) {
       broken.accept(violation);
     }
+    String method = call.getMethodDescriptor().getFullMethodName();
     Status status;
     if (isUnreadable(cause)) {
-      status = api.unreadable(call.getMethodDescriptor().getFullMethodName());
-      note(
-          unreadable,
-          "a request of {} could not be read ({} times)",
-          call.getMethodDescriptor().getFullMethodName());
+      status = api.unreadable(method);
+      unreadable.note(
+          times -> LOG.warn("a request of {} could not be read ({} times)", method, times));
     } else if (isTooLarge(cause)) {
       status = api.tooLarge(String.valueOf(Status.fromThrowable(cause).getDescription()));
-      note(
-          unreadable,
-          "a request of {} is too large ({} times)",
-          call.getMethodDescriptor().getFullMethodName());
+      unreadable.note(times -> LOG.warn("a request of {} is too large ({} times)", method, times));
     } else if (cause instanceof OutOfMemoryError) {
       status =
           Status.RESOURCE_EXHAUSTED.withDescription(
               "this node's memory for the network is used up; try again later");
-      note(
-          failed,
-          "a call of {} failed for lack of direct memory ({} times)",
-          call.getMethodDescriptor().getFullMethodName());
+      failed.note(
+          times ->
+              LOG.warn("a call of {} failed for lack of direct memory ({} times)", method, times));
     } else {
       status = Status.INTERNAL.withDescription("the call failed on this node; its log says why");
-      if (Long.bitCount(failed.incrementAndGet()) == 1) {
-        LOG.atError()
-            .setCause(cause)
-            .log(
-                "a call of {} failed ({} times)",
-                call.getMethodDescriptor().getFullMethodName(),
-                failed.get());
-      }
+      failed.note(times -> LOG.error("a call of {} failed ({} times)", method, times, cause));
     }
     try {
       call.close(status, new Metadata());
     } catch (IllegalStateException closed) {
       LOG.debug("the call was closed before", closed);
-    }
-  }
-
-  /** Log the first one, then fewer and fewer. */
-  private static void note(AtomicLong times, String text, String method) {
-    long now = times.incrementAndGet();
-    if (Long.bitCount(now) == 1) {
-      LOG.atWarn().log(text, method, now);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.raft.LogLimiter;
 import dev.palisade.tls.Handshakes;
 import io.grpc.Context;
 import io.netty.channel.Channel;
@@ -20,7 +21,7 @@ public final class ClientConnection extends Connection {
   static final Context.Key<ClientConnection> KEY = Context.key("connection");
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
-  private static final AtomicLong CLOSED = new AtomicLong();
+  private static final LogLimiter CLOSED = new LogLimiter();
 
   private final @Nullable Channel channel;
   private final AtomicLong openCalls = new AtomicLong();
@@ -110,17 +111,15 @@ public final class ClientConnection extends Connection {
     if (of == null || !isClosed.compareAndSet(false, true)) {
       return;
     }
-    // Log the first one, then fewer and fewer.
-    long times = CLOSED.incrementAndGet();
-    if (Long.bitCount(times) == 1) {
-      LOG.atWarn()
-          .addKeyValue("client", String.valueOf(of.remoteAddress()))
-          .log(
-              "closing the connection of {}: {} ({} closed so far)",
-              of.remoteAddress(),
-              why,
-              times);
-    }
+    CLOSED.note(
+        times ->
+            LOG.atWarn()
+                .addKeyValue("client", String.valueOf(of.remoteAddress()))
+                .log(
+                    "closing the connection of {}: {} ({} closed so far)",
+                    of.remoteAddress(),
+                    why,
+                    times));
     // Not gracefully: gRPC would wait for the end of the calls, which the client decides.
     if (of.eventLoop().inEventLoop()) {
       of.unsafe().close(of.voidPromise());

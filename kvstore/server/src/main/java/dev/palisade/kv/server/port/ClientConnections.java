@@ -48,12 +48,12 @@ public final class ClientConnections {
   }
 
   /** What these connections must show. */
-  ClientSecurity security() {
+  public ClientSecurity security() {
     return security;
   }
 
   /** The connection from that address; one without a channel if there is none. */
-  ClientConnection of(@Nullable SocketAddress remote) {
+  public ClientConnection of(@Nullable SocketAddress remote) {
     ClientConnection found = remote == null ? null : byAddress.get(remote);
     return found == null ? new ClientConnection(null, System.nanoTime()) : found;
   }

@@ -2,11 +2,11 @@ package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.LogLimiter;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +23,7 @@ public final class ClientLoop implements ClientTurns {
   private final Consumer<Invariant.Violation> broken;
   private final ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isScheduled = new AtomicBoolean();
-  private final AtomicLong failures = new AtomicLong();
+  private final LogLimiter failures = new LogLimiter();
 
   /** Only the thread touches it. */
   private boolean isDraining;
@@ -82,13 +82,9 @@ public final class ClientLoop implements ClientTurns {
         broken.accept(e);
       } catch (RuntimeException | OutOfMemoryError e) {
         // The failure belongs to one call, which is over, and must not reach the caller whose
-        // thread this is. The memory is that of the network: without heap, the process ends. Log
-        // the first one, then fewer and fewer.
-        if (Long.bitCount(failures.incrementAndGet()) == 1) {
-          LOG.atWarn()
-              .setCause(e)
-              .log("could not send an answer ({} times): {}", failures.get(), e.toString());
-        }
+        // thread this is. The memory is that of the network: without heap, the process ends.
+        failures.note(
+            times -> LOG.warn("could not send an answer ({} times): {}", times, e.toString(), e));
       }
     }
   }

@@ -38,7 +38,7 @@ public final class ClientPort {
   private static final int MAX_CALLS = 4_096;
 
   private final List<BindableService> services;
-  private final AccessGuard access;
+  private final NativeAccess access;
   private final HealthStatusManager health = new HealthStatusManager();
   private final EventLoopGroup eventLoops;
   private final PartialMessages partial;
@@ -51,7 +51,7 @@ public final class ClientPort {
    *
    * @param access judges each call
    */
-  public record Served(List<BindableService> services, AccessGuard access) {}
+  public record Served(List<BindableService> services, NativeAccess access) {}
 
   /**
    * @param broken gets a broken invariant, after which this node must stop
@@ -70,7 +70,7 @@ public final class ClientPort {
         builder(listen, connections, partial)
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     connections.security().listening(builder);
-    guard = new CallGuard(connections, MAX_CALLS, broken);
+    guard = new CallGuard(connections, MAX_CALLS, Api.NATIVE, broken);
     services.forEach(service -> builder.addService(guarded(service)));
     builder.addService(guarded(health.getHealthService()));
     builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));
@@ -78,7 +78,7 @@ public final class ClientPort {
   }
 
   /** The thread and the limits that every port for clients has. */
-  NettyServerBuilder builder(
+  public NettyServerBuilder builder(
       InetSocketAddress listen, ClientConnections connections, PartialMessages partial) {
     return NettyServerBuilder.forAddress(
             new InetSocketAddress(listen.getHostString(), listen.getPort()))
@@ -93,11 +93,11 @@ public final class ClientPort {
         .addStreamTracerFactory(partial);
   }
 
-  PartialMessages partialMessages() {
+  public PartialMessages partialMessages() {
     return partial;
   }
 
-  BindableService health() {
+  public BindableService health() {
     return health.getHealthService();
   }
 
@@ -124,7 +124,7 @@ public final class ClientPort {
 
   /** Ends running streams whose callers have lost their right. */
   public void endRevoked() {
-    access.endRevoked();
+    access.guard().endRevoked();
   }
 
   /** All methods that this port serves, with their services. */
@@ -175,6 +175,11 @@ public final class ClientPort {
     ServerServiceDefinition bytes =
         ServerInterceptors.useInputStreamMessages(service.bindService());
     return ServerInterceptors.intercept(
-        bytes, new OnceHeader(), new ClusterHeader(), new ConsoleHeader(), access, guard);
+        bytes,
+        new OnceHeader(),
+        new ClusterHeader(),
+        new ConsoleHeader(),
+        access.interceptor(),
+        guard);
   }
 }

@@ -53,7 +53,7 @@ public final class ClientSecurity {
   }
 
   /** For a connection whose TLS is not left to gRPC; empty without TLS. */
-  Optional<SslHandler> handshake(ByteBufAllocator memory) {
+  public Optional<SslHandler> handshake(ByteBufAllocator memory) {
     if (context == null) {
       return Optional.empty();
     }
@@ -63,7 +63,7 @@ public final class ClientSecurity {
   }
 
   /** That handshake has succeeded. From now on, a revocation ends its connection. */
-  void shookHands(Attributes connection) {
+  public void shookHands(Attributes connection) {
     if (handshakes != null) {
       var unused = handshakes.transportReady(connection);
     }

@@ -96,6 +96,11 @@ public enum MethodRule {
         && of(fullMethodName).filter(rule -> rule != BY_OPERATION && rule != LOGIN).isPresent();
   }
 
+  /** The same rule, except that strangers do not reach the edge. */
+  public MethodRule withoutStrangers() {
+    return this == BY_OPERATION ? PRINCIPAL : this;
+  }
+
   /** What a principal needs; null for nothing more. */
   @Nullable Verb verb() {
     return verb;

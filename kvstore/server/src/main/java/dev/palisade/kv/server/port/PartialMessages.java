@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the call. Beyond the limit, it closes the connection for which this node holds the most bytes.
  * Thread-safe.
  */
-final class PartialMessages extends ServerStreamTracer.Factory {
+public final class PartialMessages extends ServerStreamTracer.Factory {
   /** In the context of a call: to be run when its handler gets a message. */
   static final Context.Key<Runnable> ARRIVED = Context.keyWithDefault("arrived", () -> {});
 
@@ -33,12 +33,12 @@ final class PartialMessages extends ServerStreamTracer.Factory {
   }
 
   /** Counts the messages of another port against the same limit. */
-  PartialMessages alsoOf(ClientConnections others) {
+  public PartialMessages alsoOf(ClientConnections others) {
     return new PartialMessages(others, mostBytes, heldBytes);
   }
 
   /** Adds or subtracts bytes that this node holds for a connection. */
-  void hold(ClientConnection of, long bytes) {
+  public void hold(ClientConnection of, long bytes) {
     of.holdPartial(bytes);
     if (heldBytes.addAndGet(bytes) > mostBytes) {
       connections.open().closeGreediest(mostBytes);

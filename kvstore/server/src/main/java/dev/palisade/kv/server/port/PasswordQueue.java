@@ -1,13 +1,13 @@
 package dev.palisade.kv.server.port;
 
-import dev.palisade.kv.access.Proof;
 import dev.palisade.raft.QueueUse;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * most of all the names that they try. Thread-safe.
  */
 final class PasswordQueue {
-  static final int MOST_WAITING = 64;
+  /** One for each connection of a port, and few enough to leave most open calls to others. */
+  static final int MOST_WAITING = 1_024;
+
   private static final int MOST_REMEMBERED = 4_096;
 
   /** No principal has a longer name. */
@@ -29,22 +31,15 @@ final class PasswordQueue {
    * A password to check.
    *
    * @param network where it comes from; see {@link ClientConnection#network}
-   * @param then gets what it proves, or null if it was not checked because too many others wait
-   * @param instead other work for its turn, such as hashing a new password; null for the check
+   * @param refusal runs instead of the work if too many others wait
    */
-  record Check(
-      String network,
-      String name,
-      String password,
-      Consumer<@Nullable Proof> then,
-      @Nullable Runnable instead) {
-    Check(String network, String name, String password, Consumer<@Nullable Proof> then) {
-      this(network, name, password, then, null);
-    }
+  record Check(String network, String name, Runnable work, Runnable refusal) {}
 
+  /** A name in a network, or with a null name the whole network. */
+  private record Origin(String network, @Nullable String name) {
     /** With the beginning of the name only: strangers decide how long it is. */
-    private String nameInNetwork() {
-      return network + " " + name.substring(0, Math.min(name.length(), MOST_NAME_CHARACTERS));
+    static Origin of(String network, String name) {
+      return new Origin(network, name.substring(0, Math.min(name.length(), MOST_NAME_CHARACTERS)));
     }
   }
 
@@ -55,16 +50,8 @@ final class PasswordQueue {
 
   private int size;
 
-  /** Wrong passwords by network, and by name in a network. */
-  private final Map<String, Failures> failures =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Failures> eldest) {
-          return size() > MOST_REMEMBERED;
-        }
-      };
+  /** Wrong passwords; the latest is at the end. */
+  private final LinkedHashMap<Origin, Failures> failures = new LinkedHashMap<>();
 
   /**
    * Adds a check.
@@ -78,28 +65,19 @@ final class PasswordQueue {
     if (size <= MOST_WAITING) {
       return null;
     }
-    Check last = lastOf(greediest(check.network(), nowNanos), nowNanos);
+    Check last =
+        Collections.max(of(greediest(check.network(), nowNanos)).reversed(), byName(nowNanos));
     remove(last);
     return last;
   }
 
   /** Takes the check whose turn it is; null if none waits. */
   synchronized @Nullable Check next(long nowNanos) {
-    String first = null;
-    for (String network : waiting.keySet()) {
-      if (first == null || failuresOf(network, nowNanos) < failuresOf(first, nowNanos)) {
-        first = network;
-      }
-    }
-    if (first == null) {
+    if (waiting.isEmpty()) {
       return null;
     }
-    Check next = of(first).getFirst();
-    for (Check each : of(first)) {
-      if (failuresOf(each.nameInNetwork(), nowNanos) < failuresOf(next.nameInNetwork(), nowNanos)) {
-        next = each;
-      }
-    }
+    String first = Collections.min(waiting.keySet(), byNetwork(nowNanos));
+    Check next = Collections.min(of(first), byName(nowNanos));
     remove(next);
     ArrayDeque<Check> others = waiting.remove(first);
     if (others != null) {
@@ -113,35 +91,42 @@ final class PasswordQueue {
   }
 
   /** The password was wrong. */
-  synchronized void failed(Check check, long nowNanos) {
-    for (String key : new String[] {check.network(), check.nameInNetwork()}) {
-      failures.put(key, new Failures(failuresOf(key, nowNanos) + 1, nowNanos));
+  synchronized void failed(String network, String name, long nowNanos) {
+    for (Origin origin : List.of(new Origin(network, null), Origin.of(network, name))) {
+      failures.putLast(origin, new Failures(failuresOf(origin, nowNanos) + 1, nowNanos));
+      if (failures.size() > MOST_REMEMBERED) {
+        failures.pollFirstEntry();
+      }
+    }
+  }
+
+  /** Does nothing if it no longer waits. */
+  synchronized void remove(Check check) {
+    ArrayDeque<Check> ofNetwork = waiting.get(check.network());
+    if (ofNetwork != null && ofNetwork.removeIf(each -> each == check)) {
+      size--;
+      if (ofNetwork.isEmpty()) {
+        waiting.remove(check.network());
+      }
     }
   }
 
   /** The network with the most checks; among several, the one with the most failures. */
   private String greediest(String newcomer, long nowNanos) {
-    String greediest = newcomer;
-    for (String network : waiting.keySet()) {
-      int more = of(network).size() - of(greediest).size();
-      boolean hasFailedMore = failuresOf(network, nowNanos) > failuresOf(greediest, nowNanos);
-      if (more > 0 || (more == 0 && hasFailedMore)) {
-        greediest = network;
-      }
-    }
-    return greediest;
+    return Collections.max(
+        waiting.keySet(),
+        Comparator.<String>comparingInt(network -> of(network).size())
+            .thenComparing(byNetwork(nowNanos))
+            .thenComparing(newcomer::equals));
   }
 
-  /** The check of this network whose turn comes last. */
-  private Check lastOf(String network, long nowNanos) {
-    Check last = of(network).getFirst();
-    for (Check each : of(network)) {
-      if (failuresOf(each.nameInNetwork(), nowNanos)
-          >= failuresOf(last.nameInNetwork(), nowNanos)) {
-        last = each;
-      }
-    }
-    return last;
+  private Comparator<String> byNetwork(long nowNanos) {
+    return Comparator.comparingLong(network -> failuresOf(new Origin(network, null), nowNanos));
+  }
+
+  private Comparator<Check> byName(long nowNanos) {
+    return Comparator.comparingLong(
+        check -> failuresOf(Origin.of(check.network(), check.name()), nowNanos));
   }
 
   /** The checks of a network that has some. */
@@ -149,16 +134,7 @@ final class PasswordQueue {
     return Objects.requireNonNull(waiting.get(network));
   }
 
-  private void remove(Check check) {
-    ArrayDeque<Check> ofNetwork = of(check.network());
-    ofNetwork.removeIf(each -> each == check);
-    if (ofNetwork.isEmpty()) {
-      waiting.remove(check.network());
-    }
-    size--;
-  }
-
-  private long failuresOf(String key, long nowNanos) {
+  private long failuresOf(Origin key, long nowNanos) {
     Failures found = failures.get(key);
     return found == null
         ? 0

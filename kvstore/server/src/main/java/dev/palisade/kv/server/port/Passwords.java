@@ -4,115 +4,113 @@ import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.etcd.auth.LoginTokens;
+import dev.palisade.kv.etcd.auth.LoginTokens.Login;
+import dev.palisade.kv.etcd.auth.PasswordChecks;
+import dev.palisade.kv.server.port.PasswordQueue.Check;
 import dev.palisade.raft.QueueUse;
-import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords. Hashing is slow on purpose: it takes a good part of a second. So one thread
- * does it for all, in the order of {@link PasswordQueue}, and the node remembers the results.
- * Thread-safe.
+ * Checks passwords. Hashing is slow on purpose. So one thread does it for all, in the order of
+ * {@link PasswordQueue}, and the node remembers the results: equal logins cost one hash, however
+ * many wait at once. Thread-safe.
  */
-public final class Passwords implements AutoCloseable {
-  private static final int MOST_REMEMBERED = 1_024;
+public final class Passwords implements PasswordChecks, AutoCloseable {
+  private static final int MOST_REMEMBERED = 4_096;
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   /** Stands for the password of an unknown name. */
   private static final Credential.Password NOBODY =
       new Credential.Password(0, 210_000, new byte[16], new byte[64]);
 
   private final Supplier<Policy> policy;
-  private final SecretKeySpec key;
+  private final Executor clients;
+  private final SecretKeySpec key = new SecretKeySpec(randomBytes(32), "HmacSHA256");
+  private final PasswordQueue waiting = new PasswordQueue();
+
+  /** A task empties the queue of passwords, so one more is enough. */
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
           1,
           1,
           1,
           TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(), // As many tasks as the other queue has checks.
-          Thread.ofPlatform().daemon().name("passwords").priority(Thread.MIN_PRIORITY).factory());
+          new LinkedBlockingQueue<>(1),
+          Thread.ofPlatform().daemon().name("passwords").factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
 
-  private final PasswordQueue waiting = new PasswordQueue();
-
-  /** What right passwords prove, by a keyed hash of name and password. Guarded by itself. */
-  private final Map<String, Proof> remembered = recentlyUsed();
+  // Digests of checked logins, the last used at the end. Guesses never displace a right one.
+  private final LinkedHashSet<String> right = new LinkedHashSet<>();
+  private final LinkedHashSet<String> wrong = new LinkedHashSet<>();
 
   /**
-   * The policy under which a password was wrong. A client that loses patience with a slow check
-   * asks again; without this it would never hear the answer, and fill the queue. Guarded by itself.
+   * @param clients the thread that gets the results
    */
-  private final Map<String, WeakReference<Policy>> wrong = recentlyUsed();
-
-  public Passwords(Supplier<Policy> policy) {
+  public Passwords(Supplier<Policy> policy, Executor clients) {
     this.policy = policy;
-    byte[] random = new byte[32];
-    new SecureRandom().nextBytes(random);
-    key = new SecretKeySpec(random, "HmacSHA256");
+    this.clients = clients;
   }
 
-  private static <V> Map<String, V> recentlyUsed() {
-    return new LinkedHashMap<>(16, 0.75f, true) {
-      private static final long serialVersionUID = 1L;
-
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-        return size() > MOST_REMEMBERED;
-      }
-    };
-  }
-
-  /** What this proves, if the same was checked before; otherwise null. */
-  @Nullable Proof known(String name, String password) {
-    String digest = digest(name, password);
-    synchronized (wrong) {
-      WeakReference<Policy> under = wrong.get(digest);
-      if (under != null && under.refersTo(policy.get())) {
-        return Proof.NOTHING;
-      }
+  /**
+   * What this proves, if it was checked against the same stored password before; otherwise null.
+   */
+  public synchronized @Nullable Proof known(Login login) {
+    Credential.Password stored = storedOf(policy.get(), login.name());
+    String digest = digest(login, stored);
+    if (right.contains(digest)) {
+      right.addLast(digest);
+      return new Proof.Password(login.name(), stored.id());
     }
-    Proof proof;
-    synchronized (remembered) {
-      proof = remembered.get(digest);
-    }
-    return proof != null && policy.get().isKnown(policy.get().callerOf(proof)) ? proof : null;
+    return wrong.contains(digest) ? Proof.NOTHING : null;
   }
 
-  /** Checks a password on another thread; a wrong one proves nothing. */
-  void check(PasswordQueue.Check check) {
-    PasswordQueue.Check refused = waiting.add(check, System.nanoTime());
-    if (refused == null) {
-      thread.execute(this::checkNext);
-    } else {
-      refused.then().accept(null);
+  @Override
+  public Runnable check(Connection from, Login login, Consumer<@Nullable Proof> then) {
+    Proof known = known(login);
+    if (known != null) {
+      deliver(from, known, then);
+      return () -> {};
     }
-  }
-
-  /** Makes the credential for a new password on the same thread; null if too many others wait. */
-  void hashNew(String network, String password, Consumer<Credential.@Nullable Password> then) {
-    Runnable hashing =
+    Runnable work =
         () -> {
-          byte[] salt = new byte[NOBODY.salt().length];
-          new SecureRandom().nextBytes(salt);
-          var like = new Credential.Password(0, NOBODY.iterations(), salt, NOBODY.hash());
-          then.accept(new Credential.Password(0, like.iterations(), salt, hash(password, like)));
+          Proof proof = Objects.requireNonNullElseGet(known(login), () -> compute(login));
+          if (proof.equals(Proof.NOTHING)) {
+            waiting.failed(from.network(), login.name(), System.nanoTime());
+          }
+          clients.execute(() -> deliver(from, proof, then));
         };
-    check(new PasswordQueue.Check(network, "", password, _ -> then.accept(null), hashing));
+    return enqueue(new Check(from.network(), login.name(), work, () -> then.accept(null)));
+  }
+
+  /** The result is remembered, so the first login at this node needs no second hash. */
+  @Override
+  public void hash(Connection from, Login login, Consumer<Credential.@Nullable Password> then) {
+    Runnable work =
+        () -> {
+          byte[] salt = randomBytes(NOBODY.salt().length);
+          byte[] hash = Pbkdf2.hash(login.password(), salt, NOBODY.iterations());
+          var stored = new Credential.Password(0, NOBODY.iterations(), salt, hash);
+          remember(right, digest(login, stored));
+          clients.execute(() -> then.accept(stored));
+        };
+    var _ = enqueue(new Check(from.network(), "", work, () -> then.accept(null)));
   }
 
   /** The checks that wait. */
@@ -120,86 +118,78 @@ public final class Passwords implements AutoCloseable {
     return waiting.use();
   }
 
-  private void checkNext() {
-    PasswordQueue.Check next = waiting.next(System.nanoTime());
-    if (next != null && next.instead() != null) {
-      next.instead().run();
-    } else if (next != null) {
-      Proof proof = check(next.name(), next.password());
-      if (proof.equals(Proof.NOTHING)) {
-        waiting.failed(next, System.nanoTime());
-      }
-      next.then().accept(proof);
+  private void deliver(Connection to, Proof proof, Consumer<@Nullable Proof> then) {
+    if (to instanceof ClientConnection client && AccessGuard.isLogin(policy.get(), proof)) {
+      client.loggedIn();
+    }
+    then.accept(proof);
+  }
+
+  private Runnable enqueue(Check check) {
+    Check refused = waiting.add(check, System.nanoTime());
+    if (refused != null) {
+      clients.execute(refused.refusal());
+    }
+    thread.execute(this::drain);
+    return () -> waiting.remove(check);
+  }
+
+  private void drain() {
+    while (!thread.isShutdown() && waiting.next(System.nanoTime()) instanceof Check next) {
+      next.work().run();
     }
   }
 
-  private Proof check(String name, String password) {
-    Proof known = known(name, password);
-    if (known != null) {
-      return known; // A client that lost patience has asked several times.
-    }
+  private Proof compute(Login login) {
     Policy now = policy.get();
-    List<Credential.Password> work = workFor(now, name);
-    Credential.Password expected = work.getFirst();
-    boolean fits = MessageDigest.isEqual(hash(password, expected), expected.hash());
-    work.stream().skip(1).forEach(filler -> hash(password, filler));
-    if (!fits || expected.equals(NOBODY)) {
-      synchronized (wrong) {
-        wrong.put(digest(name, password), new WeakReference<>(now));
-      }
-      return Proof.NOTHING;
-    }
-    Proof proof = new Proof.Password(name, expected.id());
-    synchronized (remembered) {
-      remembered.put(digest(name, password), proof);
-    }
-    return proof;
+    Credential.Password stored = storedOf(now, login.name());
+    byte[] hash = Pbkdf2.hash(login.password(), stored.salt(), stored.iterations());
+    var _ = Pbkdf2.hash(login.password(), stored.salt(), fillerIterations(now, login.name()));
+    boolean isRight = MessageDigest.isEqual(hash, stored.hash()) && !stored.equals(NOBODY);
+    remember(isRight ? right : wrong, digest(login, stored));
+    return isRight ? new Proof.Password(login.name(), stored.id()) : Proof.NOTHING;
   }
 
   /**
-   * What to compute for a name: the hash to compare with, and a filler. Together they have as many
-   * iterations as the slowest password of all principals. So every name takes the same time, and
-   * nobody can find out which ones exist.
+   * How many iterations make this name as slow as the slowest, so nobody can find out which names
+   * exist.
    */
-  static List<Credential.Password> workFor(Policy policy, String name) {
-    Credential.Password expected = NOBODY;
+  static int fillerIterations(Policy policy, String name) {
     int most = NOBODY.iterations();
     for (Principal principal : policy.principals()) {
-      for (Credential each : principal.credentials()) {
-        if (each instanceof Credential.Password found) {
-          expected = principal.name().equals(name) ? found : expected;
-          most = Math.max(most, found.iterations());
-        }
-      }
+      most = Math.max(most, storedOf(policy, principal.name()).iterations());
     }
-    int missing = most - expected.iterations();
-    return missing == 0
-        ? List.of(expected)
-        : List.of(expected, new Credential.Password(0, missing, NOBODY.salt(), NOBODY.hash()));
+    return most - storedOf(policy, name).iterations();
   }
 
-  private static byte[] hash(String password, Credential.Password like) {
-    PBEKeySpec spec =
-        new PBEKeySpec(
-            password.toCharArray(), like.salt(), like.iterations(), 8 * like.hash().length);
-    try {
-      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(spec).getEncoded();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no PBKDF2 with HMAC-SHA512", e);
-    } finally {
-      spec.clearPassword();
+  private static Credential.Password storedOf(Policy policy, String name) {
+    return Objects.requireNonNullElse(LoginTokens.passwordOf(name, policy), NOBODY);
+  }
+
+  private synchronized void remember(LinkedHashSet<String> digests, String digest) {
+    digests.addLast(digest);
+    if (digests.size() > MOST_REMEMBERED) {
+      digests.removeFirst();
     }
   }
 
-  private String digest(String name, String password) {
+  private String digest(Login login, Credential.Password stored) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(key);
-      String login = name.length() + ":" + name + password; // A name may contain any separator.
-      return HexFormat.of().formatHex(mac.doFinal(login.getBytes(StandardCharsets.UTF_8)));
+      mac.update(stored.hash());
+      // A name may contain any separator.
+      String text = login.name().length() + ":" + login.name() + login.password();
+      return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no HMAC-SHA256", e);
     }
+  }
+
+  private static byte[] randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    RANDOM.nextBytes(bytes);
+    return bytes;
   }
 
   @Override

@@ -3,66 +3,100 @@ package dev.palisade.kv.server.service;
 import dev.palisade.kv.edge.ClientStream;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.ResultStream;
+import dev.palisade.kv.edge.watch.WatchSink;
+import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.ResultBatch;
+import dev.palisade.proto.kv.WatchRequest;
+import dev.palisade.proto.kv.WatchResponse;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/** A stream of operations over gRPC. It runs on the thread that serves clients. */
-final class GrpcStream implements StreamObserver<OperationBatch>, ResultStream {
-  private final ServerCallStreamObserver<ResultBatch> client;
-  private final ClientStream stream;
+/**
+ * A stream of the edge over gRPC. Create it before the call's method returns. It runs on the thread
+ * that serves clients.
+ */
+abstract class GrpcStream<Q, R> implements StreamObserver<Q> {
+  private final ServerCallStreamObserver<R> client;
 
-  /** Must be created before the call's method returns. */
-  GrpcStream(StreamObserver<ResultBatch> client, Edge edge) {
-    this.client = (ServerCallStreamObserver<ResultBatch>) client;
-    this.client.disableAutoRequest();
-    stream = edge.open(ClientConnection.current(), AccessGuard.shown(), this);
-    this.client.setOnReadyHandler(stream::ready);
-    this.client.setOnCancelHandler(stream::end);
-    this.client.setOnCloseHandler(stream::end);
+  private GrpcStream(StreamObserver<R> observer) {
+    client = (ServerCallStreamObserver<R>) observer;
+    client.disableAutoRequest();
+  }
+
+  final void listen(Runnable ready, Runnable end) {
+    client.setOnReadyHandler(ready);
+    client.setOnCancelHandler(end);
+    client.setOnCloseHandler(end);
   }
 
   @Override
-  public void onNext(OperationBatch batch) {
-    stream.take(batch);
+  public void onError(Throwable cancelled) {
+    // The handler for that has ended the stream.
   }
 
-  @Override
-  public void onError(Throwable error) {
-    // The client disconnected; its operations continue, but get no answer.
-  }
-
-  @Override
-  public void onCompleted() {
-    stream.clientDone();
-  }
-
-  @Override
   public boolean isReady() {
     return client.isReady();
   }
 
-  @Override
-  public void send(ResultBatch results) {
-    client.onNext(results);
+  public void send(R message) {
+    client.onNext(message);
   }
 
-  @Override
-  public void request(int batches) {
-    client.request(batches);
+  public void request(int messages) {
+    client.request(messages);
   }
 
-  @Override
   public void complete() {
     client.onCompleted();
   }
 
-  @Override
   public void refuse(String why) {
     client.onError(Status.INVALID_ARGUMENT.withDescription(why).asRuntimeException());
+  }
+
+  static final class OfOperations extends GrpcStream<OperationBatch, ResultBatch>
+      implements ResultStream {
+    private final ClientStream stream;
+
+    OfOperations(StreamObserver<ResultBatch> client, Edge edge) {
+      super(client);
+      stream = edge.open(ClientConnection.current(), AccessGuard.shown(), this);
+      listen(stream::ready, stream::end);
+    }
+
+    @Override
+    public void onNext(OperationBatch request) {
+      stream.take(request);
+    }
+
+    @Override
+    public void onCompleted() {
+      stream.clientDone();
+    }
+  }
+
+  static final class OfWatches extends GrpcStream<WatchRequest, WatchResponse>
+      implements WatchSink {
+    private final WatchStream stream;
+
+    OfWatches(StreamObserver<WatchResponse> client, Edge edge) {
+      super(client);
+      stream = edge.watch(ClientConnection.current(), AccessGuard.shown(), this);
+      listen(stream::ready, stream::end);
+    }
+
+    @Override
+    public void onNext(WatchRequest request) {
+      stream.take(request);
+    }
+
+    @Override
+    public void onCompleted() {
+      stream.clientDone();
+    }
   }
 }

@@ -194,7 +194,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     adminRequests.run(
         request.build(),
         AccessGuard.shown(),
-        UnaryCalls.remainingMillis(),
+        OperationServices.remainingMillis(),
         answer -> {
           if (answer.hasError()) {
             observer.onError(ErrorStatus.of(answer.getError()));

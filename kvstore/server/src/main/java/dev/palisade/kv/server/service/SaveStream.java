@@ -9,7 +9,6 @@ import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.SaveSnapshotHeader;
-import dev.palisade.proto.kv.SaveSnapshotResponse;
 import dev.palisade.raft.replica.spi.SnapshotStore;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import io.grpc.Status;
@@ -17,14 +16,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends one snapshot to an operator, as fast as the client reads it, on a thread of its own. */
-final class SaveStream {
+final class SaveStream<R> {
   /** The source of the snapshot. */
   record Source(
       ServerConfig config, String reference, StateStorage storage, SnapshotStore snapshots) {}
@@ -35,12 +33,19 @@ final class SaveStream {
   /** A client that reads more slowly than this, 1 Mbit/s, uses up its patience. */
   private static final long LEAST_BYTES_A_SECOND = 128 << 10;
 
-  private final ServerCallStreamObserver<SaveSnapshotResponse> observer;
+  private final ServerCallStreamObserver<R> observer;
+  private final SnapshotFormat<R> format;
   private final ClientLoop clients;
   private final long patienceMillis;
   private final Runnable ended;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+
+  /** Has a permit when the call takes another message, or is cancelled. */
+  private final Semaphore ready = new Semaphore(0);
+
+  /**
+   * A permit was given, and its message is not sent yet; only for the thread that serves clients.
+   */
+  private boolean awaitsMessage;
 
   /** How long the client may still let this stream wait; only for the thread that sends. */
   private long patienceNanos;
@@ -52,17 +57,20 @@ final class SaveStream {
    *     that is this late at the least speed
    */
   SaveStream(
-      ServerCallStreamObserver<SaveSnapshotResponse> observer,
+      ServerCallStreamObserver<R> observer,
+      SnapshotFormat<R> format,
       ClientLoop clients,
       long patienceMillis,
       Runnable ended) {
     this.observer = observer;
+    this.format = format;
     this.clients = clients;
     this.patienceMillis = patienceMillis;
     patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
     this.ended = ended;
     observer.setOnReadyHandler(this::signal);
     observer.setOnCancelHandler(this::signal);
+    signal();
   }
 
   void refuse(Error error) {
@@ -101,14 +109,14 @@ final class SaveStream {
             .orElseThrow(() -> new IOException("the snapshot was damaged; save it again"));
     ByteBuffer manifest = source.storage().manifest(reference).orElseThrow(SaveStream::gone);
     next(
-        SaveSnapshotResponse.newBuilder()
-            .setHeader(
-                SaveSnapshotHeader.newBuilder()
-                    .setManifest(ByteString.copyFrom(manifest))
-                    .setClusterId(source.config().clusterId())
-                    .setNode(source.config().self().value())
-                    .setCreatedMillis(System.currentTimeMillis()))
-            .build());
+        format.header(
+            SaveSnapshotHeader.newBuilder()
+                .setManifest(ByteString.copyFrom(manifest))
+                .setClusterId(source.config().clusterId())
+                .setNode(source.config().self().value())
+                .setCreatedMillis(System.currentTimeMillis())
+                .build()),
+        0);
     for (Part part : parts) {
       for (long at = 0; at < part.bytes(); ) {
         ByteBuffer bytes =
@@ -120,11 +128,11 @@ final class SaveStream {
           throw new IOException(part.name() + " ends at " + at + " of " + part.bytes() + " bytes");
         }
         at += bytes.remaining();
-        next(
-            SaveSnapshotResponse.newBuilder()
-                .setChunk(UnsafeByteOperations.unsafeWrap(bytes))
-                .build());
+        next(format.chunk(UnsafeByteOperations.unsafeWrap(bytes)), bytes.remaining());
       }
+    }
+    for (R last : format.trailer()) {
+      next(last, 0);
     }
   }
 
@@ -132,34 +140,31 @@ final class SaveStream {
     return new IOException("the snapshot is gone; save it again");
   }
 
-  private void next(SaveSnapshotResponse response) throws IOException, InterruptedException {
-    lock.lock();
-    try {
-      while (!observer.isReady() && !observer.isCancelled()) {
-        if (patienceNanos <= 0) {
-          throw new IOException(
-              "the client reads too slowly: it is %d ms late at %d KiB/s"
-                  .formatted(patienceMillis, LEAST_BYTES_A_SECOND >> 10));
-        }
-        patienceNanos = changed.awaitNanos(patienceNanos);
-      }
-    } finally {
-      lock.unlock();
+  private void next(R response, int bytes) throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    if (!ready.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
+      throw new IOException(
+          "the client reads too slowly: it is %d ms late at %d KiB/s"
+              .formatted(patienceMillis, LEAST_BYTES_A_SECOND >> 10));
     }
+    patienceNanos -= System.nanoTime() - began;
     if (observer.isCancelled()) {
       throw new IOException("the client closed the call");
     }
-    observer.onNext(response);
-    long earned = response.getChunk().size() * TimeUnit.SECONDS.toNanos(1) / LEAST_BYTES_A_SECOND;
+    clients.run(
+        () -> {
+          observer.onNext(response);
+          awaitsMessage = false;
+          signal();
+        });
+    long earned = bytes * TimeUnit.SECONDS.toNanos(1) / LEAST_BYTES_A_SECOND;
     patienceNanos = Math.min(patienceNanos + earned, TimeUnit.MILLISECONDS.toNanos(patienceMillis));
   }
 
   private void signal() {
-    lock.lock();
-    try {
-      changed.signalAll();
-    } finally {
-      lock.unlock();
+    if (!awaitsMessage && (observer.isReady() || observer.isCancelled())) {
+      awaitsMessage = true;
+      ready.release();
     }
   }
 }

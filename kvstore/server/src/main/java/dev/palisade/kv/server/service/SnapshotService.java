@@ -8,7 +8,6 @@ import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.store.StateStorage;
-import dev.palisade.proto.etcd.SnapshotResponse;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.SaveSnapshotRequest;
 import dev.palisade.proto.kv.SaveSnapshotResponse;
@@ -92,6 +91,11 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
 
   @Override
   public void save(SaveSnapshotRequest request, StreamObserver<SaveSnapshotResponse> observer) {
+    save(observer, SnapshotFormat.NATIVE, request.getStale());
+  }
+
+  /** Sends a snapshot in the messages of any API. */
+  public <R> void save(StreamObserver<R> observer, SnapshotFormat<R> format, boolean mayBeStale) {
     String network = ClientConnection.current().network();
     if (!beginSave(network)) {
       observer.onError(
@@ -101,22 +105,18 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
                       .formatted(MOST_SAVES))));
       return;
     }
-    SaveStream stream =
-        new SaveStream(
-            (ServerCallStreamObserver<SaveSnapshotResponse>) observer,
+    SaveStream<?> stream =
+        new SaveStream<>(
+            (ServerCallStreamObserver<R>) observer,
+            format,
             clients,
             PATIENCE_MILLIS,
             () -> endSave(network));
-    if (request.getStale()) {
+    if (mayBeStale) {
       takeFor(stream);
     } else {
       replica.read(new Barrier(stream));
     }
-  }
-
-  /** The same for a client of etcd, which gets the bytes of a backup. */
-  public void saveForEtcd(StreamObserver<SnapshotResponse> observer) {
-    save(SaveSnapshotRequest.getDefaultInstance(), new EtcdBackup(observer, clients));
   }
 
   /** The calls that wait for a snapshot, and those that save one. */
@@ -140,14 +140,14 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
     }
   }
 
-  private void takeFor(SaveStream stream) {
+  private void takeFor(SaveStream<?> stream) {
     replica.snapshotter().takeNow(snapshot -> give(snapshot, stream));
   }
 
   /**
    * This runs on the turn that took the snapshot, so that it is pinned before it can be deleted.
    */
-  private void give(Snapshot snapshot, SaveStream stream) {
+  private void give(Snapshot snapshot, SaveStream<?> stream) {
     StateStorage.Pin pin = state.storage().pin(snapshot.reference());
     SnapshotStore snapshots = state.snapshots();
     stream.start(
@@ -156,10 +156,10 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
 
   /** When this read is ready, everything acknowledged before it is applied here. */
   private final class Barrier implements PendingRead {
-    private final SaveStream stream;
+    private final SaveStream<?> stream;
     private final long deadlineNanos = System.nanoTime() + READ_TIMEOUT_NANOS;
 
-    Barrier(SaveStream stream) {
+    Barrier(SaveStream<?> stream) {
       this.stream = stream;
     }
 

@@ -1,7 +1,6 @@
 /**
  * The gRPC services, one class for each. They translate calls; the edge decides what happens to an
- * operation. A put arrives in {@code KvService}, a watch in {@code WatchService}, a lock in {@code
- * LockService} or on the stream of {@code KvService}.
+ * operation. A put, a watch or a lock arrives in {@code OperationServices}.
  *
  * <p>Imports {@code observe}, {@code eviction}, {@code port}, {@code config} and the edge. {@code
  * EveryCallTest} shows every call.

@@ -38,10 +38,9 @@ class AccessGuardTest {
     AtomicReference<Policy> policy = new AtomicReference<>(policyOf("root"));
     Policy later = policyOf();
     EmbeddedChannel socket = new EmbeddedChannel();
-    try (Passwords passwords = new Passwords(policy::get)) {
-      ClientLoop clients = new ClientLoop(socket.eventLoop(), broken -> {});
-      AccessGuard guard =
-          new AccessGuard(policy::get, () -> true, passwords, clients, AuditTrail.NONE);
+    try (Passwords passwords = new Passwords(policy::get, Runnable::run)) {
+
+      AccessGuard guard = new AccessGuard(policy::get, AuditTrail.NONE);
       Metadata headers = new Metadata();
       headers.put(
           Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer secret");
@@ -50,14 +49,16 @@ class AccessGuardTest {
           .withValue(ClientConnection.KEY, new ClientConnection(socket, 0))
           .call(
               () ->
-                  guard.interceptCall(
-                      new RecordedCall<>(DiagnosticsGrpc.getFollowMethod()),
-                      headers,
-                      (call, given) -> {
-                        policy.set(later);
-                        guard.endRevoked(); // On its own thread, it can come at any moment.
-                        return new ServerCall.Listener<>() {};
-                      }));
+                  new NativeAccess(guard, passwords, () -> true)
+                      .interceptor()
+                      .interceptCall(
+                          new RecordedCall<>(DiagnosticsGrpc.getFollowMethod()),
+                          headers,
+                          (call, given) -> {
+                            policy.set(later);
+                            guard.endRevoked(); // On its own thread, it can come at any moment.
+                            return new ServerCall.Listener<>() {};
+                          }));
       guard.endRevoked();
 
       assertThat(socket.isOpen()).isFalse();

@@ -5,15 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
-import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.server.port.PasswordQueue.Check;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PasswordQueueTest {
@@ -22,7 +17,11 @@ class PasswordQueueTest {
   private final PasswordQueue queue = new PasswordQueue();
 
   private static Check check(String network, String name) {
-    return new Check(network, name, "guess", proof -> {});
+    return new Check(network, name, () -> {}, () -> {});
+  }
+
+  private void failed(Check check, long nowNanos) {
+    queue.failed(check.network(), check.name(), nowNanos);
   }
 
   @Test
@@ -36,7 +35,7 @@ class PasswordQueueTest {
         .extracting(Check::network)
         .isEqualTo("stranger");
 
-    queue.failed(Objects.requireNonNull(queue.next(0)), 0);
+    failed(Objects.requireNonNull(queue.next(0)), 0);
     assertThat(queue.next(0)).isSameAs(honest);
   }
 
@@ -44,7 +43,7 @@ class PasswordQueueTest {
   void manyStrangersWhoseGuessesWereWrongMakeRoomForOthers() {
     for (int i = 0; i < PasswordQueue.MOST_WAITING; i++) {
       Check guess = check("stranger-" + i, "ann");
-      queue.failed(guess, 0);
+      failed(guess, 0);
       queue.add(guess, 0);
     }
     Check honest = check("office", "ann");
@@ -55,7 +54,7 @@ class PasswordQueueTest {
   @Test
   void wrongPasswordsDelayTheirOwnNameWithinANetworkUntilTheyAreForgotten() {
     Check guess = check("office", "ann");
-    queue.failed(guess, 0);
+    failed(guess, 0);
     queue.add(guess, SECOND);
     Check other = check("office", "bob");
     queue.add(other, SECOND);
@@ -68,7 +67,7 @@ class PasswordQueueTest {
   @Test
   void ofALongNameOnlyTheBeginningIsRemembered() {
     String tooLong = "x".repeat(128);
-    queue.failed(check("office", tooLong + "1"), 0);
+    failed(check("office", tooLong + "1"), 0);
     queue.add(check("office", tooLong + "2"), 0);
     Check other = check("office", "bob");
     queue.add(other, 0);
@@ -78,9 +77,9 @@ class PasswordQueueTest {
   @Test
   void onlyTheLatestFailuresAreRemembered() {
     Check first = check("first", "ann");
-    queue.failed(first, 0);
+    failed(first, 0);
     for (int i = 0; i < 5_000; i++) {
-      queue.failed(check("later-" + i, "ann"), 0);
+      failed(check("later-" + i, "ann"), 0);
     }
     queue.add(first, 0);
     queue.add(check("office", "ann"), 0);
@@ -95,31 +94,21 @@ class PasswordQueueTest {
     principals.put("eve", new Principal("eve", List.of(), List.of()));
     Policy policy = new Policy(true, new TreeMap<>(), principals);
 
-    for (String name : List.of("ann", "bob", "eve", "nobody")) {
-      assertThat(Passwords.workFor(policy, name))
-          .as(name)
-          .satisfies(
-              work ->
-                  assertThat(work.stream().mapToInt(Credential.Password::iterations).sum())
-                      .isEqualTo(600_000));
-    }
-    assertThat(Passwords.workFor(policy, "ann").getFirst().id()).isEqualTo(1);
+    assertThat(List.of("ann", "bob", "eve", "nobody"))
+        .map(name -> Passwords.fillerIterations(policy, name))
+        .containsExactly(500_000, 0, 390_000, 390_000);
   }
 
   @Test
-  @Tag("slow")
-  void aClientThatAsksAgainHearsAtOnceThatItsPasswordIsWrongUntilRolesChange() throws Exception {
-    AtomicReference<Policy> policy = new AtomicReference<>(Policy.OPEN);
-    try (Passwords passwords = new Passwords(policy::get)) {
-      CompletableFuture<Proof> first = new CompletableFuture<>();
-      passwords.check(new Check("office", "ann", "guess", first::complete));
-      assertThat(first.get(5, TimeUnit.MINUTES)).isEqualTo(Proof.NOTHING);
+  void aCallerThatLeavesFreesItsPlace() {
+    Check gone = check("office", "ann");
+    queue.add(gone, 0);
 
-      assertThat(passwords.known("ann", "guess")).isEqualTo(Proof.NOTHING);
-      assertThat(passwords.known("ann", "another")).isNull();
-      policy.set(new Policy(true, new TreeMap<>(), new TreeMap<>()));
-      assertThat(passwords.known("ann", "guess")).isNull();
-    }
+    queue.remove(gone);
+    queue.remove(gone);
+
+    assertThat(queue.use().length()).isZero();
+    assertThat(queue.next(0)).isNull();
   }
 
   private static Principal withPassword(String name, int iterations) {

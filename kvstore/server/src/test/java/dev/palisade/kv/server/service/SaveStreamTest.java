@@ -41,7 +41,9 @@ class SaveStreamTest {
   @Test
   void aClientThatReadsNothingIsGivenUpAndTheSnapshotMayBeDeletedAgain() throws Exception {
     ClientLoop clients = new ClientLoop(ImmediateEventExecutor.INSTANCE, error::complete);
-    SaveStream stream = new SaveStream(new SilentClient(), clients, 20, () -> ended.complete(null));
+    SaveStream<?> stream =
+        new SaveStream<>(
+            new SilentClient(), SnapshotFormat.NATIVE, clients, 20, () -> ended.complete(null));
     ServerConfig config = ServerConfig.load(CONFIG, Map.of(), Optional.empty());
     stream.start(
         new SaveStream.Source(config, "5-1", new OneSnapshot(), new OnePart()),
@@ -59,7 +61,9 @@ class SaveStreamTest {
   @Test
   void aClientThatReadsAlmostNothingIsGivenUpToo() throws Exception {
     ClientLoop clients = new ClientLoop(ImmediateEventExecutor.INSTANCE, error::complete);
-    SaveStream stream = new SaveStream(new SlowClient(), clients, 200, () -> ended.complete(null));
+    SaveStream<?> stream =
+        new SaveStream<>(
+            new SlowClient(), SnapshotFormat.NATIVE, clients, 200, () -> ended.complete(null));
     ServerConfig config = ServerConfig.load(CONFIG, Map.of(), Optional.empty());
     stream.start(
         new SaveStream.Source(config, "5-1", new OneSnapshot(), new OnePart()),

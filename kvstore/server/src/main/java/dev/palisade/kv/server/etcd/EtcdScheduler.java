@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.port;
+package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.call.Scheduler;
 import java.util.concurrent.Future;

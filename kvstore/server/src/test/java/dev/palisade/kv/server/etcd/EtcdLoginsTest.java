@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.port;
+package dev.palisade.kv.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,8 @@ import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.etcd.auth.LoginTokens;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
-import io.netty.util.concurrent.ImmediateEventExecutor;
+import dev.palisade.kv.server.port.ClientConnection;
+import dev.palisade.kv.server.port.Passwords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,23 +18,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class EtcdLoginsTest {
   private static final Proof ANN = new Proof.Password("ann", 1);
 
   private volatile Policy policy = Policy.OPEN;
   private volatile Instant now = Instant.ofEpochSecond(1_800_000_000);
   private final ClientConnection connection = new ClientConnection(null, 0);
-  private final Passwords passwords = new Passwords(() -> policy);
-  private final EtcdLogins logins =
-      new EtcdLogins(
-          () -> policy,
-          passwords,
-          new ClientLoop(ImmediateEventExecutor.INSTANCE, _ -> {}),
-          () -> now);
+  private final Passwords passwords = new Passwords(() -> policy, Runnable::run);
+  private final EtcdLogins logins = new EtcdLogins(() -> policy, passwords, () -> now);
 
   @AfterEach
   void stop() {
@@ -42,7 +36,7 @@ class EtcdLoginsTest {
 
   private void giveAnn(String password) throws Exception {
     CompletableFuture<Credential.Password> hashed = new CompletableFuture<>();
-    logins.hash(connection, password, hashed::complete);
+    passwords.hash(connection, new Login("ann", password), hashed::complete);
     TreeMap<String, Principal> principals = new TreeMap<>();
     principals.put(
         "ann", new Principal("ann", List.of(), List.of(hashed.get(5, TimeUnit.MINUTES).withId(1))));

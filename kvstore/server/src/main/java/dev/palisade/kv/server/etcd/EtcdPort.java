@@ -1,8 +1,13 @@
-package dev.palisade.kv.server.port;
+package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Probes;
+import dev.palisade.kv.server.port.Api;
+import dev.palisade.kv.server.port.CallGuard;
+import dev.palisade.kv.server.port.ClientConnections;
+import dev.palisade.kv.server.port.ClientPort;
+import dev.palisade.kv.server.port.PartialMessages;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;

@@ -1,7 +1,10 @@
-package dev.palisade.kv.server.port;
+package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Visitor;
+import dev.palisade.kv.server.port.ClientConnection;
+import dev.palisade.kv.server.port.ClientConnections;
+import dev.palisade.kv.server.port.PartialMessages;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;

@@ -1,6 +1,8 @@
-package dev.palisade.kv.server.port;
+package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.call.EtcdCaller;
+import dev.palisade.kv.server.port.AccessGuard;
+import dev.palisade.kv.server.port.ClientConnection;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -17,6 +19,10 @@ final class EtcdCallers implements ServerInterceptor {
   private static final Metadata.Key<String> FENCE =
       Metadata.Key.of("palisade-fence", Metadata.ASCII_STRING_MARSHALLER);
 
+  static boolean needsLeader(Metadata headers) {
+    return "true".equals(headers.get(NEEDS_LEADER));
+  }
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
@@ -25,7 +31,7 @@ final class EtcdCallers implements ServerInterceptor {
         new EtcdCaller(
             ClientConnection.current(),
             AccessGuard.shown(),
-            "true".equals(headers.get(NEEDS_LEADER)),
+            needsLeader(headers),
             fences == null ? List.of() : StreamSupport.stream(fences.spliterator(), false).toList(),
             Context.current().getDeadline());
     return Contexts.interceptCall(

@@ -1,4 +1,4 @@
-package dev.palisade.raft.transport;
+package dev.palisade.raft;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -8,14 +8,18 @@ import java.util.function.LongConsumer;
  * second, the fourth, the eighth, and so on, so that the log shows the problem but stays short.
  * Thread-safe.
  */
-final class LogLimiter {
+public final class LogLimiter {
   private final AtomicLong times = new AtomicLong();
 
-  /** Counts an event; if a log message is due, runs it with the number of events. */
-  void note(LongConsumer note) {
+  /**
+   * Counts an event; if a log message is due, runs it with the number of events and returns true.
+   */
+  public boolean note(LongConsumer note) {
     long now = times.incrementAndGet();
-    if (Long.bitCount(now) == 1) {
+    boolean isDue = Long.bitCount(now) == 1;
+    if (isDue) {
       note.accept(now);
     }
+    return isDue;
   }
 }

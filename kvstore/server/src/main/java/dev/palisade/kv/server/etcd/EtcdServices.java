@@ -1,0 +1,83 @@
+package dev.palisade.kv.server.etcd;
+
+import dev.palisade.kv.admin.Health;
+import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.etcd.auth.CurrentRoles;
+import dev.palisade.kv.etcd.auth.EtcdAuth;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.cluster.EtcdMaintenance;
+import dev.palisade.kv.etcd.cluster.EtcdMembers;
+import dev.palisade.kv.etcd.gateway.Probes;
+import dev.palisade.kv.etcd.kv.EtcdKv;
+import dev.palisade.kv.etcd.lease.EtcdLeases;
+import dev.palisade.kv.etcd.lock.EtcdElections;
+import dev.palisade.kv.etcd.lock.EtcdLocks;
+import dev.palisade.kv.etcd.watch.EtcdWatches;
+import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.ServerFigures;
+import dev.palisade.kv.server.port.AccessGuard;
+import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.Passwords;
+import dev.palisade.kv.server.service.SnapshotService;
+import dev.palisade.kv.state.store.StateStorage;
+import dev.palisade.raft.runtime.RaftNode;
+import io.grpc.BindableService;
+import java.time.InstantSource;
+import java.util.List;
+
+/** Builds the services of etcd's API from the parts of a node. */
+public record EtcdServices(
+    ServerConfig config,
+    RaftNode<?> raft,
+    StateStorage storage,
+    SnapshotService snapshots,
+    ServerFigures figures,
+    AccessGuard guard,
+    Passwords passwords,
+    ClientLoop clients) {
+  /** Where etcd's clients reach a node with these settings; empty if it has no such port. */
+  public static String urlOf(ServerConfig config) {
+    ServerConfig.Etcd port = config.listen().etcd();
+    return port == null ? "" : schemeOf(config) + "://" + MemberEndpoints.show(port.advertised());
+  }
+
+  public EtcdPort.Served on(EtcdNode node) {
+    CurrentRoles roles = new CurrentRoles(node);
+    EtcdLogins logins =
+        new EtcdLogins(() -> node.state().get().policy(), passwords, InstantSource.system());
+    EtcdMaintenance.Storage disk =
+        new EtcdMaintenance.Storage(
+            storage::diskBytes,
+            config.maxStateBytes(),
+            caller -> snapshots.save(caller, new EtcdBackup(), false));
+    List<BindableService> services =
+        List.of(
+            new EtcdKv(node),
+            new EtcdLeases(node),
+            new EtcdWatches(node),
+            new EtcdLocks(node),
+            new EtcdElections(node),
+            new EtcdAuth(node, roles, passwords),
+            new EtcdMembers(node, raft.replica(), schemeOf(config), raft.announcements()::of),
+            new EtcdMaintenance(node, raft.replica(), disk));
+    EtcdAccess access = new EtcdAccess(guard, node, roles, logins, clients);
+    return new EtcdPort.Served(services, access.interceptor(), probes(node));
+  }
+
+  private Probes probes(EtcdNode node) {
+    return new Probes(
+        node.leadership()::isKnown,
+        () -> EtcdMaintenance.isFull(node),
+        () -> failed(Health.alive(figures.readings())),
+        () -> failed(Health.ready(figures.readings())));
+  }
+
+  private static List<String> failed(List<HealthCheck> checks) {
+    return checks.stream().filter(check -> !check.passed()).map(HealthCheck::name).toList();
+  }
+
+  private static String schemeOf(ServerConfig config) {
+    return config.security().tls().isPresent() ? "https" : "http";
+  }
+}

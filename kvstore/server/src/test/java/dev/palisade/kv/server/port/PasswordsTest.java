@@ -1,0 +1,92 @@
+package dev.palisade.kv.server.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.etcd.auth.LoginTokens.Login;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(300)
+class PasswordsTest {
+  private static final Login ANN = new Login("ann", "secret");
+
+  private volatile Policy policy = Policy.OPEN;
+  private final ClientConnection connection = new ClientConnection(null, 0);
+  private final Passwords passwords = new Passwords(() -> policy, Runnable::run);
+
+  @AfterEach
+  void stop() {
+    passwords.close();
+  }
+
+  @Test
+  void theHashIsThatOfTheJdkForPasswordsOfAnyLength() throws Exception {
+    for (int length = 0; length < 300; length++) {
+      for (String letter : List.of("a", "ß", "🔑")) {
+        String password = letter.repeat(length);
+        byte[] salt = new byte[16 + length % 49];
+        new Random(length).nextBytes(salt);
+        assertThat(Pbkdf2.hash(password, salt, 1 + length % 7))
+            .isEqualTo(ofJdk(password, salt, 1 + length % 7).hash());
+      }
+    }
+  }
+
+  @Test
+  void aThousandEqualLoginsAtOnceAllSucceed() throws Exception {
+    store(ofJdk(ANN.password(), new byte[16], 100_000));
+
+    var logins = Stream.generate(this::logIn).limit(1_000).toList();
+
+    assertThat(logins).map(CompletableFuture::join).containsOnly(new Proof.Password("ann", 1));
+  }
+
+  @Test
+  void aResultIsKnownAtOnceUntilTheStoredPasswordChanges() throws Exception {
+    assertThat(logIn().get()).isEqualTo(Proof.NOTHING);
+    assertThat(passwords.known(ANN)).isEqualTo(Proof.NOTHING);
+    assertThat(passwords.known(new Login("bob", ANN.password()))).isNull();
+
+    CompletableFuture<Credential.Password> hashed = new CompletableFuture<>();
+    passwords.hash(connection, ANN, hashed::complete);
+    store(hashed.get());
+    assertThat(passwords.known(ANN)).isEqualTo(new Proof.Password("ann", 1));
+    assertThat(passwords.known(new Login("ann", "guess"))).isNull();
+
+    store(ofJdk("another", new byte[16], 1));
+    assertThat(passwords.known(ANN)).isNull();
+  }
+
+  private CompletableFuture<Proof> logIn() {
+    CompletableFuture<Proof> proof = new CompletableFuture<>();
+    passwords.check(connection, ANN, proof::complete);
+    return proof;
+  }
+
+  private void store(Credential.Password password) {
+    Principal ann = new Principal("ann", List.of(), List.of(password.withId(1)));
+    policy = new Policy(true, new TreeMap<>(), new TreeMap<>(Map.of("ann", ann)));
+  }
+
+  private static Credential.Password ofJdk(String password, byte[] salt, int iterations)
+      throws GeneralSecurityException {
+    PBEKeySpec spec = new PBEKeySpec(password.toCharArray(), salt, iterations, 512);
+    byte[] hash =
+        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(spec).getEncoded();
+    return new Credential.Password(0, iterations, salt, hash);
+  }
+}
