@@ -5,6 +5,7 @@ import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnPut;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,8 +32,16 @@ import org.jspecify.annotations.Nullable;
 final class Anomalies {
   private static final int MOST = 5;
 
-  /** A version of a key that a client wrote; the value is null if it deleted the key. */
-  private record Version(@Nullable ByteString value, boolean leased) {}
+  /**
+   * A version of a key that a client wrote; the value is null if it deleted the key.
+   *
+   * @param keptValue it has the value of the version before, which another client may have written
+   */
+  private record Version(@Nullable ByteString value, boolean leased, boolean keptValue) {
+    Version(@Nullable ByteString value, boolean leased) {
+      this(value, leased, false);
+    }
+  }
 
   private final List<ObservedCall> calls;
   private final boolean alone;
@@ -117,14 +126,12 @@ final class Anomalies {
   }
 
   private void noteTransaction(ObservedCall call) {
-    List<TxnOperation> ran =
-        call.answer().getTxn().getSucceeded()
-            ? call.request().getTxn().getSuccessList()
-            : call.request().getTxn().getFailureList();
-    for (TxnOperation each : ran) {
+    for (ObservedCall.Step step : call.steps()) {
+      TxnOperation each = step.operation();
       if (each.hasPut()) {
-        boolean leased = each.getPut().getLease() != 0;
-        note(call, each.getPut().getKey(), new Version(each.getPut().getValue(), leased));
+        TxnPut put = each.getPut();
+        boolean leased = put.getLease() != 0 || put.getKeepLease();
+        note(call, put.getKey(), new Version(put.getValue(), leased, put.getKeepValue()));
       } else if (each.hasDelete()) {
         noteDelete(call, each.getDelete().getKey(), each.getDelete().getRangeEnd());
       }
@@ -169,7 +176,9 @@ final class Anomalies {
       report(
           "%s at revision %d shows version %d of '%s', which version %d had replaced"
               .formatted(call, call.revision(), pair.getModRevision(), key, newest.getKey()));
-    } else if (hasValue && !pair.getValue().equals(newest.getValue().value())) {
+    } else if (hasValue
+        && !newest.getValue().keptValue()
+        && !pair.getValue().equals(newest.getValue().value())) {
       report(
           "%s shows '%s' as version %d of '%s', but another value was written"
               .formatted(call, pair.getValue().toStringUtf8(), pair.getModRevision(), key));

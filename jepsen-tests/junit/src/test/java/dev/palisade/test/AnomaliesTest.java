@@ -3,6 +3,7 @@ package dev.palisade.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.GrantRequest;
@@ -13,6 +14,7 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.PutResponse;
 import dev.palisade.proto.kv.Result;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,34 @@ class AnomaliesTest {
             ++now,
             Operation.newBuilder().setGrant(GrantRequest.newBuilder().setFence(fence)).build(),
             Result.newBuilder().setGrant(GrantResponse.newBuilder().setToken(token)).build()));
+  }
+
+  private void txn(String request, String answer) throws IOException {
+    calls.add(
+        new ObservedCall(
+            ++now,
+            ++now,
+            TextFormat.parse("txn {" + request + "}", Operation.class),
+            TextFormat.parse("txn {" + answer + "}", Result.class)));
+  }
+
+  @Test
+  void keptValuesNestedStepsAndStaleTransactionsAreUnderstood() throws IOException {
+    put("a", "1", 1);
+    txn("failure {put {key: 'a' keep_value: true}}", "revision: 2 results {put {}}");
+    get("a", "1", 2, 2);
+    txn(
+        "failure {txn {failure {delete {key: 'a'}}}}",
+        "revision: 3 results {txn {results {delete {deleted: 1}}}}");
+    get("a", "", 0, 3);
+    txn("read: STALE", "revision: 1");
+    assertThat(Anomalies.in(calls, true)).isEmpty();
+
+    get("a", "1", 2, 3);
+    assertThat(Anomalies.in(calls, true))
+        .singleElement()
+        .asString()
+        .contains("version 3 had replaced");
   }
 
   @Test

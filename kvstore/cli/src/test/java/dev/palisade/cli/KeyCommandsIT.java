@@ -178,6 +178,81 @@ class KeyCommandsIT {
   }
 
   @Test
+  void getSortsFiltersAndCountsWithTheFlagsOfEtcdctl() {
+    ok("put", "s/b", "3");
+    String second = ok("put", "s/c", "1").out().replaceAll("\\D", "");
+    ok("put", "s/a", "2");
+
+    assertThat(out("get s/ --prefix --keys-only --sort-by=CREATE")).isEqualTo("s/b\ns/c\ns/a\n");
+    assertThat(out("get s/ --prefix --print-value-only --sort-by=VALUE --order=DESCEND --limit=2"))
+        .isEqualTo("3\n2\n");
+    assertThat(out("get s/ s0 --keys-only --min-mod-rev " + second)).isEqualTo("s/a\ns/c\n");
+    assertThat(out("range --prefix s/ --keys-only --max-create-rev " + second))
+        .isEqualTo("s/b\ns/c\n");
+    assertThat(out("get s/ --prefix --count-only --rev " + second)).isEqualTo("2\n");
+    assertThat(out("get s/b --from-key --limit 1 --keys-only")).isEqualTo("s/b\n");
+    assertThat(out("get s/none --prefix --keys-only")).isEmpty();
+    assertThat(run("range", "--sort-by=value", "--after=s/a").exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("range", "--count", "--min-mod-rev=2").exitCode()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void getReadsAllPagesOfARange() {
+    for (int i = 0; i < 5; i++) {
+      ok("put", "pages/" + i, "v".repeat(900_000));
+    }
+    assertThat(out("get pages/ --prefix --print-value-only").lines().count()).isEqualTo(5);
+    assertThat(out("get pages/ --prefix --print-value-only --limit 2").lines().count())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void aPutKeepsTheValueOrTheLease() {
+    String lease = out("lease grant 10m").strip();
+    ok("put", "i/1", "one");
+
+    ok("put", "i/1", "--ignore-value", "--lease", lease);
+    assertThat(out("put i/1 two --ignore-lease --prev-kv")).endsWith(", was one\n");
+
+    assertThat(out("get i/1 -o json")).contains("\"value\": \"two\"", "\"lease\": " + lease);
+    ok("txn", "--hex", "--then", "put 692f32 76 " + lease);
+    ok("txn", "--if", "lease(i/ --prefix) = " + lease);
+    assertThat(run("put", "i/absent", "--ignore-value").exitCode()).isEqualTo(ExitCode.ERROR);
+    assertThat(run("put", "i/1", "x", "--ignore-value").exitCode()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void aNestedTransactionShowsWhichBranchRan() {
+    ok("put", "n/a", "1");
+    String steps =
+        "put n/a 2 --prev-kv; if value(n/a) = 2; then del n/ --prefix --prev-kv;"
+            + " else get n/ --prefix --keys-only; end; get n/ --prefix --count-only";
+
+    assertThat(ok("txn", "--then", steps).out())
+        .endsWith(
+            """
+        put: ok, was 1
+        if: a condition did not hold
+          get: 1 keys
+          n/a
+        get: 1 keys
+        """);
+    assertThat(ok("txn", "--then", steps, "-o", "json").out())
+        .contains(
+            "{\"op\": \"if\", \"succeeded\": true, \"results\": [{\"op\": \"del\", \"deleted\": 1, \"previous\": [",
+            "{\"op\": \"range\", \"count\": 0}");
+  }
+
+  @Test
+  void anAbsentKeyDiffersFromEveryValueUnlessTheUserAsksForEtcdsRules() {
+    String differs = "--if=value(absent) != x";
+    ok("txn", differs, "--then", "get absent");
+    assertThat(run("txn", differs, "--if=lease(absent) = 0").err()).contains("--whole");
+    assertThat(run("txn", differs, "--if=lease(absent) = 0", "--whole").exitCode())
+        .isEqualTo(ExitCode.NOT_FOUND);
+  }
+
+  @Test
   void aStaleTokenIsRefusedWithEvidence() {
     String first = ok("fence", "grant", "f1", "--holder", "a").out().strip();
     String second = ok("fence", "grant", "f1", "--holder", "b").out().strip();
@@ -337,6 +412,10 @@ class KeyCommandsIT {
     Run refused = run("put", "big", "--file", "big");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.ERROR);
     assertThat(refused.err()).contains("value of 1048577 bytes", "the limit is 1048576");
+  }
+
+  private String out(String words) {
+    return ok(words.split(" ")).out();
   }
 
   private Run ok(String... args) {

@@ -258,6 +258,13 @@ final class Calls {
       T answer;
       try {
         answer = request.readChecked(result);
+      } catch (RefusedException refusal) {
+        try {
+          tellEnd(null, refusal);
+        } finally {
+          future.completeExceptionally(refusal);
+        }
+        return;
       } catch (IllegalStateException | IllegalArgumentException unreadable) {
         // An answer of the wrong type is a defect of the program and must not be hidden.
         future.completeExceptionally(unreadable);

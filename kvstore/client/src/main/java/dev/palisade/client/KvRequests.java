@@ -10,6 +10,7 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.proto.kv.TxnRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,11 @@ final class KvRequests {
   }
 
   static Request<PutResult> put(Bytes key, Bytes value, WriteOptions options) {
+    if (options.keepsValue() || options.keepsLease()) { // Only a transaction can say that.
+      TxnStep step = TxnStep.put(key, value, options);
+      TxnRequest txn = TxnRequest.newBuilder().addSuccess(step.operation()).build();
+      return TxnRequests.of(txn, step.settings(), ran -> (PutResult) ran.results().get(0));
+    }
     PutRequest.Builder builder =
         PutRequest.newBuilder()
             .setKey(key.content())
@@ -95,7 +101,7 @@ final class KvRequests {
         DeleteRequest.newBuilder()
             .setKey(range.from())
             .setRangeEnd(range.end())
-            .addAllGuards(guards(options.withoutLease("delete").tokens()))
+            .addAllGuards(guards(options.forDelete().tokens()))
             .setReturnPrevious(options.returnsPrevious())
             .build();
     return new Request<>(Result.OutcomeCase.DELETE, Call.Kind.MUTATION, options.timeout(), delete) {
@@ -128,6 +134,7 @@ final class KvRequests {
             .setAtHlc(options.hlcBitsOrZero())
             .addAllGuards(guards(options.tokens()));
     options.asOf().ifPresent(token -> builder.setAsOfToken(guard(token)));
+    query.selection().ifPresent(builder::setWhole);
     RangeRequest range = builder.build();
     return new Request<>(Result.OutcomeCase.RANGE, kindOf(options), options.timeout(), range) {
       @Override
@@ -143,6 +150,9 @@ final class KvRequests {
       @Override
       RangeResult read(Result result) {
         RangeResult answer = WireResults.range(result.getRange());
+        if (range.hasWhole() && answer.count() < 0) { // So answers 0.1.0, which ignores the field.
+          throw Refusals.unknownToNode(what());
+        }
         return rest.isPresent() ? answer : answer.ofNothing();
       }
     };

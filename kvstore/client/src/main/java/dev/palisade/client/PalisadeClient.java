@@ -181,12 +181,17 @@ public final class PalisadeClient implements AutoCloseable {
    * throws what {@link #range} throws, and a {@link CompactedException} if the store compacts its
    * revision before it ends.
    *
-   * @param query its limit is the size of a page; it must not be one that only counts
+   * @param query its limit is the size of a page; it must not only count, or be sorted by anything
+   *     but keys. With a filter, give a limit that keeps a page below 4 MiB
    */
   public Iterable<KeyValue> rangePages(RangeQuery query, ReadOptions options) {
     if (query.shape() == RangeQuery.Shape.COUNT) {
       throw new IllegalArgumentException(
           "a query that only counts has no pages; use range() instead of rangePages()");
+    }
+    if (!query.isInKeyOrder()) {
+      throw new IllegalArgumentException(
+          "only a query that is sorted by key has pages; use range() with a limit");
     }
     return () -> new RangePages(pagesOfOneCluster(), query, options);
   }

@@ -3,9 +3,18 @@ package dev.palisade.client;
 import dev.palisade.client.engine.Platform;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.FencedDetail;
+import java.util.regex.Pattern;
 
 /** Converts errors from the wire format to exceptions. */
 final class Refusals {
+  /**
+   * What released servers say of a request or a step that they do not know. This client sends no
+   * empty one.
+   */
+  private static final Pattern UNKNOWN_TO_NODE =
+      Pattern.compile(
+          "operation \\d+ is empty|an operation of the transaction is empty|unknown compare target");
+
   private Refusals() {}
 
   static RefusedException refused(String what, Error error) {
@@ -25,7 +34,9 @@ final class Refusals {
             error.getUnguarded().getFence(),
             Bytes.of(error.getUnguarded().getLockKey()));
       case INVALID:
-        return new InvalidRequestException(message);
+        return UNKNOWN_TO_NODE.matcher(error.getMessage()).lookingAt()
+            ? unknownToNode(what)
+            : new InvalidRequestException(message);
       case TOO_LARGE:
         return new TooLargeException(
             message,
@@ -63,6 +74,12 @@ final class Refusals {
       default:
         return new RefusedException(message);
     }
+  }
+
+  static InvalidRequestException unknownToNode(String what) {
+    return new InvalidRequestException(
+        what
+            + ": the node runs an older version, which does not know a part of this request; upgrade all nodes");
   }
 
   /** A lock that did not become free in time. */

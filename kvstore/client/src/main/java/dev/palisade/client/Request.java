@@ -69,7 +69,11 @@ abstract class Request<T> {
     return Duration.ZERO;
   }
 
-  /** Reads an answer of the expected kind. */
+  /**
+   * Reads an answer of the expected kind.
+   *
+   * @throws RefusedException if it shows that the node ignored a part of a read
+   */
   abstract T read(Result result);
 
   /**

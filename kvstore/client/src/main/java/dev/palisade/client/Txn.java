@@ -1,24 +1,20 @@
 package dev.palisade.client;
 
-import com.google.protobuf.ByteString;
-import dev.palisade.client.engine.Call;
 import dev.palisade.proto.kv.Compare;
-import dev.palisade.proto.kv.Operation;
-import dev.palisade.proto.kv.Result;
-import dev.palisade.proto.kv.TxnDelete;
-import dev.palisade.proto.kv.TxnGet;
+import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.TxnOperation;
-import dev.palisade.proto.kv.TxnPut;
-import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Builds a transaction: conditions, the operations to run if all of them are true, and those to run
  * otherwise. A transaction runs atomically at one revision, and later operations see earlier ones.
  * At most 128 operations and 4 MiB.
+ *
+ * <p>{@link #then} and {@link #orElse} take any {@link TxnStep}; {@code thenPut} and its like are
+ * short for the common ones.
  *
  * <p>Not thread-safe; commit it only once.
  */
@@ -38,12 +34,12 @@ public final class Txn {
     LESS
   }
 
+  /** The limit of the server. */
+  private static final int MOST_LEVELS = 32;
+
   private final Calls calls;
   private final TxnRequest.Builder request = TxnRequest.newBuilder();
-  private Optional<Duration> timeout = Optional.empty();
-
-  /** The oldest cluster that granted one of its leases. */
-  private long leaseCluster = Origins.UNKNOWN;
+  private TxnSettings settings = TxnSettings.NONE;
 
   Txn(Calls calls) {
     this.calls = calls;
@@ -61,16 +57,24 @@ public final class Txn {
 
   /**
    * Requires this relation between the key's value and another one. A key that does not exist is
-   * NOT_EQUAL to every value.
+   * NOT_EQUAL to every value, unless you call {@link #whole}.
    */
   public Txn ifValue(Bytes key, Operator operator, Bytes value) {
-    request.addCompares(
-        Compare.newBuilder()
-            .setKey(key.content())
-            .setTarget(Compare.Target.VALUE)
-            .setOperator(onWire(operator))
-            .setValue(value.content()));
+    return ifValues(KeyRange.key(key), operator, value);
+  }
+
+  /**
+   * Requires this relation for the value of every key of a range, and that the range has a key. For
+   * {@link KeyRange#key(Bytes)}, it is the same as {@link #ifValue}.
+   */
+  public Txn ifValues(KeyRange keys, Operator operator, Bytes value) {
+    request.addCompares(compare(keys, Compare.Target.VALUE, operator).setValue(value.content()));
     return this;
+  }
+
+  /** Requires that a range has no keys. */
+  public Txn ifEmpty(KeyRange keys) {
+    return ifNumbers(keys, Field.VERSION, Operator.EQUAL, 0);
   }
 
   /** Requires that the key does not exist. */
@@ -103,14 +107,75 @@ public final class Txn {
     return ifModRevisionEquals(Bytes.of(key), modRevision);
   }
 
+  /**
+   * Requires that this revision created the key. If that is the holder's key of a {@linkplain
+   * Fences#protectByLock(Bytes, Bytes) lock of keys}, the {@code then…} steps may write below the
+   * prefixes that the lock protects.
+   */
+  public Txn ifCreateRevisionEquals(Bytes key, long createRevision) {
+    return ifNumber(key, Field.CREATE_REVISION, Operator.EQUAL, createRevision);
+  }
+
+  /** As {@link #ifCreateRevisionEquals(Bytes, long)}. */
+  public Txn ifCreateRevisionEquals(String key, long createRevision) {
+    return ifCreateRevisionEquals(Bytes.of(key), createRevision);
+  }
+
   /** Requires this relation for a number of the key, which is 0 if the key does not exist. */
   public Txn ifNumber(Bytes key, Field field, Operator operator, long number) {
+    return ifNumbers(KeyRange.key(key), field, operator, number);
+  }
+
+  /**
+   * Requires this relation for a number of every key of a range. A range without keys counts as one
+   * key that does not exist.
+   */
+  public Txn ifNumbers(KeyRange keys, Field field, Operator operator, long number) {
+    request.addCompares(compare(keys, onWire(field), operator).setNumber(number));
+    return this;
+  }
+
+  /** Requires that a range has keys, and that all are attached to this lease. */
+  public Txn ifAttachedTo(KeyRange keys, Lease lease) {
+    return with(WriteOptions.none().attachedTo(lease)).ifLease(keys, Operator.EQUAL, lease.id());
+  }
+
+  /**
+   * Requires this relation for the id of the lease of every key of a range. The id is 0 for a key
+   * without a lease, and for a range without keys.
+   */
+  public Txn ifLease(KeyRange keys, Operator operator, long lease) {
+    request.addCompares(compare(keys, Compare.Target.LEASE, operator).setNumber(lease));
+    return this;
+  }
+
+  /**
+   * Requires that a token is live; the {@code then…} steps carry it. Otherwise the {@code orElse…}
+   * steps run, whereas {@link #withFence(FenceToken)} refuses the transaction.
+   */
+  public Txn ifLive(FenceToken token) {
     request.addCompares(
-        Compare.newBuilder()
-            .setKey(key.content())
-            .setTarget(onWire(field))
-            .setOperator(onWire(operator))
-            .setNumber(number));
+        compare(KeyRange.key(token.fence()), Compare.Target.TOKEN, Operator.EQUAL)
+            .setNumber(token.token()));
+    settings = settings.and(TxnSettings.comparing(token));
+    return this;
+  }
+
+  /** If the conditions are true, runs these steps after those that were added before. */
+  public Txn then(TxnStep... steps) {
+    for (TxnStep step : steps) {
+      request.addSuccess(step.operation());
+      settings = settings.and(step.settings());
+    }
+    return this;
+  }
+
+  /** If a condition is false, runs these steps after those that were added before. */
+  public Txn orElse(TxnStep... steps) {
+    for (TxnStep step : steps) {
+      request.addFailure(step.operation());
+      settings = settings.and(step.settings());
+    }
     return this;
   }
 
@@ -129,8 +194,7 @@ public final class Txn {
    * timeout among the options apply to the whole transaction.
    */
   public Txn thenPut(Bytes key, Bytes value, WriteOptions options) {
-    request.addSuccess(put(key, value, options));
-    return this;
+    return then(TxnStep.put(key, value, options));
   }
 
   /** As {@link #thenPut(Bytes, Bytes, WriteOptions)}. */
@@ -145,14 +209,12 @@ public final class Txn {
 
   /** If the conditions are true, deletes the keys of a range. */
   public Txn thenDelete(KeyRange range) {
-    request.addSuccess(delete(range));
-    return this;
+    return then(TxnStep.delete(range));
   }
 
   /** If the conditions are true, reads a key. */
   public Txn thenGet(Bytes key) {
-    request.addSuccess(get(key));
-    return this;
+    return then(TxnStep.get(key));
   }
 
   /** If the conditions are true, reads a key. */
@@ -162,8 +224,7 @@ public final class Txn {
 
   /** If the conditions are true, reads a range. */
   public Txn thenRange(RangeQuery query) {
-    request.addSuccess(range(query));
-    return this;
+    return then(TxnStep.range(query));
   }
 
   /** If a condition is false, sets a key. */
@@ -178,8 +239,7 @@ public final class Txn {
 
   /** If a condition is false, as {@link #thenPut(Bytes, Bytes, WriteOptions)}. */
   public Txn orElsePut(Bytes key, Bytes value, WriteOptions options) {
-    request.addFailure(put(key, value, options));
-    return this;
+    return orElse(TxnStep.put(key, value, options));
   }
 
   /** If a condition is false, as {@link #thenPut(Bytes, Bytes, WriteOptions)}. */
@@ -189,14 +249,12 @@ public final class Txn {
 
   /** If a condition is false, deletes the keys of a range. */
   public Txn orElseDelete(KeyRange range) {
-    request.addFailure(delete(range));
-    return this;
+    return orElse(TxnStep.delete(range));
   }
 
   /** If a condition is false, reads a key. */
   public Txn orElseGet(Bytes key) {
-    request.addFailure(get(key));
-    return this;
+    return orElse(TxnStep.get(key));
   }
 
   /** If a condition is false, reads a key. */
@@ -206,8 +264,7 @@ public final class Txn {
 
   /** If a condition is false, reads a range. */
   public Txn orElseRange(RangeQuery query) {
-    request.addFailure(range(query));
-    return this;
+    return orElse(TxnStep.range(query));
   }
 
   /**
@@ -215,8 +272,7 @@ public final class Txn {
    * list would run.
    */
   public Txn withFence(FenceToken token) {
-    request.addGuards(KvRequests.guard(token));
-    return this;
+    return with(WriteOptions.fencedBy(token));
   }
 
   /** Adds the token of a lock: the store refuses the transaction unless the lock is still held. */
@@ -225,20 +281,39 @@ public final class Txn {
   }
 
   /**
-   * Makes this a whole transaction, which needs feature level 4: a value may have 1.5 MiB, ranges
-   * are refused rather than shortened, no condition on the value of an absent key is true, and a
-   * condition can show that the client holds a {@linkplain Fences#protectByLock(Bytes, Bytes) lock
-   * of keys}.
+   * Makes this a whole transaction, which follows etcd's rules and needs feature level 4: a value
+   * may have 1.5 MiB, ranges are refused rather than shortened, and no condition on the value of an
+   * absent key is true.
+   *
+   * <p>A transaction is whole by itself if it nests, runs as a read, has a step on a fence,
+   * compares a range, a lease or a token, keeps a value or a lease, or has a range that is sorted,
+   * filtered, counted with its pairs, or of the past. If it also compares the value of one key as
+   * NOT_EQUAL, it needs this call: otherwise committing it throws an {@link
+   * IllegalArgumentException}.
    */
   public Txn whole() {
     request.setWhole(true);
     return this;
   }
 
+  /**
+   * Runs it as a linearizable read, without an entry in the log. The store refuses it if a step of
+   * either branch writes. Its result has no timestamp.
+   */
+  public Txn asRead() {
+    request.setRead(Consistency.LINEARIZABLE);
+    return this;
+  }
+
+  /** As {@link #asRead}, but it sees what one node has applied, and needs no quorum. */
+  public Txn asStaleRead() {
+    request.setRead(Consistency.STALE);
+    return this;
+  }
+
   /** Replaces the client's timeout for this call. */
   public Txn withTimeout(Duration timeout) {
-    this.timeout = Optional.of(Timeouts.requirePositive(timeout));
-    return this;
+    return with(WriteOptions.none().withTimeout(timeout));
   }
 
   /**
@@ -248,76 +323,66 @@ public final class Txn {
    * @throws PalisadeException if the transaction is refused, or its outcome is unknown
    */
   public TxnResult commit() {
-    return calls.await(request());
+    return calls.await(request(BranchResult::flattened));
   }
 
   /** Runs the transaction. */
   public CompletableFuture<TxnResult> commitAsync() {
-    return calls.start(request());
+    return calls.start(request(BranchResult::flattened));
   }
 
-  private Request<TxnResult> request() {
+  /**
+   * As {@link #commit}, with a result for every step: also for those on fences, and for each nested
+   * transaction, which says whether its own conditions were true.
+   */
+  public BranchResult commitSteps() {
+    return calls.await(request(Function.identity()));
+  }
+
+  /** As {@link #commitSteps}, without waiting. */
+  public CompletableFuture<BranchResult> commitStepsAsync() {
+    return calls.start(request(Function.identity()));
+  }
+
+  TxnStep asStep() {
     TxnRequest txn = request.build();
-    long ofLeases = leaseCluster;
-    return new Request<>(Result.OutcomeCase.TXN, Call.Kind.MUTATION, timeout, txn) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setTxn(txn).setLeaseCluster(ofLeases);
-      }
-
-      @Override
-      TxnResult read(Result result) {
-        return WireResults.txn(result.getTxn());
-      }
-    };
-  }
-
-  private TxnOperation put(Bytes key, Bytes value, WriteOptions options) {
-    options.tokens().forEach(this::withFence);
-    options.timeout().ifPresent(this::withTimeout);
-    long granter = options.leaseCluster();
-    if (granter != Origins.UNKNOWN && (leaseCluster == Origins.UNKNOWN || granter < leaseCluster)) {
-      leaseCluster = granter;
+    if (txn.hasRead()) {
+      throw new IllegalArgumentException(
+          "a nested transaction cannot run as a read; ask that of the outermost one");
     }
-    return TxnOperation.newBuilder()
-        .setPut(
-            TxnPut.newBuilder()
-                .setKey(key.content())
-                .setValue(value.content())
-                .setReturnPrevious(options.returnsPrevious())
-                .setLease(options.lease()))
-        .build();
+    // A much deeper message could not be parsed, which would end the stream with all its calls.
+    if (levelsOf(txn) >= MOST_LEVELS) {
+      throw new IllegalArgumentException(
+          "the transaction has more than " + MOST_LEVELS + " levels; nest it less deeply");
+    }
+    return new TxnStep(TxnOperation.newBuilder().setTxn(txn), settings);
   }
 
-  private static TxnOperation delete(KeyRange range) {
-    return TxnOperation.newBuilder()
-        .setDelete(TxnDelete.newBuilder().setKey(range.from()).setRangeEnd(range.end()))
-        .build();
+  private static int levelsOf(TxnRequest txn) {
+    int below = 0;
+    for (TxnOperation operation : TxnRequests.operationsOf(txn)) {
+      if (operation.hasTxn()) {
+        below = Math.max(below, levelsOf(operation.getTxn()));
+      }
+    }
+    return below + 1;
   }
 
-  private static TxnOperation get(Bytes key) {
-    ByteString content = key.content();
-    return TxnOperation.newBuilder().setGet(TxnGet.newBuilder().setKey(content)).build();
+  private <T> Request<T> request(Function<BranchResult, T> convert) {
+    return TxnRequests.of(request.build(), settings, convert);
   }
 
-  private static TxnOperation range(RangeQuery query) {
-    KeyRange range =
-        query
-            .rest()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "no key of " + query.range() + " comes after the one given to after()"));
-    return TxnOperation.newBuilder()
-        .setRange(
-            TxnRange.newBuilder()
-                .setKey(range.from())
-                .setRangeEnd(range.end())
-                .setLimit(query.limitOrZero())
-                .setDescending(query.isDescending())
-                .setKeysOnly(query.shape() == RangeQuery.Shape.KEYS)
-                .setCountOnly(query.shape() == RangeQuery.Shape.COUNT))
-        .build();
+  private Txn with(WriteOptions options) {
+    settings = settings.and(TxnSettings.of(options));
+    return this;
+  }
+
+  private static Compare.Builder compare(KeyRange keys, Compare.Target target, Operator operator) {
+    return Compare.newBuilder()
+        .setKey(keys.from())
+        .setRangeEnd(keys.end())
+        .setTarget(target)
+        .setOperator(onWire(operator));
   }
 
   private static Compare.Operator onWire(Operator operator) {

@@ -11,9 +11,11 @@ import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.proto.kv.TxnResult;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.proto.kv.WatchStart;
+import dev.palisade.proto.kv.WholeRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Tells {@link Origins} the numbers in answers, and writes the origins of the numbers in requests
@@ -93,18 +95,24 @@ final class WireOrigins {
 
   private void note(Supplier<Operation> request, TxnResponse answer) {
     origins.showed(answer.getRevision());
-    if (!origins.hasChanged()) {
-      return;
+    if (origins.hasChanged()) {
+      noteSteps(request.get().getTxn(), answer);
     }
-    TxnRequest txn = request.get().getTxn();
-    for (TxnOperation ran : answer.getSucceeded() ? txn.getSuccessList() : txn.getFailureList()) {
-      if (ran.hasPut()) {
-        origins.showed(ran.getPut().getKey(), answer.getRevision());
+  }
+
+  private void noteSteps(TxnRequest txn, TxnResponse answer) {
+    List<TxnOperation> ran = answer.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
+    for (int i = 0; i < ran.size(); i++) {
+      TxnResult result =
+          i < answer.getResultsCount() ? answer.getResults(i) : TxnResult.getDefaultInstance();
+      TxnOperation step = ran.get(i);
+      switch (step.getOperationCase()) {
+        case PUT -> origins.showed(step.getPut().getKey(), answer.getRevision());
+        case GET -> note(result.getGet().getKv());
+        case RANGE -> result.getRange().getKvsList().forEach(this::note);
+        case TXN -> noteSteps(step.getTxn(), result.getTxn());
+        default -> {}
       }
-    }
-    for (TxnResult each : answer.getResultsList()) {
-      note(each.getGet().getKv());
-      each.getRange().getKvsList().forEach(this::note);
     }
   }
 
@@ -135,8 +143,8 @@ final class WireOrigins {
     if (operation.getLeaseCluster() == Origins.UNKNOWN) {
       operation.setLeaseCluster(originOfAttached(operation));
     }
-    if (operation.getCluster() == Origins.UNKNOWN) {
-      operation.setCluster(originOfRest(operation));
+    if (operation.getCluster() == Origins.UNKNOWN || operation.hasTxn()) {
+      operation.setCluster(doubtful(operation.getCluster(), originOfRest(operation)));
     }
   }
 
@@ -188,12 +196,27 @@ final class WireOrigins {
   }
 
   private long originOfAttached(Operation.Builder operation) {
-    long origin = originOfLease(operation.getPut().getLease());
-    for (TxnOperation each : operation.getTxn().getSuccessList()) {
-      origin = doubtful(origin, originOfLease(each.getPut().getLease()));
+    if (!operation.hasTxn()) {
+      return originOfLease(operation.getPut().getLease());
     }
-    for (TxnOperation each : operation.getTxn().getFailureList()) {
-      origin = doubtful(origin, originOfLease(each.getPut().getLease()));
+    return originOf(
+        operation.getTxn(),
+        compare ->
+            originOfLease(compare.getTarget() == Compare.Target.LEASE ? compare.getNumber() : 0),
+        step -> originOfLease(step.getPut().getLease()));
+  }
+
+  /** The most doubtful origin among the compares and steps of all levels. */
+  private long originOf(
+      TxnRequest txn, ToLongFunction<Compare> ofCompare, ToLongFunction<TxnOperation> ofStep) {
+    long origin = Origins.UNKNOWN;
+    for (Compare compare : txn.getComparesList()) {
+      origin = doubtful(origin, ofCompare.applyAsLong(compare));
+    }
+    for (TxnOperation step : TxnRequests.operationsOf(txn)) {
+      long next =
+          step.hasTxn() ? originOf(step.getTxn(), ofCompare, ofStep) : ofStep.applyAsLong(step);
+      origin = doubtful(origin, next);
     }
     return origin;
   }
@@ -201,15 +224,13 @@ final class WireOrigins {
   private long originOfRest(Operation.Builder operation) {
     return switch (operation.getRequestCase()) {
       case GET -> originOfRevision(operation.getGet().getAtRevision());
-      case RANGE -> originOfRevision(operation.getRange().getAtRevision());
+      case RANGE ->
+          originOfRange(operation.getRange().getAtRevision(), operation.getRange().getWhole());
       case COMPACT ->
           operation.getCompact().getKeep() == 0
               ? originOfRevision(operation.getCompact().getRevision())
               : Origins.UNKNOWN;
-      case TXN ->
-          operation.getTxn().getComparesList().stream()
-              .mapToLong(this::originOf)
-              .reduce(Origins.UNKNOWN, this::doubtful);
+      case TXN -> originOf(operation.getTxn(), this::originOf, this::originOfStep);
       case CHECK ->
           origins.ofToken(operation.getCheck().getFence(), operation.getCheck().getToken());
       case ACQUIRE -> originOfLease(operation.getAcquire().getLease());
@@ -222,6 +243,9 @@ final class WireOrigins {
 
   /** A comparison with 0 asks whether the key exists, which means the same in any cluster. */
   private long originOf(Compare compare) {
+    if (compare.getTarget() == Compare.Target.TOKEN) {
+      return origins.ofToken(compare.getKey().toStringUtf8(), compare.getNumber());
+    }
     boolean isOfRevision =
         compare.getTarget() == Compare.Target.MOD_REVISION
             || compare.getTarget() == Compare.Target.CREATE_REVISION;
@@ -230,8 +254,27 @@ final class WireOrigins {
     }
     return switch (compare.getOperator()) {
       case GREATER, LESS -> origins.ofBound(compare.getNumber());
-      default -> origins.ofRevision(compare.getKey(), compare.getNumber());
+      default ->
+          compare.getRangeEnd().isEmpty()
+              ? origins.ofRevision(compare.getKey(), compare.getNumber())
+              : origins.ofRevision(compare.getNumber());
     };
+  }
+
+  private long originOfStep(TxnOperation step) {
+    return originOfRange(step.getRange().getAtRevision(), step.getRange().getWhole());
+  }
+
+  private long originOfRange(long atRevision, WholeRange filters) {
+    long origin = originOfRevision(atRevision);
+    for (long least : List.of(filters.getMinModRevision(), filters.getMinCreateRevision())) {
+      origin = doubtful(origin, least <= 1 ? Origins.UNKNOWN : origins.ofBound(least));
+    }
+    for (long most : List.of(filters.getMaxModRevision(), filters.getMaxCreateRevision())) {
+      // An upper bound is a revision that was shown, or the one before it.
+      origin = doubtful(origin, most == 0 ? Origins.UNKNOWN : origins.ofBound(most + 1));
+    }
+    return origin;
   }
 
   private long originOfRevision(long revision) {

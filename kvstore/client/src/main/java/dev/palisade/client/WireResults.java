@@ -62,21 +62,22 @@ final class WireResults {
         response.getStale());
   }
 
-  static TxnResult txn(TxnResponse response) {
-    return new TxnResult(
+  static BranchResult txn(TxnResponse response) {
+    return new BranchResult(
         response.getSucceeded(),
-        response.getResultsList().stream().map(WireResults::operation).toList(),
+        response.getResultsList().stream().map(WireResults::step).toList(),
         response.getRevision(),
         new Hlc(response.getHlc()));
   }
 
-  private static OperationResult operation(dev.palisade.proto.kv.TxnResult result) {
+  private static StepResult step(dev.palisade.proto.kv.TxnResult result) {
     return switch (result.getResultCase()) {
       case PUT -> put(result.getPut());
       case DELETE -> delete(result.getDelete());
       case GET -> get(result.getGet());
       case RANGE -> range(result.getRange());
-      case TXN, RESULT_NOT_SET ->
+      case TXN -> txn(result.getTxn());
+      case RESULT_NOT_SET ->
           throw new IllegalStateException(
               "the server answered an operation of a transaction with a result that this client"
                   + " does not know; use a client of the server's version");

@@ -92,6 +92,28 @@ class WireOriginsTest {
   }
 
   @Test
+  void everyNumberOfANestedTransactionNamesItsCluster() throws IOException {
+    answer("grant {fence: 'f'}", "cluster: 1 grant {token: 50}");
+    answer("grant_lease {}", "cluster: 1 grant_lease {lease: 5}");
+    answer("get {}", "cluster: 2 get {revision: 2}");
+    String nested = "cluster: 2 txn {failure {txn {%s}}}";
+
+    for (String part :
+        List.of(
+            "compares {key: 'f' target: TOKEN number: 50}",
+            "compares {key: 'a' range_end: 'b' target: MOD_REVISION number: 7}",
+            "success {range {at_revision: 7}}",
+            "success {range {whole {min_mod_revision: 7}}}",
+            "success {range {whole {max_create_revision: 7}}}")) {
+      assertThat(labelled(nested.formatted(part)).getCluster()).as(part).isEqualTo(1);
+    }
+    for (String part : List.of("compares {target: LEASE number: 5}", "success {put {lease: 5}}")) {
+      assertThat(labelled(nested.formatted(part)).getLeaseCluster()).as(part).isEqualTo(1);
+    }
+    assertThat(labelled("range {whole {min_mod_revision: 3}}").getCluster()).isEqualTo(2);
+  }
+
+  @Test
   void onlyALeaderCanSayThatItsClusterHasNoIdentity() throws IOException {
     answer("get {}", "cluster: 1 get {}");
 

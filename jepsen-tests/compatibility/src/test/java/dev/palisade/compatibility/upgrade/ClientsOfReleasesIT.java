@@ -2,12 +2,23 @@ package dev.palisade.compatibility.upgrade;
 
 import static dev.palisade.compatibility.upgrade.MixedCluster.TODAY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.InvalidRequestException;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.RangeQuery;
+import dev.palisade.client.Txn;
+import dev.palisade.client.TxnStep;
+import dev.palisade.client.WriteOptions;
 import dev.palisade.harness.net.ReplyLosingRelay;
 import dev.palisade.processes.JavaProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +46,47 @@ class ClientsOfReleasesIT {
   @MethodSource(RELEASES)
   void todaysClientWorksWithTheServerOfARelease(Release release) throws Exception {
     run(ClientProgram.class, TODAY, release.home());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource(RELEASES)
+  void theServerOfAReleaseIgnoresNothingThatItDoesNotKnow(Release release) throws Exception {
+    try (MixedCluster cluster = new MixedCluster(1);
+        PalisadeClient client = cluster.client().build()) {
+      cluster.startAll(release.home());
+      client.put("k/b", "first");
+      client.put("k/a", "second");
+      int level = client.status(cluster.endpoint(1)).supportedFeatureLevel();
+      await()
+          .atMost(PATIENCE)
+          .until(() -> client.status(cluster.endpoint(1)).featureLevel() == level);
+      FenceToken token = client.fences().grant("f", "holder");
+      KeyRange keys = KeyRange.prefix("k/");
+      RangeQuery byValue = RangeQuery.over(keys).sortedBy(RangeQuery.SortBy.VALUE);
+
+      holdOrAreRefused(
+          level >= 4,
+          () -> client.put("k/b", "", WriteOptions.none().keepingValue()).revision() > 0,
+          () -> client.range(byValue).kvs().getFirst().value().asText().equals("first"),
+          () -> !client.txn().ifEmpty(keys).thenDelete(keys).commit().succeeded(),
+          () -> client.txn().ifLease(keys, Txn.Operator.EQUAL, 0).commit().succeeded(),
+          () -> client.txn().thenRange(byValue).asRead().commit().succeeded(),
+          () -> client.txn().ifLive(token).then(TxnStep.nested(client.txn())).commit().succeeded());
+
+      assertThat(client.get("k/b").text()).contains("first");
+    }
+  }
+
+  private static void holdOrAreRefused(boolean areKnown, BooleanSupplier... calls) {
+    for (BooleanSupplier call : calls) {
+      if (areKnown) {
+        assertThat(call.getAsBoolean()).isTrue();
+      } else {
+        assertThatThrownBy(call::getAsBoolean)
+            .isInstanceOf(InvalidRequestException.class)
+            .hasMessageContaining("older version");
+      }
+    }
   }
 
   @Test

@@ -6,12 +6,12 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.txn.KeyFlags;
 import dev.palisade.client.DeleteResult;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "del",
     mixinStandardHelpOptions = true,
     description = {
-      "Delete a key, the keys of a range (--to) or those with a prefix (--prefix).",
+      "Delete a key, the keys of a range (--to, --from-key) or those with a prefix (--prefix).",
       "",
       "Exits with 3 if there was nothing to delete."
     })
@@ -32,13 +32,11 @@ public final class DeleteCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range.")
   private String key = "";
 
-  @Option(names = "--to", paramLabel = "KEY", description = "Exclusive end of the range.")
-  private @Nullable String toExclusive;
+  @Mixin private KeyFlags keys = new KeyFlags();
 
-  @Option(names = "--prefix", description = "Delete every key that begins with KEY.")
-  private boolean prefix;
-
-  @Option(names = "--previous", description = "Show the versions that were deleted.")
+  @Option(
+      names = {"--previous", "--prev-kv"},
+      description = "Show the versions that were deleted.")
   private boolean previous;
 
   @Mixin private BytesOptions bytes = new BytesOptions();
@@ -51,10 +49,11 @@ public final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    KeyRange range = keys.range(bytes.parse(key), null, bytes.form());
     WriteOptions write = fences.writeOptions();
     DeleteResult result;
     try (PalisadeClient client = Connection.open(options)) {
-      result = client.delete(range(), previous ? write.returningPrevious() : write);
+      result = client.delete(range, previous ? write.returningPrevious() : write);
     }
     if (result.deleted() == 0) {
       throw new CommandFailed(ExitCode.NOT_FOUND, "there was nothing to delete at '" + key + "'");
@@ -77,17 +76,5 @@ public final class DeleteCommand implements Callable<Integer> {
                 + result.revision()
                 + "\n");
     return ExitCode.OK;
-  }
-
-  private KeyRange range() {
-    if (prefix && toExclusive != null) {
-      throw new IllegalArgumentException("--prefix and --to cannot be combined; give one of them");
-    }
-    if (prefix) {
-      return KeyRange.prefix(bytes.parse(key));
-    }
-    return toExclusive == null
-        ? KeyRange.key(bytes.parse(key))
-        : KeyRange.between(bytes.parse(key), bytes.parse(toExclusive));
   }
 }

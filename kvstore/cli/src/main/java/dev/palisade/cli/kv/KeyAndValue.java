@@ -34,6 +34,10 @@ final class KeyAndValue {
     return bytes.parse(key);
   }
 
+  boolean hasValue() {
+    return value != null || file != null;
+  }
+
   /** Takes the value from the argument, standard input or a file. */
   Bytes readValue(GlobalOptions options, BytesOptions bytes) throws IOException {
     if ((value == null) == (file == null)) {

@@ -4,6 +4,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.txn.PutFlags;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PutResult;
 import dev.palisade.client.WriteOptions;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Sets one key. */
 @Command(
@@ -25,15 +25,7 @@ public final class PutCommand implements Callable<Integer> {
   @Mixin private BytesOptions bytes = new BytesOptions();
   @Mixin private FenceOptions fences = new FenceOptions();
   @Mixin private Explain explain = new Explain();
-
-  @Option(
-      names = "--lease",
-      paramLabel = "LEASE",
-      description = "Delete the key when this lease ends.")
-  private long lease;
-
-  @Option(names = "--previous", description = "Show the version that was replaced.")
-  private boolean previous;
+  @Mixin private PutFlags flags = new PutFlags();
 
   /** With the options of all commands. */
   public PutCommand(GlobalOptions options) {
@@ -42,9 +34,9 @@ public final class PutCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Bytes content = pair.readValue(options, bytes);
-    WriteOptions write = fences.writeOptions().attachedTo(lease);
-    WriteOptions asked = previous ? write.returningPrevious() : write;
+    Bytes content =
+        flags.keepsValue() && !pair.hasValue() ? Bytes.EMPTY : pair.readValue(options, bytes);
+    WriteOptions asked = flags.addTo(fences.writeOptions());
     PutResult result = explain.run(options, client -> client.put(pair.key(bytes), content, asked));
     options.show(() -> explain.addTo(json(result)), () -> text(result));
     explain.note(options);

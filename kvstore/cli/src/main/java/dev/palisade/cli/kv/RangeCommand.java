@@ -3,14 +3,11 @@ package dev.palisade.cli.kv;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.output.Json;
+import dev.palisade.cli.txn.RangeFlags;
 import dev.palisade.client.KeyRange;
-import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.client.RangeResult;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +25,8 @@ import picocli.CommandLine.Parameters;
       "One answer holds at most 10,000 pairs and 1 MiB. When there are more, a note on standard"
           + " error says so (with -o json, the field more); --after with the last key of the answer"
           + " reads the next page, and --at-revision with the answer's revision reads all pages as"
-          + " of one moment.",
+          + " of one moment. Only --limit shortens an answer that is filtered, or sorted by anything"
+          + " but keys; it may have 4 MiB.",
       "",
       "Keys and values with unprintable bytes are shown in $'…' with escapes; on a terminal, long"
           + " ones are cut and end in …. In scripts use --hex or -o json, which puts keys and"
@@ -52,18 +50,7 @@ public final class RangeCommand implements Callable<Integer> {
       description = "Start after this key, which need not exist; with --descending, below it.")
   private @Nullable String after;
 
-  @Option(names = "--limit", paramLabel = "N", description = "At most this many keys.")
-  private @Nullable Long limit;
-
-  @Option(names = "--descending", description = "The last key first.")
-  private boolean descending;
-
-  @Option(names = "--keys-only", description = "Omit the values.")
-  private boolean keysOnly;
-
-  @Option(names = "--count", description = "Print only the number of keys.")
-  private boolean count;
-
+  @Mixin private RangeFlags flags = new RangeFlags();
   @Mixin private BytesOptions bytes = new BytesOptions();
   @Mixin private ReadFlags reads = new ReadFlags();
   @Mixin private FenceOptions fences = new FenceOptions();
@@ -79,10 +66,11 @@ public final class RangeCommand implements Callable<Integer> {
     try (PalisadeClient client = Connection.open(options)) {
       result = client.range(query(), fences.guard(reads.readOptions()));
     }
-    options.show(() -> json(result), () -> text(result));
+    KeyValuePrinter pairs = new KeyValuePrinter(options, bytes);
+    options.show(() -> pairs.json(result, flags), () -> pairs.text(result, flags));
     if (result.more()) {
       options.note(
-          result.kvs().isEmpty()
+          result.kvs().isEmpty() || !flags.isInKeyOrder()
               ? "… and more"
               : "… and more; continue with --after %s --at-revision %d"
                   .formatted(bytes.show(result.kvs().getLast().key()), result.revision()));
@@ -94,12 +82,8 @@ public final class RangeCommand implements Callable<Integer> {
   }
 
   private RangeQuery query() {
-    RangeQuery query = RangeQuery.over(range());
-    query = limit == null ? query : query.limit(limit);
-    query = descending ? query.descending() : query;
-    query = after == null ? query : query.after(bytes.parse(after));
-    query = keysOnly ? query.keysOnly() : query;
-    return count ? query.countOnly() : query;
+    RangeQuery query = flags.query(range());
+    return after == null ? query : query.after(bytes.parse(after));
   }
 
   private KeyRange range() {
@@ -116,37 +100,5 @@ public final class RangeCommand implements Callable<Integer> {
     return toExclusive == null
         ? KeyRange.atLeast(bytes.parse(from))
         : KeyRange.between(bytes.parse(from), bytes.parse(toExclusive));
-  }
-
-  private String text(RangeResult result) {
-    if (count) {
-      return result.count() + "\n";
-    }
-    StringBuilder text = new StringBuilder();
-    if (keysOnly) {
-      for (KeyValue pair : result.kvs()) {
-        text.append(bytes.show(pair.key())).append('\n');
-      }
-    } else {
-      text.append(new KeyValuePrinter(options, bytes).table(result.kvs()));
-    }
-    return text.toString();
-  }
-
-  private Json json(RangeResult result) {
-    Json json = Json.object();
-    if (count) {
-      json.put("count", result.count());
-    } else if (keysOnly) {
-      List<Json> keys = new ArrayList<>();
-      for (KeyValue pair : result.kvs()) {
-        keys.add(bytes.put(Json.object(), "key", pair.key()));
-      }
-      json.put("kvs", keys).put("more", result.more());
-    } else {
-      json.put("kvs", new KeyValuePrinter(options, bytes).json(result.kvs()))
-          .put("more", result.more());
-    }
-    return json.put("revision", result.revision()).put("stale", result.stale());
   }
 }

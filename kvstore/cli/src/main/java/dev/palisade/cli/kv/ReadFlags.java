@@ -21,7 +21,7 @@ final class ReadFlags {
   private boolean stale;
 
   @Option(
-      names = "--at-revision",
+      names = {"--at-revision", "--rev"},
       paramLabel = "REVISION",
       description = "Read the state at this revision.")
   private @Nullable Long revision;

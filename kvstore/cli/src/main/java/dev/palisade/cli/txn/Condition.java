@@ -1,31 +1,22 @@
 package dev.palisade.cli.txn;
 
+import dev.palisade.client.Bytes;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.Txn;
+
 /** A condition of a transaction as the user wrote it. */
 public sealed interface Condition {
-  /** The key to compare. */
-  byte[] key();
+  /** {@code value(KEYS) = 'text'}. */
+  record Value(KeyRange keys, Txn.Operator relation, Bytes value) implements Condition {}
 
-  /** How the two sides are compared. */
-  Relation relation();
+  /** {@code version(KEYS) = 0} and its like. */
+  record Number(KeyRange keys, Txn.Operator relation, Txn.Field field, long number)
+      implements Condition {}
 
-  /** {@code value(KEY) = 'text'}. */
-  record Value(byte[] key, Relation relation, byte[] value) implements Condition {}
+  /** {@code lease(KEYS) = 7}. */
+  record Lease(KeyRange keys, Txn.Operator relation, long lease) implements Condition {}
 
-  /** {@code version(KEY) = 0} and its like. */
-  record Number(byte[] key, Relation relation, Field field, long number) implements Condition {}
-
-  /** {@code =}, {@code !=}, {@code >}, {@code <}. */
-  enum Relation {
-    EQUAL,
-    NOT_EQUAL,
-    GREATER,
-    LESS
-  }
-
-  /** Numbers that the store keeps for each key, 0 for an absent key. */
-  enum Field {
-    VERSION,
-    CREATE_REVISION,
-    MOD_REVISION
-  }
+  /** {@code live(NAME:TOKEN)}. */
+  record Live(FenceToken token) implements Condition {}
 }

@@ -1,19 +1,27 @@
 package dev.palisade.cli.txn;
 
-/** An operation of a transaction as the user wrote it. Ranges are [from, toExclusive). */
+import dev.palisade.client.Bytes;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.WriteOptions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An operation of a transaction as the user wrote it. */
 public sealed interface Operation {
-  /** {@code put KEY VALUE [LEASE]}; the lease is 0 for none. */
-  record Put(byte[] key, byte[] value, long lease) implements Operation {}
+  /** {@code put KEY VALUE}. */
+  record Put(Bytes key, Bytes value, WriteOptions options) implements Operation {}
 
   /** {@code get KEY}. */
-  record Get(byte[] key) implements Operation {}
+  record Get(Bytes key) implements Operation {}
 
-  /** {@code del KEY}. */
-  record Delete(byte[] key) implements Operation {}
+  /** {@code del} or {@code del-range}, as the verb says. */
+  record Delete(String verb, KeyRange keys, boolean previous) implements Operation {}
 
-  /** {@code del-range FROM TO}. */
-  record DeleteRange(byte[] from, byte[] toExclusive) implements Operation {}
+  /** {@code range}, or {@code get} with more than a key. */
+  record Range(String verb, KeyRange keys, RangeFlags flags, @Nullable Long atRevision)
+      implements Operation {}
 
-  /** {@code range FROM TO}. */
-  record Range(byte[] from, byte[] toExclusive) implements Operation {}
+  /** A transaction: the outermost, or {@code if …; then …; else …; end}. */
+  record If(List<Condition> conditions, List<Operation> then, List<Operation> otherwise)
+      implements Operation {}
 }

@@ -1,34 +1,58 @@
 package dev.palisade.cli.txn;
 
 import dev.palisade.cli.output.BytesText;
-import java.util.ArrayList;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.Txn;
+import dev.palisade.client.WriteOptions;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /**
  * Reads conditions and operations.
  *
  * <pre>
- * condition  = field "(" key ")" relation word
- * field      = "value" | "version" | "create" | "mod"
+ * condition  = field "(" word flags ")" relation word | "live(" token ")"
+ * field      = "value" | "version" | "create" | "mod" | "lease"
  * relation   = "=" | "!=" | "&gt;" | "&lt;"
  * operations = operation { ";" operation }
- * operation  = "put" word word [lease] | "get" word | "del" word
- *            | "del-range" word word | "range" word word
+ * operation  = "put" word word [lease] flags | "get" word flags | "del" word flags
+ *            | "del-range" word word flags | "range" word word flags
+ *            | "if" condition { "; and" condition } "; then" operations
+ *              [ "; else" operations ] "; end"
  * </pre>
  *
- * <p>For example {@code value(a) = 1} and {@code put a 2; get b}. Words are as {@link Words} says;
- * a key in parentheses may be quoted too.
+ * <p>For example {@code value(a) = 1} and {@code put a 2; get b/ --prefix}. Words are as {@link
+ * Words} says; a key in parentheses may be quoted too.
  *
- * @param form how keys and values are written; numbers and leases are always decimal
+ * @param form how keys and values are written
+ * @param tokens reads {@code NAME:TOKEN}
+ * @param warnings is told of text that is valid, but probably not what the user means
  */
-public record TxnLanguage(BytesText form) {
-  private static final Pattern CONDITION =
+public record TxnLanguage(
+    BytesText form, Function<String, FenceToken> tokens, Consumer<String> warnings) {
+  private static final String PARENTHESES =
+      "\\s*\\(((?:'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|[^)'\"]++)++)\\)\\s*";
+  private static final Pattern COMPARE =
       Pattern.compile(
-          "\\s*(value|version|create|mod)\\s*\\(\\s*((?:'[^']*'|\"(?:[^\"\\\\]|\\\\.)*\"|[^)'\"]+?))\\s*\\)"
-              + "\\s*(=|!=|>|<)\\s*(\\S.*?)\\s*",
+          "\\s*(value|version|create|mod|lease)" + PARENTHESES + "(=|!=|>|<)\\s*(\\S.*?)\\s*",
           Pattern.DOTALL);
+  private static final Pattern LIVE = Pattern.compile("\\s*live" + PARENTHESES, Pattern.DOTALL);
+
+  private static final class DeleteFlags {
+    @Option(names = {"--previous", "--prev-kv"})
+    private boolean previous;
+  }
+
+  private static final class RevisionFlag {
+    @Option(names = {"--at-revision", "--rev"})
+    private @Nullable Long revision;
+  }
 
   /**
    * Reads one condition.
@@ -36,36 +60,42 @@ public record TxnLanguage(BytesText form) {
    * @throws IllegalArgumentException if it is invalid
    */
   public Condition condition(String source) {
-    Matcher matcher = CONDITION.matcher(source);
+    Matcher live = LIVE.matcher(source);
+    if (live.matches()) {
+      return new Condition.Live(tokens.apply(one(live.group(1), source).argument()));
+    }
+    Matcher matcher = COMPARE.matcher(source);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
           "invalid condition '"
               + source
-              + "'; expected value(KEY) = WORD, or version(KEY), create(KEY) or"
-              + " mod(KEY) = NUMBER, with =, !=, > or <");
+              + "'; expected value(KEY) = WORD, or version(KEY), create(KEY), mod(KEY) or"
+              + " lease(KEY) = NUMBER, with =, !=, > or <; or live(NAME:TOKEN)");
     }
-    byte[] key = one(matcher.group(2), source).bytes(form);
-    Condition.Relation relation =
+    KeyRange keys = new OperationWords(Words.of(matcher.group(2)), form, source).keys();
+    Txn.Operator relation =
         switch (matcher.group(3)) {
-          case "=" -> Condition.Relation.EQUAL;
-          case "!=" -> Condition.Relation.NOT_EQUAL;
-          case ">" -> Condition.Relation.GREATER;
-          default -> Condition.Relation.LESS;
+          case "=" -> Txn.Operator.EQUAL;
+          case "!=" -> Txn.Operator.NOT_EQUAL;
+          case ">" -> Txn.Operator.GREATER;
+          default -> Txn.Operator.LESS;
         };
     Words.Word right = one(matcher.group(4), source);
     return switch (matcher.group(1)) {
-      case "value" -> new Condition.Value(key, relation, right.bytes(form));
-      case "version" -> number(key, relation, Condition.Field.VERSION, right);
-      case "create" -> number(key, relation, Condition.Field.CREATE_REVISION, right);
-      default -> number(key, relation, Condition.Field.MOD_REVISION, right);
+      case "value" -> new Condition.Value(keys, relation, right.bytes(form));
+      case "lease" ->
+          new Condition.Lease(keys, relation, right.number().equals("0") ? 0 : lease(right));
+      case "version" -> number(keys, relation, Txn.Field.VERSION, right);
+      case "create" -> number(keys, relation, Txn.Field.CREATE_REVISION, right);
+      default -> number(keys, relation, Txn.Field.MOD_REVISION, right);
     };
   }
 
   private static Condition number(
-      byte[] key, Condition.Relation relation, Condition.Field field, Words.Word right) {
+      KeyRange keys, Txn.Operator relation, Txn.Field field, Words.Word right) {
     String text = right.number();
     try {
-      return new Condition.Number(key, relation, field, Long.parseLong(text));
+      return new Condition.Number(keys, relation, field, Long.parseLong(text));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
           "invalid number '" + text + "'; versions and revisions are compared with numbers", e);
@@ -76,7 +106,11 @@ public record TxnLanguage(BytesText form) {
     List<Words.Word> words = Words.of(text);
     if (words.size() != 1 || words.getFirst().keyword().equals(";")) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not one word in: " + source + "; put quotes around spaces");
+          "'"
+              + text
+              + "' is not one word in: "
+              + source
+              + "; put quotes around spaces, and ; before 'and' or 'then'");
     }
     return words.getFirst();
   }
@@ -87,31 +121,65 @@ public record TxnLanguage(BytesText form) {
    * @throws IllegalArgumentException if one is invalid
    */
   public List<Operation> operations(String source) {
-    List<Operation> operations = new ArrayList<>();
-    List<Words.Word> pending = new ArrayList<>();
-    for (Words.Word word : Words.of(source)) {
-      if (!word.keyword().equals(";")) {
-        pending.add(word);
-      } else if (!pending.isEmpty()) {
-        operations.add(operation(pending, source));
-        pending.clear();
-      }
-    }
-    if (!pending.isEmpty()) {
-      operations.add(operation(pending, source));
-    }
-    return operations;
+    return new OperationList(this, source).read();
   }
 
-  /** How an operation begins, for showing its result. */
-  public static String verb(Operation operation) {
-    return switch (operation) {
-      case Operation.Put put -> "put";
-      case Operation.Get get -> "get";
-      case Operation.Delete delete -> "del";
-      case Operation.DeleteRange delete -> "del-range";
-      case Operation.Range range -> "range";
+  /** Reads one operation other than a nested transaction. */
+  Operation operation(List<Words.Word> statement, String source) {
+    String verb = statement.getFirst().keyword();
+    OperationWords words = new OperationWords(statement.subList(1, statement.size()), form, source);
+    return switch (verb) {
+      case "put" -> put(words, source);
+      case "get" ->
+          statement.size() == 2
+              ? new Operation.Get(words.required("KEY").bytes(form))
+              : range(verb, words);
+      case "range" -> range(verb, words);
+      case "del", "del-range" -> delete(verb, words);
+      default ->
+          throw new IllegalArgumentException(
+              "invalid operation '"
+                  + source
+                  + "'; expected put, get, del, del-range, range or if, separated by ;");
     };
+  }
+
+  private Operation put(OperationWords words, String source) {
+    Words.Word key = words.required("KEY");
+    Words.Word value = words.required("VALUE");
+    Words.Word lease = words.optional();
+    if (List.of(key.keyword(), value.keyword()).contains("--ignore-value")) {
+      String mistake =
+          "'%s' takes --ignore-value as text; to keep the value, write: put KEY \"\" --ignore-value"
+              .formatted(source);
+      if (words.hasMore()) {
+        throw new IllegalArgumentException(mistake);
+      }
+      warnings.accept(mistake); // Without flags, it is valid in released versions.
+    }
+    PutFlags flags = new PutFlags();
+    words.flags(flags);
+    if (lease != null && flags.hasLease()) {
+      throw new IllegalArgumentException("'" + source + "' names two leases; give one of them");
+    }
+    WriteOptions options = flags.addTo(WriteOptions.none());
+    return new Operation.Put(
+        key.bytes(form),
+        value.bytes(form),
+        lease == null ? options : options.attachedTo(lease(lease)));
+  }
+
+  private static Operation range(String verb, OperationWords words) {
+    RangeFlags flags = new RangeFlags();
+    RevisionFlag past = new RevisionFlag();
+    KeyRange keys = verb.equals("get") ? words.keys(flags, past) : words.between(flags, past);
+    return new Operation.Range(verb, keys, flags, past.revision);
+  }
+
+  private static Operation delete(String verb, OperationWords words) {
+    DeleteFlags flags = new DeleteFlags();
+    KeyRange keys = verb.equals("del") ? words.keys(flags) : words.between(flags);
+    return new Operation.Delete(verb, keys, flags.previous);
   }
 
   private static long lease(Words.Word word) {
@@ -121,26 +189,5 @@ public record TxnLanguage(BytesText form) {
           "invalid lease '" + text + "'; expected the number that 'palisade lease grant' printed");
     }
     return Long.parseLong(text);
-  }
-
-  private Operation operation(List<Words.Word> words, String source) {
-    return switch (words.getFirst().keyword() + " " + (words.size() - 1)) {
-      case "put 2" -> new Operation.Put(bytes(words, 1), bytes(words, 2), 0);
-      case "put 3" -> new Operation.Put(bytes(words, 1), bytes(words, 2), lease(words.get(3)));
-      case "get 1" -> new Operation.Get(bytes(words, 1));
-      case "del 1" -> new Operation.Delete(bytes(words, 1));
-      case "del-range 2" -> new Operation.DeleteRange(bytes(words, 1), bytes(words, 2));
-      case "range 2" -> new Operation.Range(bytes(words, 1), bytes(words, 2));
-      default ->
-          throw new IllegalArgumentException(
-              "invalid operation in '"
-                  + source
-                  + "'; expected put KEY VALUE [LEASE], get KEY, del KEY, del-range FROM TO or range FROM"
-                  + " TO, separated by ;");
-    };
-  }
-
-  private byte[] bytes(List<Words.Word> words, int index) {
-    return words.get(index).bytes(form);
   }
 }

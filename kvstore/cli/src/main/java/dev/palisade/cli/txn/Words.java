@@ -1,6 +1,8 @@
 package dev.palisade.cli.txn;
 
 import dev.palisade.cli.output.BytesText;
+import dev.palisade.cli.output.RawText;
+import dev.palisade.client.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,8 +24,10 @@ final class Words {
    * A word of the source.
    *
    * @param text without its quotes
+   * @param from where it begins in the source, with its quotes
+   * @param toExclusive where it ends
    */
-  record Word(String text, Quotes quotes) {
+  record Word(String text, Quotes quotes, int from, int toExclusive) {
     /** The word as a keyword; empty if it has quotes, because then it never is one. */
     String keyword() {
       return quotes == Quotes.NONE ? text : "";
@@ -34,15 +38,21 @@ final class Words {
      *
      * @throws IllegalArgumentException if it is not written in this form
      */
-    byte[] bytes(BytesText form) {
-      return quotes == Quotes.DOUBLE && form == BytesText.ESCAPED
-          ? BytesText.unescape(text)
-          : form.parse(text);
+    Bytes bytes(BytesText form) {
+      return Bytes.wrap(
+          quotes == Quotes.DOUBLE && form == BytesText.ESCAPED
+              ? BytesText.unescape(text)
+              : form.parse(text));
     }
 
     /** The word as a number, which is always decimal. */
     String number() {
-      return BytesText.ESCAPED.show(bytes(BytesText.ESCAPED));
+      return BytesText.ESCAPED.show(bytes(BytesText.ESCAPED).toByteArray());
+    }
+
+    /** The word as it would be on the command line, without escapes. */
+    String argument() {
+      return RawText.decode(bytes(BytesText.ESCAPED).toByteArray());
     }
   }
 
@@ -75,7 +85,7 @@ final class Words {
     switch (first) {
       case ';' -> {
         at++;
-        return new Word(";", Quotes.NONE);
+        return new Word(";", Quotes.NONE, at - 1, at);
       }
       case '\'' -> {
         return quoted(source.indexOf('\'', at + 1), Quotes.SINGLE);
@@ -92,7 +102,7 @@ final class Words {
         while (at < source.length() && !endsBareWord(source.charAt(at))) {
           at++;
         }
-        return new Word(source.substring(from, at), Quotes.NONE);
+        return new Word(source.substring(from, at), Quotes.NONE, from, at);
       }
     }
   }
@@ -110,8 +120,8 @@ final class Words {
     if (end < 0) {
       throw new IllegalArgumentException("a quote is not closed in: " + source);
     }
-    String text = source.substring(at + 1, end);
+    int from = at;
     at = end + 1;
-    return new Word(text, quotes);
+    return new Word(source.substring(from + 1, end), quotes, from, at);
   }
 }
