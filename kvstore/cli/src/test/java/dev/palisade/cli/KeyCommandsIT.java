@@ -209,14 +209,15 @@ class KeyCommandsIT {
   @Test
   void aPutKeepsTheValueOrTheLease() {
     String lease = out("lease grant 10m").strip();
+    String ofEtcdctl = "%016x".formatted(Long.parseLong(lease));
     ok("put", "i/1", "one");
 
-    ok("put", "i/1", "--ignore-value", "--lease", lease);
+    ok("put", "i/1", "--ignore-value", "--lease", ofEtcdctl);
     assertThat(out("put i/1 two --ignore-lease --prev-kv")).endsWith(", was one\n");
 
     assertThat(out("get i/1 -o json")).contains("\"value\": \"two\"", "\"lease\": " + lease);
     ok("txn", "--hex", "--then", "put 692f32 76 " + lease);
-    ok("txn", "--if", "lease(i/ --prefix) = " + lease);
+    ok("txn", "--if", "lease(i/ --prefix) = " + ofEtcdctl);
     assertThat(run("put", "i/absent", "--ignore-value").exitCode()).isEqualTo(ExitCode.ERROR);
     assertThat(run("put", "i/1", "x", "--ignore-value").exitCode()).isEqualTo(ExitCode.USAGE);
   }

@@ -36,8 +36,10 @@ public final class PutCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Bytes content =
         flags.keepsValue() && !pair.hasValue() ? Bytes.EMPTY : pair.readValue(options, bytes);
-    WriteOptions asked = flags.addTo(fences.writeOptions());
-    PutResult result = explain.run(options, client -> client.put(pair.key(bytes), content, asked));
+    WriteOptions write = fences.writeOptions();
+    PutResult result =
+        explain.run(
+            options, client -> client.put(pair.key(bytes), content, flags.addTo(write, client)));
     options.show(() -> explain.addTo(json(result)), () -> text(result));
     explain.note(options);
     return ExitCode.OK;

@@ -143,7 +143,7 @@ public final class TxnCommand implements Callable<Integer> {
         case Condition.Number(var keys, var relation, var field, var number) ->
             txn.ifNumbers(keys, field, relation, number);
         case Condition.Lease(var keys, var relation, var lease) ->
-            txn.ifLease(keys, relation, lease);
+            txn.ifLease(keys, relation, lease.resolve(client));
         case Condition.Live(var token) -> txn.ifLive(token);
       }
     }
@@ -154,7 +154,8 @@ public final class TxnCommand implements Callable<Integer> {
 
   private static TxnStep step(PalisadeClient client, Operation operation) {
     return switch (operation) {
-      case Operation.Put(var key, var value, var write) -> TxnStep.put(key, value, write);
+      case Operation.Put(var key, var value, var flags) ->
+          TxnStep.put(key, value, flags.addTo(WriteOptions.none(), client));
       case Operation.Get(var key) -> TxnStep.get(key);
       case Operation.Delete(_, var keys, var previous) ->
           previous

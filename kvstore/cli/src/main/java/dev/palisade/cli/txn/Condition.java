@@ -1,5 +1,6 @@
 package dev.palisade.cli.txn;
 
+import dev.palisade.cli.base.LeaseId;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.KeyRange;
@@ -15,7 +16,7 @@ public sealed interface Condition {
       implements Condition {}
 
   /** {@code lease(KEYS) = 7}. */
-  record Lease(KeyRange keys, Txn.Operator relation, long lease) implements Condition {}
+  record Lease(KeyRange keys, Txn.Operator relation, LeaseId lease) implements Condition {}
 
   /** {@code live(NAME:TOKEN)}. */
   record Live(FenceToken token) implements Condition {}

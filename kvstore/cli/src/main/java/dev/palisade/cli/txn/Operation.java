@@ -2,14 +2,13 @@ package dev.palisade.cli.txn;
 
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyRange;
-import dev.palisade.client.WriteOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An operation of a transaction as the user wrote it. */
 public sealed interface Operation {
   /** {@code put KEY VALUE}. */
-  record Put(Bytes key, Bytes value, WriteOptions options) implements Operation {}
+  record Put(Bytes key, Bytes value, PutFlags flags) implements Operation {}
 
   /** {@code get KEY}. */
   record Get(Bytes key) implements Operation {}

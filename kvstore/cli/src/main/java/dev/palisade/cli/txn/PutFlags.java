@@ -1,5 +1,7 @@
 package dev.palisade.cli.txn;
 
+import dev.palisade.cli.base.LeaseId;
+import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
 import picocli.CommandLine.Option;
 
@@ -8,8 +10,10 @@ public final class PutFlags {
   @Option(
       names = "--lease",
       paramLabel = "LEASE",
+      converter = LeaseId.Converter.class,
+      defaultValue = "0",
       description = "Delete the key when this lease ends.")
-  private long lease;
+  private LeaseId lease = LeaseId.NONE;
 
   @Option(
       names = {"--previous", "--prev-kv"},
@@ -22,8 +26,12 @@ public final class PutFlags {
   @Option(names = "--ignore-lease", description = "Keep the lease of the key, which must exist.")
   private boolean ignoreLease;
 
-  boolean hasLease() {
-    return lease != 0;
+  /** Takes the lease from an argument instead of the flag. */
+  void attachTo(LeaseId argument) {
+    if (!lease.equals(LeaseId.NONE)) {
+      throw new IllegalArgumentException("a put names two leases; give LEASE or --lease");
+    }
+    lease = argument;
   }
 
   public boolean keepsValue() {
@@ -31,8 +39,8 @@ public final class PutFlags {
   }
 
   /** These options with the flags. */
-  public WriteOptions addTo(WriteOptions options) {
-    WriteOptions write = options.attachedTo(lease);
+  public WriteOptions addTo(WriteOptions options, PalisadeClient client) {
+    WriteOptions write = options.attachedTo(lease.resolve(client));
     write = previous ? write.returningPrevious() : write;
     write = ignoreValue ? write.keepingValue() : write;
     return ignoreLease ? write.keepingLease() : write;

@@ -1,10 +1,10 @@
 package dev.palisade.cli.txn;
 
+import dev.palisade.cli.base.LeaseId;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.Txn;
-import dev.palisade.client.WriteOptions;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Reads conditions and operations.
@@ -83,8 +84,7 @@ public record TxnLanguage(
     Words.Word right = one(matcher.group(4), source);
     return switch (matcher.group(1)) {
       case "value" -> new Condition.Value(keys, relation, right.bytes(form));
-      case "lease" ->
-          new Condition.Lease(keys, relation, right.number().equals("0") ? 0 : lease(right));
+      case "lease" -> new Condition.Lease(keys, relation, lease(right));
       case "version" -> number(keys, relation, Txn.Field.VERSION, right);
       case "create" -> number(keys, relation, Txn.Field.CREATE_REVISION, right);
       default -> number(keys, relation, Txn.Field.MOD_REVISION, right);
@@ -159,14 +159,16 @@ public record TxnLanguage(
     }
     PutFlags flags = new PutFlags();
     words.flags(flags);
-    if (lease != null && flags.hasLease()) {
-      throw new IllegalArgumentException("'" + source + "' names two leases; give one of them");
+    if (lease != null) {
+      // A short word such as 'bad' is the rest of a value without quotes, and no hexadecimal id.
+      if (lease.number().matches("[a-zA-Z]+")) {
+        throw new IllegalArgumentException(
+            "invalid lease '%s' in '%s'; put quotes around a value with spaces"
+                .formatted(lease.text(), source));
+      }
+      flags.attachTo(lease(lease));
     }
-    WriteOptions options = flags.addTo(WriteOptions.none());
-    return new Operation.Put(
-        key.bytes(form),
-        value.bytes(form),
-        lease == null ? options : options.attachedTo(lease(lease)));
+    return new Operation.Put(key.bytes(form), value.bytes(form), flags);
   }
 
   private static Operation range(String verb, OperationWords words) {
@@ -182,12 +184,11 @@ public record TxnLanguage(
     return new Operation.Delete(verb, keys, flags.previous);
   }
 
-  private static long lease(Words.Word word) {
-    String text = word.number();
-    if (!text.matches("[1-9][0-9]{0,17}")) {
-      throw new IllegalArgumentException(
-          "invalid lease '" + text + "'; expected the number that 'palisade lease grant' printed");
+  private static LeaseId lease(Words.Word word) {
+    try {
+      return new LeaseId.Converter().convert(word.number());
+    } catch (TypeConversionException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
-    return Long.parseLong(text);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.palisade.cli.base.LeaseId;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
@@ -117,7 +118,7 @@ class TxnLanguageTest {
     Operation.Range range = assertInstanceOf(Operation.Range.class, operations.get(1));
     assertEquals(KeyRange.between(Bytes.EMPTY, Bytes.wrap(new byte[] {(byte) 0xff})), range.keys());
     assertEquals(
-        new Condition.Lease(KeyRange.between("a", "b"), Txn.Operator.EQUAL, 10),
+        new Condition.Lease(KeyRange.between("a", "b"), Txn.Operator.EQUAL, new LeaseId(10, 0)),
         HEX.condition("lease(61 --to 62) = 10"),
         "a lease is a decimal number");
     assertThrows(IllegalArgumentException.class, () -> HEX.operations("put key value"));

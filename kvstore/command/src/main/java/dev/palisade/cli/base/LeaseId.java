@@ -1,7 +1,5 @@
-package dev.palisade.cli.hold;
+package dev.palisade.cli.base;
 
-import dev.palisade.cli.base.CommandFailed;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.client.PalisadeClient;
 import java.math.BigInteger;
 import java.util.regex.Pattern;
@@ -16,7 +14,7 @@ import picocli.CommandLine.TypeConversionException;
 public record LeaseId(long number, long inHexadecimal) {
   public static final LeaseId NONE = new LeaseId(0, 0);
 
-  static final String HELP = "Id of the lease, in decimal or as etcdctl prints it.";
+  public static final String HELP = "Id of the lease, in decimal or as etcdctl prints it.";
 
   /** etcdctl pads an id to 16 characters with zeros, which a decimal id never begins with. */
   private static final Pattern HEXADECIMAL =
@@ -43,7 +41,7 @@ public record LeaseId(long number, long inHexadecimal) {
   }
 
   /** As etcdctl prints it. */
-  static String hexadecimal(long lease) {
+  public static String hexadecimal(long lease) {
     return "%016x".formatted(BigInteger.valueOf(lease));
   }
 
