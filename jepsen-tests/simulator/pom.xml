@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-client</artifactId>
     </dependency>
     <dependency>
@@ -65,6 +69,10 @@
       </resource>
       <resource>
         <directory>${project.basedir}/../../kvstore/edge/src/main/java</directory>
+        <targetPath>dev/palisade/sim/sources</targetPath>
+      </resource>
+      <resource>
+        <directory>${project.basedir}/../../kvstore/etcd/src/main/java</directory>
         <targetPath>dev/palisade/sim/sources</targetPath>
       </resource>
       <resource>

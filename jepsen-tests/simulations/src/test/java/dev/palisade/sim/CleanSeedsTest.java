@@ -47,6 +47,8 @@ class CleanSeedsTest {
       names = {
         "EVERYTHING",
         "FORWARDING",
+        "ETCD",
+        "ETCD_OPERATIONS",
         "GRAY",
         "STARVED",
         "ZONES",

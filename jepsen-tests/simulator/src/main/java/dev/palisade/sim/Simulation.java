@@ -164,21 +164,14 @@ public final class Simulation {
     if (scenario.profile().baseOf(scenario.seed()) == Profile.ORDINARY_LIFE) {
       return new LifeRun(scenario, plan, listener).run();
     }
+    if (scenario.profile().baseOf(scenario.seed()).hasEtcdClients()) {
+      return new EtcdRun(scenario, plan, listener).run();
+    }
     return new Simulation(scenario, plan, listener).run();
   }
 
   private RunReport run() {
-    RunReport.Failure failure = null;
-    try {
-      live();
-    } catch (Violation violation) {
-      long now = world.scheduler().nowNanos();
-      world.trace().note("VIOLATION of " + violation.oracle() + ": " + violation.getMessage());
-      failure = new RunReport.Failure(violation.oracle().name(), violation.getMessage(), now);
-    } catch (RuntimeException broken) {
-      long now = world.scheduler().nowNanos();
-      failure = new RunReport.Failure(Oracle.INVARIANTS.name(), "stopped by " + broken, now);
-    }
+    RunReport.Failure failure = new Phases(world).failureOf(this::live);
     return new RunReport(
         scenario,
         failure,

@@ -287,6 +287,8 @@ class ArchitectureTest {
           ENGINE,
           PROTO_KV,
           PROTO_FORWARD,
+          ETCD,
+          PROTO_ETCD,
           "dev.palisade.checker.causal",
           "dev.palisade.client");
 

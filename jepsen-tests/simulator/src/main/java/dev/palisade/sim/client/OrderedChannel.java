@@ -7,7 +7,7 @@ import dev.palisade.sim.world.World;
  * transit are lost. If retransmissions delay a message for too long, the connection's keep-alive
  * pings fail, and the stream breaks. Not thread-safe.
  */
-final class OrderedChannel {
+public final class OrderedChannel {
   /** If more messages than this are in transit, the sender should wait. */
   private static final int WINDOW = 8;
 
@@ -20,16 +20,16 @@ final class OrderedChannel {
   private int underWay;
   private boolean cut;
 
-  OrderedChannel(World world, Runnable breakStream) {
+  public OrderedChannel(World world, Runnable breakStream) {
     this.world = world;
     this.breakStream = breakStream;
   }
 
-  boolean hasRoom() {
+  public boolean hasRoom() {
     return underWay < WINDOW;
   }
 
-  void carry(Runnable arrival) {
+  public void carry(Runnable arrival) {
     underWay++;
     long now = world.scheduler().nowNanos();
     lastArrivalNanos = Math.max(lastArrivalNanos, now + world.network().streamDelayNanos());
@@ -54,7 +54,7 @@ final class OrderedChannel {
     }
   }
 
-  void cut() {
+  public void cut() {
     cut = true;
   }
 }

@@ -8,8 +8,8 @@ import dev.palisade.proto.kv.Result;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a {@link SimLockUser}. Not thread-safe. */
-final class OwnerCall extends Call {
+/** A call whose caller learns only its answer, or that it has none. Not thread-safe. */
+public final class OwnerCall extends Call {
   private static final int MOST_BYTES = 1_000;
 
   private final Consumer<Operation.Builder> request;
@@ -19,7 +19,7 @@ final class OwnerCall extends Call {
   /**
    * @param ended gets the answer; null if the call failed or its outcome is unknown
    */
-  OwnerCall(
+  public OwnerCall(
       Kind kind,
       long deadlineNanos,
       Consumer<Operation.Builder> request,

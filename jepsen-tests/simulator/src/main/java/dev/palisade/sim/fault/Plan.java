@@ -35,12 +35,16 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
 
   /** The plan of a seed. */
   public static Plan of(long seed, Profile profile) {
-    if (profile == Profile.FORWARDING) {
-      return of(seed, profile.baseOf(seed));
-    }
+    return ofBase(seed, profile.baseOf(seed));
+  }
+
+  private static Plan ofBase(long seed, Profile profile) {
     Rng rng = Rng.of(seed, "plan " + profile);
     if (profile == Profile.ORDINARY_LIFE) {
       return ordinary(rng);
+    }
+    if (profile.hasEtcdClients()) {
+      return forEtcdClients(rng);
     }
     List<Kind> kinds = kinds(rng, profile.families());
     long factor = profile == Profile.ENDURANCE ? ENDURANCE_FACTOR : 1;
@@ -116,6 +120,35 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
           new Fault(faults.size() + 1, at, rng.pick(kinds), duration, rng.below(1 << 20), 0));
     }
     return new Plan(faults, Weather.CALM, life, Drill.NONE);
+  }
+
+  /** Nodes that hang, and other faults that damage nothing; they begin after the set-up. */
+  private static Plan forEtcdClients(Rng rng) {
+    List<Kind> kinds = new ArrayList<>(kinds(rng, EnumSet.of(Family.NETWORK, Family.PROCESS)));
+    kinds.addAll(
+        List.of(
+            Kind.PAUSE,
+            Kind.PAUSE,
+            Kind.PAUSE,
+            Kind.LOSE_POWER,
+            Kind.STALL_DISK,
+            Kind.TRANSFER,
+            Kind.TAKE_SNAPSHOT));
+    long chaos = rng.between(15 * SECOND, 30 * SECOND);
+    long meanGap = rng.pick(List.of(SECOND / 2, SECOND, 3 * SECOND));
+    List<Fault> faults = new ArrayList<>();
+    for (long at = 3 * SECOND; at < chaos; at += rng.around(meanGap)) {
+      long duration = 10_000_000 + rng.around(SECOND);
+      faults.add(
+          new Fault(
+              faults.size() + 1,
+              at,
+              rng.pick(kinds),
+              duration,
+              rng.below(1 << 20),
+              rng.next() >>> 1));
+    }
+    return new Plan(faults, rng.chance(0.3) ? storm(rng) : Weather.CALM, chaos, Drill.NONE);
   }
 
   /** The last two drills are chosen separately: only some worlds have hints. */

@@ -48,6 +48,10 @@ public enum Profile {
   ORDINARY_LIFE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Links, processes and disks, while clients use whole transactions and choose lease ids. */
   TRANSACTIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
+  /** Links, processes and power, while clients of both APIs share keys, fences and locks. */
+  ETCD(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
+  /** The same with roles, logins that end, restores, and an upgrade from feature level 4. */
+  ETCD_OPERATIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
   FORWARDING(EnumSet.allOf(Family.class)),
   /** All faults, in a mix that differs from seed to seed. */
@@ -71,6 +75,10 @@ public enum Profile {
       case 9 -> ORDINARY_LIFE;
       default -> EVERYTHING;
     };
+  }
+
+  public boolean hasEtcdClients() {
+    return this == ETCD || this == ETCD_OPERATIONS;
   }
 
   /** The settings without which the profile cannot show what it is for. */

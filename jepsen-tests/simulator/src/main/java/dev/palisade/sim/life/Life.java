@@ -1,9 +1,6 @@
 package dev.palisade.sim.life;
 
 import dev.palisade.kv.state.command.Bounds;
-import dev.palisade.raft.core.CoreConfig;
-import dev.palisade.raft.detect.DetectorSettings;
-import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.world.Backup;
 import dev.palisade.sim.world.Reactions;
@@ -40,7 +37,7 @@ public final class Life {
    */
   public Life(long seed, ServerSettings server, Plan plan, @Nullable Consumer<String> listener) {
     rng = Rng.of(seed, "ordinary life");
-    world = new World(seed, settings(rng), server, listener);
+    world = new World(seed, Settings.ordinary(rng), server, listener);
     world.reactions(Reactions.DEFAULT);
     world.bounds(bounds(rng));
     enforcesRoles = rng.chance(0.7);
@@ -48,27 +45,6 @@ public final class Life {
     reference = new Reference(world.bounds(), tally);
     world.oracles().applied().judgeBy(reference::applied);
     disks = new Disks(world, reference, excuses);
-  }
-
-  private static Settings settings(Rng rng) {
-    return new Settings(
-        3,
-        0,
-        64 << 10,
-        1 << 20,
-        0.02,
-        0,
-        0,
-        new SnapshotOptions(rng.pick(List.of(30_000L, 200_000L)), 0, 1 << 20),
-        3 * SECOND,
-        0,
-        300_000,
-        CoreConfig.Limits.DEFAULT,
-        0,
-        0,
-        true,
-        DetectorSettings.DEFAULT,
-        1);
   }
 
   /** Each leaves room for what well-behaved users need at once. Seeds differ in the scarcest. */

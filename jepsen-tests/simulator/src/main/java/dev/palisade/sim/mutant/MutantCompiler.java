@@ -3,11 +3,16 @@ package dev.palisade.sim.mutant;
 import com.google.protobuf.ByteString;
 import dev.palisade.client.engine.ClientEngine;
 import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.core.RaftCore;
 import dev.palisade.sim.Simulation;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -69,6 +74,11 @@ public final class MutantCompiler {
             KvStateMachine.class,
             NaiveModel.class,
             Edge.class,
+            EtcdNode.class,
+            KVGrpc.class,
+            Status.class,
+            StreamObserver.class,
+            ForwardFrame.class,
             ClientEngine.class,
             Result.class,
             ByteString.class,

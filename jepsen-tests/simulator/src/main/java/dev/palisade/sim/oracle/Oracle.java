@@ -17,6 +17,12 @@ public enum Oracle {
   FENCE_TOKENS("the tokens of a fence rise strictly"),
   FENCED_WRITES(
       "no write with a stale, unminted or missing token is applied, and no other refused"),
+  OWNERSHIP(
+      "a protected key changes only by an entry that proves live ownership, or with the end of its lease; a call with a stale token is refused"),
+  ONE_STEP("all effects of a call are those of one entry"),
+  LOCK_KEPT(
+      "a client of etcd keeps its place, and the lock that it was given, until it unlocks or its lease ends"),
+  KEEP_ALIVES("renewals are answered in order, and say that a lease is gone only if it is"),
   EXACTLY_ONCE("a command takes effect at most once, and its repeats get the first answer"),
   CERTAIN_REFUSAL("a command that a client saw refused is never applied"),
   LIVE_SESSIONS("a client keeps its session until the session expires"),

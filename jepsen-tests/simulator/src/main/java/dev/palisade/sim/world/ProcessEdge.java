@@ -28,6 +28,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleChanged;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
+import io.grpc.ServerMethodDefinition;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +61,7 @@ public final class ProcessEdge {
   private final Turns turns = new Turns();
   private final Map<Client, Connection> clients = new LinkedHashMap<>();
   private @Nullable Edge edge;
+  private @Nullable ProcessEtcd etcd;
   private @Nullable Replica<Outcome> replica;
 
   ProcessEdge(SimNode node, SimProcess process) {
@@ -135,7 +137,22 @@ public final class ProcessEdge {
     return edge().watch(connect(client), Proof.NOTHING, changes);
   }
 
-  private Connection connect(Client client) {
+  /** The method of etcd's API with this full name. */
+  public ServerMethodDefinition<?, ?> etcdMethod(String name) {
+    if (etcd == null) {
+      etcd = new ProcessEtcd(node, process, turns, edge(), leadership);
+    }
+    return etcd.method(name);
+  }
+
+  /** Runs a task on the thread that serves clients, after the earlier ones. */
+  public void execute(Runnable task) {
+    turns.add(task);
+    turns.run();
+  }
+
+  /** A client connects. */
+  public Connection connect(Client client) {
     Connection connection =
         new Connection(node.monotonicNanos()) {
           @Override

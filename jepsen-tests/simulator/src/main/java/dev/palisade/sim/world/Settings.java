@@ -73,6 +73,28 @@ public record Settings(
         1);
   }
 
+  /** Three nodes on good machines, which take snapshots often. */
+  public static Settings ordinary(Rng rng) {
+    return new Settings(
+        3,
+        0,
+        64 << 10,
+        1 << 20,
+        0.02,
+        0,
+        0,
+        new SnapshotOptions(rng.pick(List.of(30_000L, 200_000L)), 0, 1 << 20),
+        3_000_000_000L,
+        0,
+        300_000,
+        CoreConfig.Limits.DEFAULT,
+        0,
+        0,
+        true,
+        DetectorSettings.DEFAULT,
+        1);
+  }
+
   /** Three nodes without faults, for measurements. */
   public static Settings steady() {
     return new Settings(

@@ -159,6 +159,11 @@ public final class SimNode {
     return running == null ? null : running.machine();
   }
 
+  /** Gives it a program that supports this feature level; call it before it starts. */
+  public void install(int featureLevel) {
+    supervisor.install(featureLevel);
+  }
+
   /** Starts the process for the first time. */
   public void join() {
     joined = true;

@@ -54,6 +54,10 @@ final class Supervisor {
             : FeatureLevel.newest();
   }
 
+  void install(int level) {
+    featureLevel = level;
+  }
+
   int featureLevel() {
     return featureLevel;
   }

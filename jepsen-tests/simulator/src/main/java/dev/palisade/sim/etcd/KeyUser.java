@@ -1,0 +1,248 @@
+package dev.palisade.sim.etcd;
+
+import dev.palisade.kv.etcd.call.FenceKeys;
+import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.proto.etcd.Compare;
+import dev.palisade.proto.etcd.DeleteRangeRequest;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.RequestOp;
+import dev.palisade.proto.etcd.TxnRequest;
+import dev.palisade.sim.oracle.AtomicCalls;
+import dev.palisade.sim.oracle.KeyState.Pair;
+import dev.palisade.sim.oracle.Oracle;
+import dev.palisade.sim.oracle.Violation;
+import dev.palisade.sim.world.Rng;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/**
+ * Random calls of etcd's service KV. As evidence for a write it offers whatever it has seen: tokens
+ * and keys that may be stale, a waiter's, or no lock's at all. Not thread-safe.
+ */
+final class KeyUser {
+  private static final int MOST_SEEN = 12;
+
+  private final EtcdClient client;
+  private final Session session;
+  private final Workload workload;
+  private final Rng rng;
+  private final List<Pair> seen = new ArrayList<>();
+
+  KeyUser(EtcdClient client, Session session) {
+    this.client = client;
+    this.session = session;
+    workload = client.workload();
+    rng = workload.rng();
+  }
+
+  void begin() {
+    repeat("lists", 400, this::list);
+    repeat("puts", 800, this::put);
+    repeat("deletions", 3_000, this::delete);
+    repeat("fences", 2_000, this::takeFence);
+    repeat("tokens", 700, this::writeWithToken);
+    repeat("locks of one key", 1_500, this::takeKeyLock);
+    repeat("compares", 400, this::writeWithSeenKey);
+  }
+
+  private void repeat(String kind, long meanMillis, Runnable work) {
+    if (workload.includes(kind)) {
+      workload.repeat(meanMillis * Workload.MILLI, work);
+    }
+  }
+
+  private void list() {
+    String owner = rng.pick(Workload.OWNERS);
+    list(Workload.FENCES.contains(owner) ? Workload.prefixOf(owner) : owner);
+  }
+
+  /** Reads the keys with this prefix, and remembers them. */
+  void list(String prefix) {
+    long sentRevision = workload.history().newest().revision();
+    RangeRequest request =
+        RangeRequest.newBuilder()
+            .setKey(Messages.bytes(prefix))
+            .setRangeEnd(Messages.endOf(prefix))
+            .build();
+    client.call(
+        KVGrpc.getRangeMethod(),
+        request,
+        client.anyTokens(),
+        answer -> {
+          long revision = answer.getHeader().getRevision();
+          List<Pair> pairs = answer.getKvsList().stream().map(Messages::pairOf).toList();
+          if (revision < sentRevision
+              || !pairs.equals(workload.history().at(revision).below(prefix))) {
+            throw new Violation(
+                Oracle.LINEARIZABILITY,
+                "a list of %s, sent at revision %d, has %s at revision %d"
+                    .formatted(prefix, sentRevision, pairs, revision));
+          }
+          seen.addAll(pairs);
+          seen.subList(0, Math.max(0, seen.size() - MOST_SEEN)).clear();
+        },
+        _ -> {});
+  }
+
+  private void put() {
+    Guard token = workload.tokenOf(rng.pick(Workload.FENCES));
+    String key = workload.keyFor(token.fence());
+    String value = workload.newValue();
+    AtomicCalls calls = workload.history().calls();
+    calls.sent(new AtomicCalls.Intent(value, List.of(key), List.of(), List.of()));
+    client.call(
+        KVGrpc.getPutMethod(),
+        Messages.put(key, value, leaseFor(key)).getRequestPut(),
+        rng.chance(0.7) ? List.of(token) : List.of(),
+        answer -> calls.succeeded(value, answer.getHeader().getRevision()),
+        status -> failed(value, status));
+  }
+
+  private void delete() {
+    String owner = rng.pick(Workload.OWNERS);
+    String prefix =
+        rng.pick(
+            List.of(workload.keyFor(owner), Workload.prefixOf(owner), "of", Workload.KEY_LOCK));
+    DeleteRangeRequest request =
+        DeleteRangeRequest.newBuilder()
+            .setKey(Messages.bytes(prefix))
+            .setRangeEnd(Messages.endOf(prefix))
+            .build();
+    client.call(KVGrpc.getDeleteRangeMethod(), request, client.anyTokens(), _ -> {}, _ -> {});
+  }
+
+  private void takeFence() {
+    String fence = rng.pick(Workload.FENCES);
+    RequestOp put =
+        Messages.put(
+            FenceKeys.PREFIX + fence, workload.newValue(), rng.chance(0.3) ? session.lease() : 0);
+    // A call that takes a fence ignores the old token of that fence, so its header names another.
+    List<Guard> tokens =
+        client.anyTokens().stream().filter(token -> !token.fence().equals(fence)).toList();
+    if (rng.chance(0.5)) {
+      putIfAbsent(put, tokens, token -> workload.granted(fence, token));
+    } else {
+      client.call(
+          KVGrpc.getPutMethod(),
+          put.getRequestPut(),
+          tokens,
+          answer -> workload.granted(fence, answer.getHeader().getRevision()),
+          _ -> {});
+    }
+  }
+
+  private void takeKeyLock() {
+    putIfAbsent(
+        Messages.put(Workload.KEY_LOCK, workload.newValue(), session.lease()),
+        client.anyTokens(),
+        _ -> list(Workload.KEY_LOCK));
+  }
+
+  private void putIfAbsent(RequestOp put, List<Guard> tokens, LongConsumer created) {
+    String key = put.getRequestPut().getKey().toStringUtf8();
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addCompare(Messages.created(key, 0))
+            .addSuccess(put)
+            .addFailure(Messages.get(key))
+            .build();
+    client.call(
+        KVGrpc.getTxnMethod(),
+        txn,
+        tokens,
+        answer -> {
+          if (answer.getSucceeded()) {
+            created.accept(answer.getHeader().getRevision());
+          }
+        },
+        _ -> {});
+  }
+
+  private void writeWithToken() {
+    Guard token = workload.tokenOf(rng.pick(Workload.FENCES));
+    Compare isLive = Messages.modified(FenceKeys.PREFIX + token.fence(), token.token());
+    write(
+        token.fence(),
+        isLive,
+        workload.includes("releases") && rng.chance(0.2) ? List.of(token) : List.of());
+  }
+
+  private void writeWithSeenKey() {
+    if (seen.isEmpty()) {
+      return;
+    }
+    Pair pair = rng.pick(seen);
+    String key = pair.key();
+    Compare evidence =
+        switch (rng.below(6)) {
+          case 0 ->
+              Messages.compare(key, Compare.CompareTarget.VALUE)
+                  .setValue(Messages.bytes(pair.value()))
+                  .build();
+          case 1 ->
+              Messages.compare(key, Compare.CompareTarget.LEASE).setLease(pair.lease()).build();
+          case 2 -> Messages.modified(key, pair.modRevision());
+          default -> Messages.created(key, pair.createRevision());
+        };
+    write(
+        Workload.OWNERS.stream().filter(key::startsWith).findFirst().orElse(Workload.KEY_LOCK),
+        evidence,
+        List.of());
+  }
+
+  /**
+   * Changes one or two keys if the compare holds, and repeats that while the outcome is unknown.
+   */
+  private void write(String owner, Compare evidence, List<Guard> releases) {
+    String value = workload.newValue();
+    List<String> puts = new ArrayList<>(List.of(workload.keyFor(owner)));
+    List<String> deletions = new ArrayList<>();
+    String second = workload.keyFor(owner);
+    if (!puts.contains(second)) {
+      (rng.chance(0.6) ? puts : deletions).add(second);
+    }
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    puts.forEach(key -> txn.addSuccess(Messages.put(key, value, leaseFor(key))));
+    deletions.forEach(key -> txn.addSuccess(Messages.delete(key)));
+    if (rng.chance(0.2)) {
+      TxnRequest nested = txn.build();
+      txn.clear().addSuccess(RequestOp.newBuilder().setRequestTxn(nested));
+    }
+    txn.addCompare(evidence);
+    releases.forEach(token -> txn.addSuccess(Messages.delete(FenceKeys.PREFIX + token.fence())));
+    AtomicCalls calls = workload.history().calls();
+    calls.sent(
+        new AtomicCalls.Intent(
+            value, puts, deletions, client.hasOneTransaction() ? releases : List.of()));
+    client.call(
+        KVGrpc.getTxnMethod(),
+        txn.build(),
+        client.anyTokens(),
+        answer -> {
+          if (answer.getSucceeded()) {
+            calls.succeeded(value, answer.getHeader().getRevision());
+          } else {
+            calls.refused(value);
+          }
+        },
+        status -> {
+          failed(value, status);
+          if (!EtcdClient.isRefusal(status) && rng.chance(0.7)) {
+            workload.sometime(Workload.MILLI, () -> write(owner, evidence, releases));
+          }
+        });
+  }
+
+  private void failed(String value, Status status) {
+    if (EtcdClient.isRefusal(status)) {
+      workload.history().calls().refused(value);
+    }
+  }
+
+  private long leaseFor(String key) {
+    return !Workload.PLAIN_KEYS.contains(key) && rng.chance(0.3) ? session.lease() : 0;
+  }
+}
