@@ -38,6 +38,10 @@
       <artifactId>palisade-proto</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-proto-etcd</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>

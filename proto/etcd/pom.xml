@@ -11,8 +11,10 @@
   </parent>
   <artifactId>palisade-proto-etcd</artifactId>
   <name>Palisade: the wire contracts of etcd's clients</name>
+  <description>The messages of etcd's v3 API</description>
   <properties>
-    <module.internal>true</module.internal>
+    <!-- Published because the harness needs it. It is not in the BOM, so its types may change. -->
+    <module.name>dev.palisade.proto.etcd</module.name>
     <!-- Nothing here is written by hand, so nothing is checked. -->
     <lint.plugin>-nowarn</lint.plugin>
   </properties>

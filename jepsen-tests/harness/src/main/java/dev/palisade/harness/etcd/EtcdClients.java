@@ -2,6 +2,7 @@ package dev.palisade.harness.etcd;
 
 import dev.palisade.harness.client.ClientFactory;
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.etcd.grpc.GrpcClients;
 import dev.palisade.harness.net.Address;
 import java.time.Duration;
 import java.util.List;
@@ -14,19 +15,29 @@ import java.util.function.IntFunction;
  *
  * @param gateways where each node serves that API, by its number
  */
-record EtcdClients(Cluster cluster, IntFunction<Address> gateways, Protection protection) {
-  static final Set<String> WORKLOADS =
+record EtcdClients(
+    Cluster cluster, IntFunction<Address> gateways, Protection protection, GrpcClients grpc) {
+  private static final Set<String> OVER_JSON =
       Set.of("register", "fenced-register", "fenced-lock", "watches");
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Empty if the workload is not one of {@link #WORKLOADS}. */
+  static boolean supports(String workload) {
+    return OVER_JSON.contains(workload) || GrpcClients.WORKLOADS.contains(workload);
+  }
+
+  /** Empty if the workload is not supported. */
   Optional<ClientFactory> of(String workload) {
+    if (GrpcClients.WORKLOADS.contains(workload)) {
+      return Optional.of(
+          grpc.of(workload, () -> cluster.nodes().stream().map(gateways::apply).toList()));
+    }
     return switch (workload) {
       case "register" -> Optional.of(worker -> new EtcdRegister(gateway(worker)));
       case "fenced-register" ->
           Optional.of(worker -> new EtcdFencedRegister(gateway(worker), protection));
       case "fenced-lock" -> Optional.of(worker -> new EtcdLock(gateway(worker), worker));
-      case "watches" -> Optional.of(worker -> new EtcdWatches(gateway(worker)));
+      case "watches" ->
+          Optional.of(worker -> new EtcdWatches(gateway(worker), grpc::compactedRevision));
       default -> Optional.empty();
     };
   }

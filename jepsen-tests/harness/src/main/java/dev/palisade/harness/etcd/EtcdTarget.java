@@ -4,10 +4,12 @@ import dev.palisade.harness.client.ClientFactory;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.SystemUnderTest;
+import dev.palisade.harness.etcd.grpc.GrpcClients;
 import java.util.Optional;
 
 /** etcd with clients of its public API. Thread-safe. */
 public final class EtcdTarget implements Target {
+  private final GrpcClients grpc = new GrpcClients();
   private final EtcdSystem system = new EtcdSystem();
 
   @Override
@@ -17,16 +19,17 @@ public final class EtcdTarget implements Target {
 
   @Override
   public boolean supports(String workload) {
-    return EtcdClients.WORKLOADS.contains(workload);
+    return EtcdClients.supports(workload);
   }
 
   @Override
   public Optional<ClientFactory> clients(String workload, Cluster cluster) {
-    return new EtcdClients(cluster, cluster::clientAddress, Protection.NONE).of(workload);
+    return new EtcdClients(cluster, cluster::clientAddress, Protection.NONE, grpc).of(workload);
   }
 
   @Override
   public void close() {
+    grpc.close();
     system.close();
   }
 }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +38,18 @@ final class EtcdWatches implements Client {
 
   private final EtcdGateway etcd;
 
+  /** How far another workload may have compacted. */
+  private final LongSupplier compactedRevision;
+
   /** What the watch has delivered, and no successful poll has returned yet. */
   private final List<List<Object>> items = new ArrayList<>();
 
   private @Nullable BlockingQueue<String> messages;
   private long revision;
 
-  EtcdWatches(EtcdGateway etcd) {
+  EtcdWatches(EtcdGateway etcd, LongSupplier compactedRevision) {
     this.etcd = etcd;
+    this.compactedRevision = compactedRevision;
   }
 
   @Override
@@ -96,7 +101,7 @@ final class EtcdWatches implements Client {
     String key = EtcdGateway.base64(PREFIX);
     if (items.isEmpty()) {
       long newest = EtcdGateway.revision(etcd.call("kv/range", Map.of("key", key)));
-      revision = Math.max(1, newest - PAST_REVISIONS);
+      revision = Math.max(Math.max(1, compactedRevision.getAsLong()), newest - PAST_REVISIONS);
       items.add(List.of(revision));
     }
     Map<String, ?> create =

@@ -6,6 +6,7 @@ import dev.palisade.harness.client.ClientFactory;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.SystemUnderTest;
+import dev.palisade.harness.etcd.grpc.GrpcClients;
 import dev.palisade.harness.palisade.PalisadeSystem;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Palisade with the clients that test etcd, on the etcd ports of all its nodes. Thread-safe. */
 public final class PalisadeEtcdTarget implements Target {
+  private final GrpcClients grpc = new GrpcClients();
   private final PalisadeEtcdSystem system;
   private final Set<String> protectedKeys = ConcurrentHashMap.newKeySet();
   private @Nullable PalisadeClient operator;
@@ -30,7 +32,7 @@ public final class PalisadeEtcdTarget implements Target {
 
   @Override
   public boolean supports(String workload) {
-    return EtcdClients.WORKLOADS.contains(workload);
+    return EtcdClients.supports(workload);
   }
 
   @Override
@@ -38,7 +40,8 @@ public final class PalisadeEtcdTarget implements Target {
     return new EtcdClients(
             cluster,
             node -> system.etcdAddress(cluster.plan(node)),
-            (key, guard) -> protectedKeys.contains(key) || protect(cluster, key, guard))
+            (key, guard) -> protectedKeys.contains(key) || protect(cluster, key, guard),
+            grpc)
         .of(workload);
   }
 
@@ -79,6 +82,7 @@ public final class PalisadeEtcdTarget implements Target {
       operator.close();
       operator = null;
     }
+    grpc.close();
     system.close();
   }
 }

@@ -4,6 +4,7 @@ import dev.palisade.harness.client.ClientFactory;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.SystemUnderTest;
+import dev.palisade.harness.etcd.grpc.GrpcClients;
 import java.util.Optional;
 
 /** Palisade with its Java client. Thread-safe. */
@@ -18,6 +19,11 @@ public final class PalisadeTarget implements Target {
   @Override
   public SystemUnderTest system() {
     return system;
+  }
+
+  @Override
+  public boolean supports(String workload) {
+    return !GrpcClients.WORKLOADS.contains(workload);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.OpType;
 import dev.palisade.checker.history.Outcome;
 import dev.palisade.harness.verdict.CheckResult;
+import dev.palisade.harness.verdict.Findings;
 import dev.palisade.harness.verdict.Judging;
 import java.io.IOException;
 import java.util.HashMap;

@@ -7,6 +7,7 @@ import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.generator.Generators;
 import dev.palisade.harness.verdict.CheckResult;
+import dev.palisade.harness.verdict.Findings;
 import dev.palisade.harness.verdict.Judging;
 import java.io.IOException;
 import java.util.ArrayList;

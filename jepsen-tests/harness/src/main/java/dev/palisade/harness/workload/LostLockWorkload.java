@@ -6,6 +6,7 @@ import dev.palisade.checker.history.Op;
 import dev.palisade.checker.history.Outcome;
 import dev.palisade.harness.generator.Generator;
 import dev.palisade.harness.verdict.CheckResult;
+import dev.palisade.harness.verdict.Findings;
 import dev.palisade.harness.verdict.Judging;
 import java.io.IOException;
 import java.util.ArrayList;

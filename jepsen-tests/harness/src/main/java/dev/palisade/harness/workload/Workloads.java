@@ -22,6 +22,9 @@ public final class Workloads {
           new RevisionsWorkload(),
           new StaleReadsWorkload(),
           new MembershipWorkload(),
+          new KubernetesWorkload(),
+          EtcdLockWorkload.LOCKS,
+          EtcdLockWorkload.ELECTIONS,
           new FullDiskWorkload(),
           OrdinaryLifeWorkload.STANDARD);
 
@@ -34,13 +37,16 @@ public final class Workloads {
 
   /**
    * Finds workloads by name, separated by commas; {@code all} for every one that neither fills the
-   * disks nor runs alone.
+   * disks, nor runs alone, nor needs etcd's API.
    *
    * @throws IllegalArgumentException for an unknown or repeated name; lists the known ones
    */
   public static List<Workload> named(String names) {
     if (names.strip().equals("all")) {
-      return ALL.stream().filter(each -> each.diskMib() == 0 && !each.runsAlone()).toList();
+      return ALL.stream()
+          .filter(each -> each.diskMib() == 0 && !each.runsAlone())
+          .filter(each -> !(each instanceof EtcdApiWorkload))
+          .toList();
     }
     List<Workload> named = new ArrayList<>();
     for (String name : names.split(",", -1)) {

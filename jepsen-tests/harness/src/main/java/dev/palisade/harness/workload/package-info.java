@@ -1,8 +1,8 @@
 /**
  * Workloads: what clients do, and what must hold afterwards.
  *
- * <p>Imports {@code client}, {@code generator} and {@code verdict}; does not depend on any system
- * under test. {@code WorkloadsTest} shows it best.
+ * <p>Imports {@code client}, {@code generator}, {@code revision} and {@code verdict}; does not
+ * depend on any system under test. {@code WorkloadsTest} shows it best.
  */
 @NullMarked
 package dev.palisade.harness.workload;

@@ -143,7 +143,12 @@ class WorkloadsTest {
     assertThat(Workloads.all())
         .containsAll(Workloads.named("all"))
         .filteredOn(each -> !Workloads.named("all").contains(each))
-        .containsExactly(new FullDiskWorkload(), OrdinaryLifeWorkload.STANDARD);
+        .containsExactly(
+            new KubernetesWorkload(),
+            EtcdLockWorkload.LOCKS,
+            EtcdLockWorkload.ELECTIONS,
+            new FullDiskWorkload(),
+            OrdinaryLifeWorkload.STANDARD);
   }
 
   private List<CheckResult> judge(Workload workload, String lines) throws IOException {

@@ -1,9 +1,7 @@
-package dev.palisade.harness.workload;
+package dev.palisade.harness.verdict;
 
 import dev.palisade.checker.history.History;
-import dev.palisade.harness.verdict.CheckResult;
 import dev.palisade.harness.verdict.CheckResult.Outcome;
-import dev.palisade.harness.verdict.Judging;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the findings and statistics of one check of a history. Not thread-safe. */
-final class Findings {
+public final class Findings {
   private static final int TOLD = 3;
 
   private final String check;
@@ -25,7 +23,7 @@ final class Findings {
 
   private long wrong;
 
-  Findings(String check, History history) {
+  public Findings(String check, History history) {
     this.check = check;
     this.history = history;
   }
@@ -35,7 +33,7 @@ final class Findings {
    *
    * @param lines one line of each operation that proves it
    */
-  void wrong(List<Integer> lines, String sentence, @Nullable Object... parts) {
+  public void wrong(List<Integer> lines, String sentence, @Nullable Object... parts) {
     proof = wrong == 0 ? lines : proof;
     wrong++;
     if (told.size() < TOLD) {
@@ -44,7 +42,7 @@ final class Findings {
   }
 
   /** Adds a count or measurement to the results. */
-  void figure(String name, long value) {
+  public void figure(String name, long value) {
     figures.put(name, value);
   }
 
@@ -53,7 +51,7 @@ final class Findings {
    *
    * @param otherwise the summary if there is no violation
    */
-  CheckResult result(Judging judging, String otherwise, Object... parts) throws IOException {
+  public CheckResult result(Judging judging, String otherwise, Object... parts) throws IOException {
     figures.put("wrong", wrong);
     return told.isEmpty()
         ? CheckResult.of(check, Outcome.VERIFIED, otherwise.formatted(parts), figures)
@@ -61,12 +59,12 @@ final class Findings {
   }
 
   /** The result if the history contained no case for the check; a violation remains one. */
-  CheckResult nothingToJudge(Judging judging, String why) throws IOException {
+  public CheckResult nothingToJudge(Judging judging, String why) throws IOException {
     return told.isEmpty() ? CheckResult.nothingToJudge(check, why, figures) : result(judging, "");
   }
 
   /** The result if there was too little to decide; a violation remains one. */
-  CheckResult undecided(Judging judging, String why) throws IOException {
+  public CheckResult undecided(Judging judging, String why) throws IOException {
     return told.isEmpty()
         ? CheckResult.of(check, Outcome.UNDECIDED, why, figures)
         : result(judging, "");
