@@ -60,7 +60,7 @@ public final class Keyspace {
     return new Keyspace(store, hash, log, VALUES_BYTES);
   }
 
-  private Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes) {
+  Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes) {
     this.store = store;
     values = new ValueCache(valuesBytes);
     this.hash = hash;

@@ -12,8 +12,13 @@ final class ValueCache {
   /** For a longer value, the search in the store costs little beside the copies. */
   static final int LONGEST_VALUE_BYTES = 4 << 10;
 
-  /** An entry is the revision, the number within it, and the value. */
-  private static final int AT_VALUE = Long.BYTES + Integer.BYTES;
+  /**
+   * An entry is the revision, the number within it, the length of the key, the key and the value.
+   * Imported keys of one revision all have the number 0, so only the key tells them apart.
+   */
+  private static final int AT_KEY_LENGTH = Long.BYTES + Integer.BYTES;
+
+  private static final int AT_KEY = AT_KEY_LENGTH + Integer.BYTES;
 
   private static final int BYTES_A_SLOT = 64;
 
@@ -39,18 +44,21 @@ final class ValueCache {
     }
     long began = slots[slotOf(version)];
     int at = (int) (began % mostBytes);
+    byte[] key = version.key();
+    int atValue = at + AT_KEY + key.length;
     boolean isHere =
         passed - began <= mostBytes
             && BigEndian.getLong(ring, at) == version.modRevision()
-            && BigEndian.getInt(ring, at + Long.BYTES) == version.sub();
-    return isHere
-        ? Arrays.copyOfRange(ring, at + AT_VALUE, at + AT_VALUE + version.valueBytes())
-        : null;
+            && BigEndian.getInt(ring, at + Long.BYTES) == version.sub()
+            && BigEndian.getInt(ring, at + AT_KEY_LENGTH) == key.length
+            && Arrays.equals(ring, at + AT_KEY, atValue, key, 0, key.length);
+    return isHere ? Arrays.copyOfRange(ring, atValue, atValue + version.valueBytes()) : null;
   }
 
   /** Keeps the value of a version that is in the store. */
   void put(Version version, byte[] value) {
-    int bytes = AT_VALUE + value.length;
+    byte[] key = version.key();
+    int bytes = AT_KEY + key.length + value.length;
     if (value.length > LONGEST_VALUE_BYTES
         || value.length != version.valueBytes()
         || bytes > mostBytes) {
@@ -65,7 +73,9 @@ final class ValueCache {
     int at = (int) (passed % mostBytes);
     BigEndian.putLong(ring, at, version.modRevision());
     BigEndian.putInt(ring, at + Long.BYTES, version.sub());
-    System.arraycopy(value, 0, ring, at + AT_VALUE, value.length);
+    BigEndian.putInt(ring, at + AT_KEY_LENGTH, key.length);
+    System.arraycopy(key, 0, ring, at + AT_KEY, key.length);
+    System.arraycopy(value, 0, ring, at + AT_KEY + key.length, value.length);
     slots[slotOf(version)] = passed;
     passed += bytes;
   }

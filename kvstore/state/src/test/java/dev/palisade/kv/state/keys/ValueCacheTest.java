@@ -1,7 +1,15 @@
 package dev.palisade.kv.state.keys;
 
+import static dev.palisade.kv.state.TestMachine.bytes;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.ForeignState;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateHash;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ValueCacheTest {
   @ParameterizedTest
-  @ValueSource(ints = {112, 1_000, 16_384})
+  @ValueSource(ints = {117, 1_000, 16_384})
   void aValueIsRightOrAbsentWhileTheRingTurns(int bytes) {
     ValueCache cache = new ValueCache(bytes);
     Random random = new Random(bytes);
@@ -39,8 +47,8 @@ class ValueCacheTest {
     byte[] honest = {1};
     cache.put(version(1, 0, new byte[0]), new byte[0]);
     cache.put(version(2, 0, honest), honest);
-    byte[] forged = new byte[240];
-    forged[Long.BYTES - 1] = 2;
+    byte[] forged = new byte[235];
+    ByteBuffer.wrap(forged).putLong(2).putInt(0).putInt(1).put((byte) 1);
 
     cache.put(version(3, 0, forged), forged);
 
@@ -56,6 +64,23 @@ class ValueCacheTest {
     cache.put(version(1, 0, value), value);
 
     assertThat(cache.get(version(1, 0, value))).isNull();
+  }
+
+  @Test
+  void importedKeysOfOneRevisionKeepTheirOwnValues() {
+    MemoryStore store = new MemoryStore();
+    ForeignState imported = new ForeignState(store, 7, 1);
+    List<String> keys = List.of("a", "b", "ab");
+    keys.forEach(key -> imported.key(new KeyValue(bytes(key), bytes("b" + key), 7, 7, 1, 0, 0)));
+    imported.finish();
+    StateHash hash = new StateHash(0, 0);
+    Keyspace keyspace = new Keyspace(store, hash, new RevisionLog(hash), 63);
+
+    for (String key : List.of("a", "b", "a", "ab", "a", "a")) {
+      assertThat(keyspace.valueOf(requireNonNull(keyspace.find(bytes(key)))))
+          .asString()
+          .isEqualTo("b" + key);
+    }
   }
 
   private static Version version(long revision, int sub, byte[] value) {
