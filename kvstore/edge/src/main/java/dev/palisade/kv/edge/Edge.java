@@ -141,6 +141,11 @@ public final class Edge {
     return new WatchStream(connection, proof, client, watches, answering);
   }
 
+  /** The budget of unread answers, for a caller that joins several results into one answer. */
+  public AnswerMemory answerMemory() {
+    return answering.memory();
+  }
+
   /** A frame of another node arrived. Call it in a turn that serves clients. */
   public void received(NodeId from, ForwardFrame frame) {
     forwarding.received(from, frame, operations::resume);

@@ -78,6 +78,22 @@ class EtcdLargeRangesTest {
   }
 
   @Test
+  void aPageOfManySmallKeysEndsAtItsLimit() {
+    for (int first = 100_000; first < 122_000; first += 125) {
+      var puts = txn();
+      for (int i = first; i < first + 125; i++) {
+        puts.addSuccess(op(put("small/" + i, "")));
+      }
+      kv.txn(puts.build());
+    }
+    RangeResponse page = kv.range(below("small").setKey(bytes(keyOf(65))).setLimit(21_005).build());
+
+    assertThat(keysOf(page)).hasSize(21_005).isSorted().endsWith("small/120999");
+    assertThat(page.getCount()).isEqualTo(22_005);
+    assertThat(page.getMore()).isTrue();
+  }
+
+  @Test
   void filtersHoldInEveryPiece() {
     long from = kv.range(get(keyOf(62)).setKeysOnly(true).build()).getKvs(0).getModRevision();
 

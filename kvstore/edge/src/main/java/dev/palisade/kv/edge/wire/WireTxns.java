@@ -148,7 +148,10 @@ public final class WireTxns {
   }
 
   private static Step range(TxnRange range) {
-
+    if (range.getWhole().getMaxBytes() != 0) {
+      throw new IllegalArgumentException(
+          "a range in a transaction cannot have max_bytes; give it a limit");
+    }
     long revision = range.getAtRevision();
     return new Step.Range(
         wholeRange(
@@ -184,7 +187,9 @@ public final class WireTxns {
         new RangeQuery.Sorting(order, direction),
         shape,
         new RangeQuery.Window(whole.getMinModRevision(), whole.getMaxModRevision()),
-        new RangeQuery.Window(whole.getMinCreateRevision(), whole.getMaxCreateRevision()));
+        new RangeQuery.Window(whole.getMinCreateRevision(), whole.getMaxCreateRevision()),
+        new RangeQuery.Extent(
+            true, Math.clamp(Integer.toUnsignedLong(whole.getMaxBytes()), 0, Limits.ANSWER_BYTES)));
   }
 
   private static Condition condition(Compare compare) {

@@ -5,7 +5,9 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import dev.palisade.kv.edge.OneNode;
+import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.TextClient;
 import dev.palisade.kv.edge.watch.TestWatcher;
 import dev.palisade.kv.state.command.Limits;
@@ -23,6 +25,7 @@ import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +70,55 @@ class WholeTxnsTest {
     assertThat(read.getMore()).isEqualTo(more);
     assertThat(read.getCount()).isEqualTo(3);
     assertThat(logged.getResults(0).getRange()).isEqualTo(read);
+  }
+
+  @Test
+  void aPieceEndsAtItsSizeAndCountsAllKeys() throws IOException {
+    for (String key : List.of("a", "b", "c")) {
+      client.run("put {key: '%s' value: '1'}", key);
+    }
+
+    for (var each : Map.of(1L, 1, 99L, 1, 100L, 2, 4_294_967_295L, 3).entrySet()) {
+      RangeResponse piece =
+          client
+              .run("range {key: 'a' range_end: 'z' whole {max_bytes: %d}}", each.getKey())
+              .getRange();
+      assertThat(piece.getKvsCount()).isEqualTo(each.getValue());
+      assertThat(piece.getMore()).isEqualTo(each.getValue() < 3);
+      assertThat(piece.getCount()).isEqualTo(3);
+    }
+    assertThat(
+            client
+                .ask("txn {whole: true success {range {key: 'a' whole {max_bytes: 1}}}}")
+                .getError()
+                .getMessage())
+        .contains("cannot have max_bytes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "compares {key: 'large' target: VALUE operator: GREATER}",
+        "success {range {key: 'large' at_revision: 1}}"
+      })
+  void aWriteDoesNotWaitForALongReadOfSingleKeys(String part) throws IOException {
+    TestClient caller = new TestClient(node);
+    caller.send(TestClient.put(1, "large", "v".repeat(1_000_000)));
+    node.settle();
+    String read = "id: %d txn {whole: true read: STALE %s}";
+    caller.send(
+        TextFormat.parse(read.formatted(2, part.repeat(20)), Operation.class).toBuilder(),
+        TextFormat.parse(read.formatted(3, part), Operation.class).toBuilder(),
+        TestClient.put(4, "other", ""));
+
+    for (int i = 0; i < 8; i++) {
+      node.finishWrites();
+      node.clientsTurn();
+    }
+    assertThat(caller.answeredIds()).containsExactlyInAnyOrder(1L, 3L, 4L);
+    node.settle();
+    assertThat(caller.results.getLast().getTxn().getSucceeded()).isTrue();
+    assertThat(caller.answeredIds()).endsWith(2L);
   }
 
   @Test

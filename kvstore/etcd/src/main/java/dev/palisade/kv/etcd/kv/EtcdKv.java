@@ -2,6 +2,7 @@ package dev.palisade.kv.etcd.kv;
 
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.CompactionResponse;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
@@ -14,6 +15,7 @@ import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.RangeStreamResponse;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.TxnResponse;
+import dev.palisade.proto.kv.Operation;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -97,16 +99,17 @@ public final class EtcdKv implements BindableService, KVGrpc.AsyncService {
 
   private void rangeOfAnySize(RangeRequest request, StreamObserver<InputStream> observer) {
     EtcdCall<InputStream> call = new EtcdCall<>(node, observer);
-    requests.range(
+    if (!new RangeShape(request).comesInPieces()) {
+      requests.range(call, request, answer -> LargeRanges.send(call, answer));
+      return;
+    }
+    KvRequests.refusing(
         call,
-        request,
-        answer -> call.answer(KVGrpc.getRangeMethod().streamResponse(answer)),
-        tooLong -> {
-          if (new RangeShape(request).isInKeyOrder()) {
-            largeRanges.answer(call, request, requests.operations(call.caller()).range(request));
-          } else {
-            call.fail(tooLong);
-          }
+        () -> {
+          RequestChecks.check(request);
+          Operation whole = requests.operations(call.caller()).range(request).build();
+          largeRanges.answer(
+              call, () -> new RangeContinuation(node, call, request, whole, Limits.ANSWER_BYTES));
         });
   }
 

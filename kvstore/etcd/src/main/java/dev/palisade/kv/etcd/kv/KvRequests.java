@@ -36,15 +36,7 @@ public final class KvRequests {
 
   /** Reads a range whose answer fits into one native result. */
   public void range(EtcdCall<?> call, RangeRequest request, Consumer<RangeResponse> then) {
-    range(call, request, then, call::fail);
-  }
 
-  /** The same, but {@code tooLong} gets the refusal of a longer answer. */
-  void range(
-      EtcdCall<?> call,
-      RangeRequest request,
-      Consumer<RangeResponse> then,
-      Consumer<Error> tooLong) {
     refusing(
         call,
         () -> {
@@ -53,17 +45,9 @@ public final class KvRequests {
             fences.range(call, request, then);
             return;
           }
-          call.attempt(
+          call.run(
               operations(call.caller()).range(request),
-              result -> {
-                if (!result.hasError()) {
-                  then.accept(answerOf(request, result));
-                } else if (result.getError().getReason() == InvalidReason.ANSWER_TOO_LONG) {
-                  tooLong.accept(result.getError());
-                } else {
-                  call.fail(result.getError());
-                }
-              });
+              result -> then.accept(answerOf(request, result)));
         });
   }
 

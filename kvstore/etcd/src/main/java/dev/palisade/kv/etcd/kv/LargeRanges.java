@@ -1,140 +1,159 @@
 package dev.palisade.kv.etcd.kv;
 
+import dev.palisade.kv.edge.admission.AnswerMemory;
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.call.Scheduler;
-import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.RangeResponse;
-import dev.palisade.proto.kv.Operation;
 import io.grpc.Status;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the ranges that are too long for one native result. They share one budget, from their
- * first piece until the client has read the last. Only for the thread that serves clients.
+ * Answers ranges that may be too long for one native result. Only for the thread that serves
+ * clients.
  *
- * <p>Nobody knows the size of an answer in advance. So only one grows at a time, and it waits only
- * for those that are being sent: two that grew together could wait for each other.
+ * <p>Nobody knows the size of an answer in advance, and two that grew together could wait for each
+ * other. So they take turns. A complete answer counts in the {@link AnswerMemory} like any other;
+ * one that does not fit there keeps its turn until its client has read it.
  */
 final class LargeRanges {
-  private static final long LEAST_BUDGET_BYTES = 64 << 20;
+  /** Even the smallest node sends an answer of this size. */
+  private static final long LEAST_LIMIT_BYTES = 64 << 20;
 
   /** The length of a message is an int. */
-  private static final long MOST_BUDGET_BYTES = 1 << 30;
+  private static final long MOST_LIMIT_BYTES = 1 << 30;
 
-  /** After this long, an unread answer must make way for one that needs its room. */
+  /** After this long, an unread answer must make way for one that waits for its turn. */
   private static final long SECONDS_TO_READ = 15;
 
   /** The pieces of a client that reads no other answers either find no room. */
   private static final long SECONDS_TO_GROW = 60;
 
   private final EtcdNode node;
+  private final AnswerMemory memory;
   private final long mostBytes;
 
-  /** The first one grows, and the others have not begun. */
+  /** The first one has the turn, and the others hold nothing. */
   private final SequencedSet<Answer> turns = new LinkedHashSet<>();
-
-  /** Those that clients have had enough time to read. */
-  private final SequencedSet<Answer> overdue = new LinkedHashSet<>();
-
-  private long heldBytes;
 
   LargeRanges(EtcdNode node) {
     this.node = node;
-    mostBytes =
-        Math.clamp(
-            node.edge().figures().answerBytes().limit(), LEAST_BUDGET_BYTES, MOST_BUDGET_BYTES);
+    memory = node.edge().answerMemory();
+    mostBytes = Math.clamp(memory.share().limit(), LEAST_LIMIT_BYTES, MOST_LIMIT_BYTES);
   }
 
-  /** Answers a range in key order, which has this native operation, when its turn comes. */
-  void answer(EtcdCall<InputStream> call, RangeRequest request, Operation.Builder whole) {
-    Answer answer = new Answer(call, request, whole);
-    call.release();
-    call.whenOver(answer::over);
-    turns.add(answer);
-    advance();
+  static void send(EtcdCall<InputStream> call, RangeResponse answer) {
+    call.answer(KVGrpc.getRangeMethod().streamResponse(answer));
   }
 
-  private void advance() {
-    if (!turns.isEmpty()) {
-      turns.getFirst().advance();
-    }
+  /**
+   * An answer of one piece needs no turn. One that must wait for its turn reads that piece again.
+   */
+  void answer(EtcdCall<InputStream> call, Supplier<RangeContinuation> fromStart) {
+    RangeContinuation pieces = fromStart.get();
+    pieces.next(
+        first -> {
+          if (first.hasHeader()) {
+            send(call, first);
+            return;
+          }
+          boolean isFree = turns.isEmpty();
+          Answer answer = new Answer(call, isFree ? pieces : fromStart.get());
+          call.whenOver(answer::over);
+          turns.add(answer);
+          if (isFree) {
+            answer.limitTurn();
+            answer.add(first);
+          } else {
+            call.release();
+          }
+        });
   }
 
   private final class Answer {
     private final EtcdCall<InputStream> call;
-    private final RangePieces pieces;
+    private final Connection connection;
+    private final RangeContinuation pieces;
     private final SerializedAnswer serialized = new SerializedAnswer();
-    private long bytes;
-    private boolean hasBegun;
+    private long heldBytes;
     private Scheduler.@Nullable Timer timer;
 
-    /** Read, but not yet within the budget. */
-    private @Nullable RangeResponse pending;
-
-    Answer(EtcdCall<InputStream> call, RangeRequest request, Operation.Builder whole) {
+    Answer(EtcdCall<InputStream> call, RangeContinuation pieces) {
       this.call = call;
-      pieces = new RangePieces(node, call, request, whole, this::received);
+      this.pieces = pieces;
+      connection = call.caller().connection();
     }
 
-    void advance() {
-      RangeResponse piece = pending;
-      if (!hasBegun) {
-        hasBegun = true;
-        after(SECONDS_TO_GROW, this::endSlowTurn);
-        pieces.begin();
-      } else if (piece != null && heldBytes + piece.getSerializedSize() <= mostBytes) {
-        pending = null;
-        add(piece);
-      } else if (piece != null) {
-        call.release(); // Its client cannot read the piece yet, and must not count as stalled.
-        while (!overdue.isEmpty()) {
-          overdue.removeFirst().disconnect();
-        }
-      }
+    void limitTurn() {
+      after(SECONDS_TO_GROW, this::endSlowTurn);
     }
 
-    private void received(RangeResponse piece) {
-      if (bytes + piece.getSerializedSize() <= mostBytes) {
-        pending = piece;
-        advance();
+    void add(RangeResponse piece) {
+      long bytes = (long) serialized.available() + piece.getSerializedSize();
+      if (bytes > mostBytes) {
+        giveUp(
+            Status.INVALID_ARGUMENT,
+            "the answer to this range exceeds %,d bytes; read it in pages with a limit, or with RangeStream"
+                .formatted(mostBytes));
         return;
       }
-      giveUp(
-          Status.INVALID_ARGUMENT,
-          "the answer to this range exceeds %,d bytes; read it in pages with a limit, or with RangeStream"
-              .formatted(mostBytes));
-    }
-
-    private void add(RangeResponse piece) {
       try {
         serialized.add(piece);
       } catch (OutOfMemoryError direct) { // Without heap, the process ends.
         giveUp(Status.UNAVAILABLE, "this node's memory for the network is used up; try again");
         return;
       }
-      bytes += piece.getSerializedSize();
-      heldBytes += piece.getSerializedSize();
-      if (!piece.hasHeader()) {
-        pieces.next();
+      if (piece.hasHeader()) {
+        complete(bytes);
+      } else {
+        readPiece();
+      }
+    }
+
+    private void readPiece() {
+      pieces.next(this::add);
+    }
+
+    private void complete(long bytes) {
+      if (connection.heldBytes() + bytes < memory.shareBytes()
+          && memory.hasRoom(connection, false)) {
+        heldBytes = bytes;
+        memory.hold(connection, bytes);
+        leaveTurns();
+      } else {
+        after(SECONDS_TO_READ, () -> makeWay(bytes));
+      }
+      call.answer(serialized);
+    }
+
+    private void makeWay(long bytes) {
+      if (turns.size() == 1) {
+        after(1, () -> makeWay(bytes));
         return;
       }
-      after(SECONDS_TO_READ, this::becomeOverdue);
-      turns.remove(this);
-      try {
-        call.answer(serialized);
-      } finally {
-        LargeRanges.this.advance();
-      }
+      connection.close(
+          "it has not read an answer of %,d bytes within %d s, and another needs the room"
+              .formatted(bytes, SECONDS_TO_READ));
+    }
+
+    private void endSlowTurn() {
+      giveUp(
+          Status.UNAVAILABLE,
+          "this range could not be read within %d s; read it in pages with a limit"
+              .formatted(SECONDS_TO_GROW));
     }
 
     private void giveUp(Status status, String why) {
       call.fail(EtcdErrors.own(status, why));
+      call.release();
       over();
     }
 
@@ -149,35 +168,21 @@ final class LargeRanges {
       }
     }
 
-    private void endSlowTurn() {
-      giveUp(
-          Status.UNAVAILABLE,
-          "this range could not be read within %d s; read it in pages with a limit"
-              .formatted(SECONDS_TO_GROW));
-    }
-
-    private void becomeOverdue() {
-      overdue.add(this);
-      LargeRanges.this.advance();
-    }
-
-    private void disconnect() {
-      call.caller()
-          .connection()
-          .close(
-              "it has not read an answer of %,d bytes within %d s, and another needs the room"
-                  .formatted(bytes, SECONDS_TO_READ));
+    private void leaveTurns() {
+      stopTimer();
+      boolean hadTurn = !turns.isEmpty() && turns.getFirst().equals(this);
+      turns.remove(this);
+      if (hadTurn && !turns.isEmpty()) {
+        turns.getFirst().limitTurn();
+        turns.getFirst().readPiece();
+      }
     }
 
     void over() {
-      stopTimer();
-      pending = null;
       serialized.close();
-      heldBytes -= bytes;
-      bytes = 0;
-      turns.remove(this);
-      overdue.remove(this);
-      LargeRanges.this.advance();
+      memory.release(connection, heldBytes);
+      heldBytes = 0;
+      leaveTurns();
     }
   }
 }

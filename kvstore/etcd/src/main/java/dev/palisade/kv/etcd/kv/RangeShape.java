@@ -1,6 +1,7 @@
 package dev.palisade.kv.etcd.kv;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeRequest.SortOrder;
@@ -30,7 +31,15 @@ record RangeShape(RangeRequest request) {
         || request.getMaxCreateRevision() != 0;
   }
 
-  boolean isInKeyOrder() {
+  /** Whether its answer can continue after any key. */
+  boolean comesInPieces() {
+    return isInKeyOrder()
+        && !isOneKey()
+        && !request.getCountOnly()
+        && !FenceKeys.isFence(request.getKey());
+  }
+
+  private boolean isInKeyOrder() {
     return request.getSortTarget() == SortTarget.KEY;
   }
 
@@ -69,7 +78,7 @@ record RangeShape(RangeRequest request) {
   }
 
   /** Whether the filters let this pair through. */
-  boolean selects(KeyValue pair) {
+  private boolean selects(KeyValue pair) {
     return isWithin(pair.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
         && isWithin(
             pair.getCreateRevision(),

@@ -2,8 +2,8 @@ package dev.palisade.kv.etcd.kv;
 
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdNode;
-import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.kv.etcd.call.Scheduler;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.RangeStreamResponse;
@@ -20,7 +20,7 @@ final class StreamedRange {
   private final EtcdNode node;
   private final ServerCallStreamObserver<RangeStreamResponse> client;
   private final EtcdCall<RangeStreamResponse> call;
-  private @Nullable RangePieces pieces;
+  private @Nullable RangeContinuation pieces;
 
   /** Set while it waits for the client. */
   private Scheduler.@Nullable Timer patience;
@@ -38,15 +38,13 @@ final class StreamedRange {
         call,
         () -> {
           RequestChecks.checkStreamed(request);
-          if (request.getRangeEnd().isEmpty()
-              || request.getCountOnly()
-              || FenceKeys.isFence(request.getKey())) {
+          if (!new RangeShape(request).comesInPieces()) {
             requests.range(call, request, this::send);
             return;
           }
           var whole = requests.operations(call.caller()).range(request);
-          pieces = new RangePieces(node, call, request, whole, this::send);
-          pieces.begin();
+          pieces = new RangeContinuation(node, call, request, whole.build(), Limits.RANGE_BYTES);
+          pieces.next(this::send);
         });
   }
 
@@ -64,7 +62,7 @@ final class StreamedRange {
   private void continueIfTaken() {
     if (patience != null && pieces != null && client.isReady()) {
       stopWaiting();
-      pieces.next();
+      pieces.next(this::send);
     }
   }
 

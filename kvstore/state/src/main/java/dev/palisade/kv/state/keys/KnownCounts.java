@@ -16,7 +16,7 @@ public final class KnownCounts {
   private static final int MOST_RANKS = 256;
 
   /** So a client that counts one range again and again does not push out the lists of others. */
-  private static final int MOST_OF_A_RANGE = 4;
+  private static final int MOST_OF_A_RANGE = 8;
 
   /** The one that was used last comes first. */
   private final ArrayDeque<KeyRanks> known = new ArrayDeque<>();

@@ -1,37 +1,55 @@
 package dev.palisade.kv.state.keys;
 
 import static dev.palisade.kv.state.TestMachine.bytes;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.model.Descriptions;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.Compare.Operator;
+import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.RangeQuery.Order;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.RangeQuery.Sorting;
 import dev.palisade.kv.state.command.RangeQuery.Window;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.raft.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PagedListsTest {
   private static final int PAGE = 500;
+  private static final KeyRange LIST = TestMachine.range("list/", "list0");
 
   private final MemoryStore memory = new MemoryStore();
   private final KvStateMachine machine = new KvStateMachine(new Counting(memory));
@@ -152,6 +170,215 @@ class PagedListsTest {
             .containsExactly(2_001L, 2_000L, 2_001L, 2_001L);
       }
     }
+  }
+
+  /** Pages of 5 MB, whose pieces all ask for the count, and pages of one key. */
+  @ParameterizedTest
+  @CsvSource({
+    "2500, ASCENDING, 0",
+    "2500, ASCENDING, 1",
+    "2500, DESCENDING, 1",
+    "1, ASCENDING, 1",
+    "1, DESCENDING, 0"
+  })
+  void aListInPiecesReadsEachValueAboutOnce(int limit, Direction direction, int revisionsBack) {
+    int keys = 7_500;
+    fill(keys, 2_000);
+    apply(List.of(put(keyOf(7))));
+
+    int pieces = list(keys, limit, direction, machine.revision() - revisionsBack);
+
+    // Each piece looks at one more key.
+    assertThat(rowsWithValues).isLessThanOrEqualTo(keys + 2L * pieces);
+    assertThat(rows).isLessThan(3L * keys + 4L * pieces);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aListOfKeysThatWereAllDeletedSinceIsLinearToo(Direction direction) {
+    int keys = 6_000;
+    long revision = fill(keys, 1);
+    apply(List.of(new Command.Delete(LIST, List.of(), false)));
+
+    list(keys, 50, direction, revision);
+
+    assertThat(rows).isLessThan(3L * keys);
+  }
+
+  @Test
+  void aCountOneRevisionBackReadsNoValues() {
+    long revision = fill(3_000, 1);
+    apply(List.of(new Command.Delete(TestMachine.range(keyOf(5), keyOf(900)), List.of(), false)));
+    rowsWithValues = 0;
+
+    assertThat(result(counting(revision)).count()).isEqualTo(3_000);
+    assertThat(rowsWithValues).isZero();
+  }
+
+  @Test
+  void aListFromBeforeARestoreHasItsCount() {
+    long revision = fill(1_000, 1);
+    machine.continueIn(Continuation.NEW_EPOCH);
+    apply(List.of(TestMachine.delete(keyOf(3))));
+
+    assertThat(result(counting(machine.revision())).count()).isEqualTo(999);
+    assertThat(page(keyOf(0), 10, revision).count()).isEqualTo(1_000);
+  }
+
+  @Test
+  void countsAreRightInAnyOrderOfRangesAndRevisions() {
+    Random random = new Random(1);
+    TreeMap<Long, TreeSet<String>> past = new TreeMap<>();
+    TreeSet<String> live = new TreeSet<>();
+    String padding = "k".repeat(3_000); // So that marks are thinned out.
+    for (int round = 0; round < 30; round++) {
+      List<Command> changes = new ArrayList<>(List.of(put("a" + round)));
+      for (int i = round == 0 ? 1_500 : random.nextInt(150); i > 0; i--) {
+        String key = keyOf(random.nextInt(1_200)) + padding;
+        boolean deletes = round > 0 && random.nextBoolean();
+        changes.add(deletes ? TestMachine.delete(key) : put(key));
+        var _ = deletes ? live.remove(key) : live.add(key);
+      }
+      apply(changes);
+      past.put(machine.revision(), new TreeSet<>(live));
+      for (int i = 0; i < 20; i++) {
+        var then = List.copyOf(past.entrySet()).get(random.nextInt(past.size()));
+        String bound = keyOf(random.nextInt(1_200)) + padding;
+        boolean isTail = random.nextBoolean();
+        KeyRange keys = isTail ? new KeyRange(bytes(bound), null) : TestMachine.range("l", bound);
+        RangeQuery query =
+            piece(keys, 1 + random.nextInt(9), Direction.values()[random.nextInt(2)]);
+
+        assertThat(result(at(then.getKey(), query)).count())
+            .as("round %d, read %d", round, i)
+            .isEqualTo(
+                (isTail ? then.getValue().tailSet(bound) : then.getValue().headSet(bound)).size());
+      }
+    }
+  }
+
+  static Stream<Query.Scan> longReads() {
+    RangeQuery sorted =
+        new RangeQuery(
+            LIST,
+            3,
+            new Sorting(Order.VALUE, Direction.DESCENDING),
+            Shape.PAIRS,
+            Window.ALL,
+            Window.ALL);
+    Condition all = new Condition.Value(LIST, Operator.GREATER, new byte[0]);
+    List<Step> steps =
+        List.of(
+            new Step.Get(bytes(keyOf(1))),
+            new Step.Range(sorted, new Query.At.Newest()),
+            new Step.Range(piece(LIST, 9, Direction.ASCENDING), new Query.At.Revision(4_000)));
+    return Stream.of(
+        counting(4_000),
+        at(5_001, piece(LIST, 3_000, Direction.ASCENDING)),
+        at(4_000, piece(LIST, 3_000, Direction.DESCENDING)),
+        at(2, new RangeQuery(LIST, 9, Direction.DESCENDING, Shape.KEYS)),
+        at(4_000, sorted),
+        new Query.Txn(new Step.Choice(List.of(all, all), steps, List.of())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("longReads")
+  void aReadThatIsInterruptedAtEveryPauseContinues(Query.Scan query) {
+    fill(5_000, 1);
+    KvStateMachine undisturbed = new KvStateMachine(new Counting(memory));
+    rows = 0;
+    Query.Answer expected = undisturbed.read(query);
+    long expectedRows = rows;
+
+    try (StateView view = machine.view()) {
+      rows = 0;
+      int pauses = 0;
+      Query.Answer answer = untilPause(view, query);
+      for (; answer == null && pauses < 100; pauses++) {
+        answer = untilPause(view, query);
+      }
+
+      assertThat(pauses).isBetween(4, 30);
+      assertThat(Descriptions.of(requireNonNull(answer))).isEqualTo(Descriptions.of(expected));
+      assertThat(rows).isLessThan(expectedRows + 4L * pauses);
+    }
+  }
+
+  @Test
+  void anInterruptedReadThatHoldsTooMuchStartsAgain() {
+    Query.Range all = at(fill(1_500, 100), RangeQuery.of(LIST));
+    try (StateView view = machine.view()) {
+      assertThat(untilPause(view, all)).isNull();
+      view.holdAtMost(100_000);
+      assertThat(untilPause(view, all)).isNull();
+      view.holdAtMost(200_000);
+      assertThat(untilPause(view, all))
+          .isInstanceOfSatisfying(
+              Query.Answer.Ranged.class, read -> assertThat(read.result().pairs()).hasSize(1_500));
+    }
+  }
+
+  private static Query.@Nullable Answer untilPause(StateView view, Query.Scan query) {
+    try {
+      return view.read(
+          query,
+          () -> {
+            throw new CancellationException();
+          });
+    } catch (CancellationException paused) {
+      return null;
+    }
+  }
+
+  /** Reads all keys, and returns the number of pieces. */
+  private int list(int keys, int limit, Direction direction, long revision) {
+    rows = 0;
+    rowsWithValues = 0;
+    KeyRange rest = LIST;
+    int pieces = 0;
+    for (int read = 0; read < keys; pieces++) {
+      RangeResult piece = result(at(revision, piece(rest, limit - read % limit, direction)));
+      assertThat(piece.count()).isEqualTo(keys - read);
+      read += piece.pairs().size();
+      assertThat(piece.more()).isEqualTo(read < keys);
+      byte[] last = piece.pairs().getLast().key();
+      rest =
+          direction == Direction.ASCENDING
+              ? new KeyRange(Arrays.copyOf(last, last.length + 1), rest.toExclusive())
+              : new KeyRange(rest.from(), last);
+    }
+    return pieces;
+  }
+
+  private long fill(int keys, int valueBytes) {
+    apply(
+        IntStream.range(0, keys)
+            .<Command>mapToObj(i -> TestMachine.put(keyOf(i), i + "v".repeat(valueBytes)))
+            .toList());
+    return machine.revision();
+  }
+
+  private static RangeQuery piece(KeyRange keys, int limit, Direction direction) {
+    return new RangeQuery(
+        keys,
+        limit,
+        new Sorting(Order.KEY, direction),
+        Shape.PAIRS,
+        Window.ALL,
+        Window.ALL,
+        new RangeQuery.Extent(true, Limits.ANSWER_BYTES));
+  }
+
+  private static Query.Range counting(long revision) {
+    return at(revision, new RangeQuery(LIST, 1, Direction.ASCENDING, Shape.COUNT));
+  }
+
+  private static Query.Range at(long revision, RangeQuery query) {
+    return new Query.Range(query, new Query.At.Revision(revision));
+  }
+
+  private RangeResult result(Query.Range query) {
+    return ((Query.Answer.Ranged) machine.read(query)).result();
   }
 
   private static long count(StateView view) {
