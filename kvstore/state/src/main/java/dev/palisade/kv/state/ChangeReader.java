@@ -36,8 +36,6 @@ public final class ChangeReader {
   /** The size of all previous versions in one revision, unless more are wanted. */
   public static final long MOST_PREVIOUS_BYTES = 1 << 20;
 
-  private static final int CHECKED_EVERY = 1_024;
-
   private final Store store;
   private final AppliedPosition position;
   private final Epochs epochs;

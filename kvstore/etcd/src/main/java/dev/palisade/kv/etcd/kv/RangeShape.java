@@ -100,9 +100,6 @@ record RangeShape(RangeRequest request) {
 
   RangeResponse.Builder answer(dev.palisade.proto.kv.RangeResponse range) {
     RangeResponse.Builder answer = RangeResponse.newBuilder().setCount(range.getCount());
-    if (request.getCountOnly()) {
-      return answer;
-    }
     List<KeyValue> pairs = new ArrayList<>(range.getKvsCount());
     range.getKvsList().forEach(pair -> pairs.add(EtcdPairs.of(pair)));
     if (!sortsFirstKeys()) {

@@ -19,14 +19,7 @@ public final class LatestVersionsCheck implements AutoCloseable {
 
   LatestVersionsCheck(Store store, KeyRange range, Store.Direction direction) {
     ascending = direction == Store.Direction.ASCENDING;
-    byte[] toExclusive = range.toExclusive();
-    latest =
-        store.scan(
-            Layout.key(Layout.LATEST, range.from()),
-            toExclusive == null
-                ? Layout.endOf(Layout.LATEST)
-                : Layout.key(Layout.LATEST, toExclusive),
-            direction);
+    latest = VersionScan.latestRows(store, range, direction);
   }
 
   /**

@@ -21,14 +21,7 @@ final class NewestScan implements VersionScan {
     this.keyspace = keyspace;
     values = new ValuesInOrder(store, range);
     this.ascending = direction == Store.Direction.ASCENDING;
-    byte[] toExclusive = range.toExclusive();
-    stored =
-        store.scan(
-            Layout.key(Layout.LATEST, range.from()),
-            toExclusive == null
-                ? Layout.endOf(Layout.LATEST)
-                : Layout.key(Layout.LATEST, toExclusive),
-            direction);
+    stored = VersionScan.latestRows(store, range, direction);
     pending = keyspace.pendingIn(range, direction).iterator();
     advanceStored();
     advancePending();

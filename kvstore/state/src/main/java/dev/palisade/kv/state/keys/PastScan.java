@@ -22,12 +22,8 @@ final class PastScan implements VersionScan {
   PastScan(Store store, KeyRange range, long atRevision, Store.Direction direction) {
     this.atRevision = atRevision;
     this.ascending = direction == Store.Direction.ASCENDING;
-    byte[] toExclusive = range.toExclusive();
     history =
-        store.scan(
-            Layout.historyFrom(range.from()),
-            toExclusive == null ? Layout.endOf(Layout.HISTORY) : Layout.historyFrom(toExclusive),
-            direction);
+        store.scan(Layout.historyFrom(range.from()), VersionScan.historyEnd(range), direction);
     latest = new LatestVersionsCheck(store, range, direction);
   }
 
@@ -75,7 +71,7 @@ final class PastScan implements VersionScan {
   @Override
   public @Nullable Version next() {
     if (history.valid()) {
-      return ascending ? ascend() : descend();
+      return readKey();
     }
     latest.end();
     return null;
@@ -93,56 +89,36 @@ final class PastScan implements VersionScan {
     latest.close();
   }
 
-  /** Reads the rows of a key, oldest first: the last one that is not too new is visible. */
-  private Version ascend() {
+  /** Reads the rows of a key: the newest one that is not too new is visible. */
+  private Version readKey() {
     byte[] first = history.key();
-    byte[] visibleKey = null;
-    byte[] visible = null;
-    byte[] successor = null;
-    byte[] key = first;
-    byte[] row = history.value();
-    do {
-      key = history.key();
-      row = history.value();
-      if (Layout.revisionOfHistory(key) <= atRevision) {
-        visibleKey = key;
-        visible = row;
-      } else if (successor == null) {
-        successor = row;
+    Row newest = new Row(first, history.value());
+    Row visible = null;
+    Row successor = null;
+    for (Row row = newest; row != null; row = nextRowOf(first)) {
+      newest = ascending ? row : newest;
+      if (Layout.revisionOfHistory(row.key) <= atRevision) {
+        visible = ascending || visible == null ? row : visible;
+      } else {
+        successor = !ascending || successor == null ? row : successor;
       }
-      history.next();
-    } while (history.valid() && Layout.isSameKey(history.key(), first));
-    latest.newest(key, row);
-    return versionOf(visibleKey == null ? first : visibleKey, visible, successor);
-  }
-
-  /** Reads the rows of a key, newest first: the first one that is not too new is visible. */
-  private Version descend() {
-    byte[] first = history.key();
-    byte[] visibleKey = null;
-    byte[] visible = null;
-    byte[] successor = null;
-    latest.newest(first, history.value());
-    do {
-      byte[] key = history.key();
-      if (visible == null && Layout.revisionOfHistory(key) <= atRevision) {
-        visibleKey = key;
-        visible = history.value();
-      } else if (visible == null) {
-        successor = history.value();
-      }
-      history.next();
-    } while (history.valid() && Layout.isSameKey(history.key(), first));
-    return versionOf(visibleKey == null ? first : visibleKey, visible, successor);
-  }
-
-  private static Version versionOf(
-      byte[] historyKey, byte @Nullable [] visible, byte @Nullable [] successor) {
-    if (successor != null) {
-      requireSuccessor(Layout.userKeyOfHistory(historyKey), visible, successor);
     }
-    return visible == null || Version.isTombstoneRow(visible)
-        ? Version.absent(Layout.userKeyOfHistory(historyKey))
-        : Version.ofHistoryRow(historyKey, visible);
+    latest.newest(newest.key, newest.value);
+    if (successor != null) {
+      requireSuccessor(
+          Layout.userKeyOfHistory(first), visible == null ? null : visible.value, successor.value);
+    }
+    return visible == null
+        ? Version.absent(Layout.userKeyOfHistory(first))
+        : Version.ofHistoryRow(visible.key, visible.value);
   }
+
+  private @Nullable Row nextRowOf(byte[] rowOfKey) {
+    history.next();
+    return history.valid() && Layout.isSameKey(history.key(), rowOfKey)
+        ? new Row(history.key(), history.value())
+        : null;
+  }
+
+  private record Row(byte[] key, byte[] value) {}
 }

@@ -106,9 +106,7 @@ public final class RevisionHistory {
    * compacted. All replicas have the same ones. Returns false if they exceed the budget.
    */
   boolean takeHistory(KeyRange range, AnswerBudget budget) {
-    byte[] toExclusive = range.toExclusive();
-    byte[] end =
-        toExclusive == null ? Layout.endOf(Layout.HISTORY) : Layout.historyFrom(toExclusive);
+    byte[] end = VersionScan.historyEnd(range);
     try (Store.Cursor rows =
         store.scan(Layout.historyFrom(range.from()), end, Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {

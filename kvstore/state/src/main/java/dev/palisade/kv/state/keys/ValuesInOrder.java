@@ -48,11 +48,7 @@ final class ValuesInOrder implements AutoCloseable {
   }
 
   private Store.Cursor open(byte[] from) {
-    byte[] end = range.toExclusive();
-    return store.scan(
-        from,
-        end == null ? Layout.endOf(Layout.HISTORY) : Layout.historyFrom(end),
-        Store.Direction.ASCENDING);
+    return store.scan(from, VersionScan.historyEnd(range), Store.Direction.ASCENDING);
   }
 
   @Override
