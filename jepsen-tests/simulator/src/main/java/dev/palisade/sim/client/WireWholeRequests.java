@@ -17,6 +17,7 @@ import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
+import dev.palisade.proto.kv.WholeRange;
 import dev.palisade.proto.kv.WholeRange.Order;
 
 /** Converts whole transactions and ranges to the wire format. */
@@ -40,7 +41,7 @@ final class WireWholeRequests {
         .setKeysOnly(range.shape() == Shape.KEYS)
         .setCountOnly(range.shape() == Shape.COUNT)
         .setWhole(
-            dev.palisade.proto.kv.WholeRange.newBuilder()
+            WholeRange.newBuilder()
                 .setOrder(Order.valueOf(range.sorting().order().name()))
                 .setMinModRevision(range.modified().least())
                 .setMaxModRevision(range.modified().most())

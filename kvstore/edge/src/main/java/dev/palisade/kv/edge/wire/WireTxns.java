@@ -18,6 +18,7 @@ import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.proto.kv.TxnResult;
+import dev.palisade.proto.kv.WholeRange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -166,11 +167,7 @@ public final class WireTxns {
   }
 
   static RangeQuery wholeRange(
-      KeyRange keys,
-      long limit,
-      Direction direction,
-      Shape shape,
-      dev.palisade.proto.kv.WholeRange whole) {
+      KeyRange keys, long limit, Direction direction, Shape shape, WholeRange whole) {
     RangeQuery.Order order =
         switch (whole.getOrder()) {
           case KEY -> RangeQuery.Order.KEY;
