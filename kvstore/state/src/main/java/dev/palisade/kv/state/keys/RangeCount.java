@@ -132,7 +132,7 @@ final class RangeCount {
           if (row == null || row.firstRevision() > next || changes > keys + EXTRA_CHANGES) {
             return false;
           }
-          source.pace().addBytes(rows.value().length);
+
           add(row);
         }
       }
@@ -143,6 +143,7 @@ final class RangeCount {
     private void add(ChangeRow row) {
       for (long each = row.firstRevision(); each <= Math.min(last, row.lastRevision()); each++) {
         List<ChangeRow.Change> ofRevision = row.nextChanges();
+        source.pace().addRows(ofRevision.size());
         if (each == next) {
           ofRevision.forEach(this::add);
           next++;

@@ -24,6 +24,10 @@ final class ReadPace {
     rows++;
   }
 
+  void addRows(int more) {
+    rows += more;
+  }
+
   void addBytes(int bytes) {
     rows += bytes / BYTES_A_ROW;
   }

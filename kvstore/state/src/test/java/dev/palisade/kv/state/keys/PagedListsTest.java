@@ -55,6 +55,7 @@ class PagedListsTest {
   private final KvStateMachine machine = new KvStateMachine(new Counting(memory));
   private long rows;
   private long rowsWithValues;
+  private long rowsOfChanges;
 
   /** A node that serves every page, and one of three over which a client spreads them. */
   @ParameterizedTest
@@ -203,6 +204,7 @@ class PagedListsTest {
     list(keys, 50, direction, revision);
 
     assertThat(rows).isLessThan(3L * keys);
+    assertThat(rowsOfChanges).as("one row has all deletions").isEqualTo(1);
   }
 
   @Test
@@ -442,6 +444,7 @@ class PagedListsTest {
     private void count(byte[] key) {
       rows++;
       rowsWithValues += key[0] == Layout.HISTORY ? 1 : 0;
+      rowsOfChanges += key[0] == Layout.CHANGES ? 1 : 0;
     }
 
     @Override
