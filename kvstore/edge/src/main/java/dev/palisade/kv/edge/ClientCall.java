@@ -2,12 +2,16 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.WorkClass;
 import dev.palisade.kv.edge.call.AnswerDelivery;
+import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.Patience;
 import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One operation of a unary call. The bytes of its result count until the call has ended.
@@ -17,18 +21,25 @@ public final class ClientCall implements Reply {
   private final Connection connection;
   private final Proof proof;
   private final Consumer<Result> caller;
+  private final Calls calls;
   private final Operations operations;
   private final AnswerDelivery answering;
   private long heldBytes;
   private boolean isOver;
   private volatile boolean isTraffic = true;
+  private volatile Patience patience = Patience.NONE;
+
+  /** Where deferred operations can take its room afterwards; null if they cannot. */
+  private volatile @Nullable WorkClass makesRoomIn;
 
   ClientCall(
       Connection connection,
       Proof proof,
       Consumer<Result> caller,
+      Calls calls,
       Operations operations,
       AnswerDelivery answering) {
+    this.calls = calls;
     this.connection = connection;
     this.proof = proof;
     this.caller = caller;
@@ -51,11 +62,32 @@ public final class ClientCall implements Reply {
     run(operation);
   }
 
+  /**
+   * Like {@link #run}, for a caller that wants no refusal: the operation waits for room until
+   * shortly before its deadline.
+   *
+   * @param quorumNanos how long it waits although this node reports no quorum
+   */
+  public void runWaiting(Operation operation, long quorumNanos) {
+    patience = calls.patienceFor(operation, quorumNanos);
+    makesRoomIn = WorkClass.of(operation);
+    run(operation);
+  }
+
   /** The caller has received the result or has disconnected. */
   public synchronized void over() {
     isOver = true;
     answering.memory().release(connection, heldBytes);
+    WorkClass kind = makesRoomIn;
+    if (kind != null && heldBytes > 0) {
+      calls.delivered(connection, kind);
+    }
     heldBytes = 0;
+  }
+
+  @Override
+  public Patience patience() {
+    return patience;
   }
 
   @Override
@@ -83,6 +115,9 @@ public final class ClientCall implements Reply {
     synchronized (this) {
       if (isOver) {
         return;
+      }
+      if (result.getError().hasOverloaded()) {
+        makesRoomIn = null;
       }
       heldBytes = result.getSerializedSize();
       answering.memory().hold(connection, heldBytes);

@@ -86,7 +86,7 @@ public final class Edge {
     renewals =
         new Admission(
             Math.max(8, most.operations() / 8), most.bytes() / 16, Connection::renewalUse);
-    queue = new AdmissionQueue(replica, turns, time);
+    queue = new AdmissionQueue(replica, turns, ports.peers()::soon, time);
     AnswerMemory memory = new AnswerMemory(settings.maxAnswerBytes(), ports.connections());
     answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
     reporter = new CallReporter(replica.self(), ports.calls(), time);
@@ -115,6 +115,7 @@ public final class Edge {
     HistoryCompaction history =
         new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space);
     operations = new Operations(calls, writes, lookups, reads, readings, forwarding, state);
+    calls.dispatchWith(operations::resume);
     maintenance =
         new Maintenance(
             replica, state, leadership, sessions, refusedReads, history, time.monotonicNanos());
@@ -133,7 +134,7 @@ public final class Edge {
    * @param caller gets the result, in a turn that serves clients
    */
   public ClientCall call(Connection connection, Proof proof, Consumer<Result> caller) {
-    return new ClientCall(connection, proof, caller, operations, answering);
+    return new ClientCall(connection, proof, caller, calls, operations, answering);
   }
 
   /** A client opened a stream of watches, in a turn that serves clients. */
@@ -148,7 +149,7 @@ public final class Edge {
 
   /** A frame of another node arrived. Call it in a turn that serves clients. */
   public void received(NodeId from, ForwardFrame frame) {
-    forwarding.received(from, frame, operations::resume);
+    forwarding.received(from, frame);
     answering.turns().run();
   }
 
@@ -197,7 +198,7 @@ public final class Edge {
    */
   public boolean mayRest(long nanos) {
     return maintenance.isQuiet()
-        && admission.operations() + renewals.operations() == 0
+        && admission.operations() + renewals.operations() + queue.deferred() == 0
         && !leasesAndLocks.isDueBy(time.monotonicNanos() + nanos);
   }
 
@@ -210,19 +211,22 @@ public final class Edge {
 
   private void resume() {
     isResumeDue.set(false);
-    calls.resume(operations::resume);
+    calls.resume();
   }
 
   /** Refuses all new operations from now on, and ends all watches. */
   public void stop() {
     calls.stop();
-    operations.stop();
+
     watches.stop();
   }
 
   /** How many operations are in flight. */
   public long inFlight() {
-    return admission.operations() + renewals.operations() + lockWaiters.room().operations();
+    return admission.operations()
+        + renewals.operations()
+        + queue.deferred()
+        + lockWaiters.room().operations();
   }
 
   /** Whether there is room for more data; its caller measures the disk. */

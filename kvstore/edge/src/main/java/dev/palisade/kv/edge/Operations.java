@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.admission.WorkClass;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.IdentityCheck;
@@ -34,7 +35,6 @@ final class Operations {
   private final Readings readings;
   private final Forwarding forwarding;
   private final Supplier<KvStateMachine> state;
-  private volatile boolean stopping;
 
   Operations(
       Calls calls,
@@ -63,7 +63,9 @@ final class Operations {
         if (translated.hasOnce() && !operation.hasOnce()) {
           reply.sentEarlyField();
         }
-        take(translated, arrival);
+        if (!calls.defersBehindOthers(translated, reply)) {
+          take(translated, arrival);
+        }
       } catch (IllegalArgumentException e) {
         calls.refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), reply);
       }
@@ -71,7 +73,7 @@ final class Operations {
     calls.advance(arrival);
   }
 
-  /** Accepts an operation that has arrived before: one that was postponed or forwarded. */
+  /** Accepts an operation that has arrived before: one that has waited, or was forwarded. */
   void resume(Operation operation, Arrival arrival) {
     try {
       take(operation, arrival);
@@ -80,18 +82,13 @@ final class Operations {
     }
   }
 
-  /** Refuses all new operations from now on. */
-  void stop() {
-    stopping = true;
-  }
-
   private void take(Operation operation, Arrival arrival) {
     Reply reply = arrival.reply();
-    if (stopping) {
+    if (calls.isStopping()) {
       calls.refuse(operation, WireErrors.stopping(), reply);
       return;
     }
-    if (!reply.hasRoom(true)) {
+    if (!reply.hasRoom(WorkClass.of(operation), true)) {
       calls.refuse(operation, WireErrors.answersWait(), reply);
       return;
     }

@@ -3,14 +3,18 @@ package dev.palisade.kv.edge.admission;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.Replica;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,14 +24,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Classes have reserved shares ({@link WorkClass}); within a class, parties take {@link Turns},
  * and each connection has a queue of its own ({@link ConnectionQueue}), as packets do in FQ-CoDel
- * (RFC 8290). So a client that sends too much delays only itself.
+ * (RFC 8290). So a client that sends too much delays only itself. Operations that found no room and
+ * whose callers wait stand in the same queues.
  *
- * <p>Only turns that serve clients may call the methods, except {@link #left}, {@link #tick} and
- * those for observers.
+ * <p>Only turns that serve clients may call the methods, except {@link #left}, {@link #defer},
+ * {@link #freed}, {@link #tick} and those for observers.
  */
 public final class AdmissionQueue {
   private final Replica<Outcome> replica;
   private final ClientTurns turns;
+  private final Consumer<Runnable> soon;
   private final TimeSource time;
   private final Pipeline pipeline;
   private final RetryPause pause = new RetryPause();
@@ -35,13 +41,26 @@ public final class AdmissionQueue {
   /** By class: the flows that are not empty, in the order of their turns. */
   private final List<Turns> flows = new ArrayList<>();
 
+  /** The flows with deferred operations; the one that has had no room for longest comes first. */
+  private final LinkedHashSet<ConnectionQueue> withDeferred = new LinkedHashSet<>();
+
+  /** The classes in which room became free since the last {@link #resume}. */
+  private final EnumSet<WorkClass> withRoom = EnumSet.noneOf(WorkClass.class);
+
+  private final AtomicBoolean isSweepDue = new AtomicBoolean();
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final AtomicLong refused = new AtomicLong();
 
   // For other threads.
   private volatile int waiting;
+  private volatile int deferred;
 
-  public AdmissionQueue(Replica<Outcome> replica, ClientTurns turns, TimeSource time) {
+  /**
+   * @param soon runs work in a turn that serves clients, but never within the current task
+   */
+  public AdmissionQueue(
+      Replica<Outcome> replica, ClientTurns turns, Consumer<Runnable> soon, TimeSource time) {
+    this.soon = soon;
     this.replica = replica;
     this.turns = turns;
     this.time = time;
@@ -148,6 +167,9 @@ public final class AdmissionQueue {
     if (pipeline.adapt(nowNanos)) {
       pause.adapt(refused.get(), pipeline.begun());
     }
+    if (deferred > 0 && isSweepDue.compareAndSet(false, true)) {
+      turns.add(this::sweep);
+    }
     if (waiting > 0) {
       requestTurn();
     }
@@ -178,6 +200,7 @@ public final class AdmissionQueue {
           });
     }
     waiting = 0;
+    deferred = 0;
   }
 
   /** An operation was refused because there is too much to do. */
@@ -190,11 +213,75 @@ public final class AdmissionQueue {
     return pause.millis();
   }
 
+  // Deferred operations.
+
+  /** Whether operations of this connection and of the same class are deferred. */
+  public boolean hasDeferred(Connection connection, Operation operation) {
+    return deferred > 0 && connection.flow(WorkClass.of(operation)).deferred() > 0;
+  }
+
+  /** Adds an operation behind those that {@link #hasDeferred} has found. */
+  public void deferLast(QueuedOperation operation) {
+    countDeferred(operation).deferLast(operation);
+  }
+
+  /** Adds an operation that was refused with this pause. Any thread. */
+  public void defer(QueuedOperation operation, long retryMillis) {
+    turns.add(() -> countDeferred(operation).defer(operation, retryMillis, time.monotonicNanos()));
+  }
+
+  private ConnectionQueue countDeferred(QueuedOperation operation) {
+    ConnectionQueue own = operation.connection().flow(operation.workClass());
+    withDeferred.add(own);
+    deferred++;
+    return own;
+  }
+
+  /** An operation has freed all its room, also that of its answer. Any thread. */
+  public void freed(Connection connection, WorkClass kind) {
+    if (deferred > 0) {
+      soon.accept(() -> credit(connection.flow(kind), kind));
+    }
+  }
+
+  private void credit(ConnectionQueue flow, WorkClass kind) {
+    if (withDeferred.contains(flow)) {
+      flow.freed();
+      withDeferred.addLast(flow);
+    }
+    if (withRoom.add(kind)) {
+      soon.accept(this::resume);
+    }
+  }
+
+  private void sweep() {
+    isSweepDue.set(false);
+    withDeferred.forEach(ConnectionQueue::dropEnded);
+    resume();
+  }
+
+  private void resume() {
+    long now = time.monotonicNanos();
+    List<PendingProposal<Outcome>> proposals = new ArrayList<>();
+    for (ConnectionQueue flow : withDeferred) {
+      flow.resume(withRoom, now, proposals);
+    }
+    withRoom.clear();
+    withDeferred.removeIf(flow -> flow.deferred() == 0);
+    deferred = withDeferred.stream().mapToInt(ConnectionQueue::deferred).sum();
+    advance(proposals, now);
+  }
+
   // For observers.
+
+  /** How many operations wait to be admitted again. */
+  public long deferred() {
+    return deferred;
+  }
 
   /** How many operations wait to begin. */
   public long waiting() {
-    return waiting;
+    return waiting + deferred();
   }
 
   public EdgeFigures.Share pipelineShare() {

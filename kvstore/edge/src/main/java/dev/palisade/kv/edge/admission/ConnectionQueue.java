@@ -1,8 +1,11 @@
 package dev.palisade.kv.edge.admission;
 
+import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.raft.replica.PendingProposal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * down. The others are served in their order, until the oldest has used up a quarter of its time:
  * then the newest goes first, since its caller is the most likely to still wait (Maurer, "Fail at
  * Scale", 2015). An operation that has used up half of its time is always refused, so that its
- * caller can still try again. Only turns that serve clients use it.
+ * caller can still try again.
+ *
+ * <p>None of that applies to a caller that waits. If its operation finds no room, here or at the
+ * leader, it is deferred. Each operation of the queue that frees its room lets one deferred
+ * operation in, as each acknowledgement does in TCP. Once no refusal has come for a while, it lets
+ * in two, and one more tries in every turn. Only turns that serve clients use the queue.
  */
 public final class ConnectionQueue {
   /** An operation that has waited for this long is refused, however long its caller would wait. */
@@ -34,6 +42,18 @@ public final class ConnectionQueue {
 
   /** As of the last {@link #takeStale}. */
   private boolean isGettingLate;
+
+  /** Those that must be admitted again. */
+  private final ArrayDeque<QueuedOperation> deferred = new ArrayDeque<>(0);
+
+  /** How many operations have freed their room since the last {@link #resume}. */
+  private int credits;
+
+  /** Whether one has done so since the last {@link #defer}. */
+  private boolean isMoving;
+
+  private long deferredNanos;
+  private long pauseNanos;
 
   /** So many queues of its party wait; together they may stand as long as one. */
   void sharesTurnsWith(int queues) {
@@ -73,6 +93,10 @@ public final class ConnectionQueue {
     if (oldest == null) {
       return null;
     }
+    if (oldest.waitsForRoom(nowNanos)) {
+      isGettingLate = false;
+      return null;
+    }
     long delay = nowNanos - oldest.arrivedNanos();
     long timeout = oldest.deadlineNanos() - oldest.arrivedNanos();
     long mostDelay = Math.min(timeout / 2, MOST_WAITING_NANOS);
@@ -91,5 +115,55 @@ public final class ConnectionQueue {
   @Nullable QueuedOperation take() {
     tellObservers();
     return isGettingLate ? waiting.pollLast() : waiting.pollFirst();
+  }
+
+  // Deferred operations.
+
+  int deferred() {
+    return deferred.size();
+  }
+
+  void deferLast(QueuedOperation operation) {
+    deferred.addLast(operation);
+  }
+
+  /**
+   * An operation found no room. It keeps its place at the front, unless the queue does not move:
+   * then it may lack something that those behind it do not need.
+   */
+  void defer(QueuedOperation operation, long retryMillis, long nowNanos) {
+    if (isMoving) {
+      deferred.addFirst(operation);
+    } else {
+      deferred.addLast(operation);
+    }
+    isMoving = false;
+    deferredNanos = nowNanos;
+    pauseNanos = Math.max(retryMillis, RetryPause.LEAST_MILLIS) * 1_000_000;
+  }
+
+  void freed() {
+    credits++;
+    isMoving = true;
+  }
+
+  void dropEnded() {
+    deferred.removeIf(QueuedOperation::hasEnded);
+  }
+
+  /**
+   * Lets those begin again that are likely to find room.
+   *
+   * @param withRoom the classes in which any connection has just freed some; that is the best
+   *     moment to try, so half of the pause is enough
+   */
+  void resume(Set<WorkClass> withRoom, long nowNanos, List<PendingProposal<Outcome>> proposals) {
+    boolean isRoomFree = !deferred.isEmpty() && withRoom.contains(deferred.getFirst().workClass());
+    boolean isPaused = nowNanos - deferredNanos < (isRoomFree ? pauseNanos / 2 : pauseNanos);
+    int due = Math.min(isPaused ? credits : 2 * credits + 1, deferred.size());
+    credits = 0;
+    for (int i = 0; i < due; i++) {
+      deferred.removeFirst().beginAgain(nowNanos, proposals);
+    }
   }
 }

@@ -36,6 +36,12 @@ public interface QueuedOperation {
    */
   void begin(List<PendingProposal<Outcome>> proposals);
 
+  /** Whether its caller would still rather wait than be refused. */
+  boolean waitsForRoom(long nowNanos);
+
+  /** It gives back its room, and is admitted anew. */
+  void beginAgain(long nowNanos, List<PendingProposal<Outcome>> proposals);
+
   /** The queue or the replica refused it. */
   void refused(Refusal reason);
 

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Operations of one caller that arrived together.
  *
- * @param nowNanos when they arrived, or began again after they had waited for a leader
+ * @param nowNanos when they arrived, or began again after they had waited for a leader or for room
  * @param firstNanos when they arrived
  * @param proposals collects those of them that are proposed together
  */
@@ -18,10 +18,14 @@ public record Arrival(
 
   /** The time after which nobody waits for this one of them. */
   long deadlineNanos(Operation operation) {
+    return firstNanos + timeoutNanos(operation);
+  }
+
+  static long timeoutNanos(Operation operation) {
     long millis =
         operation.getTimeoutMillis() == 0
             ? DEFAULT_TIMEOUT_MILLIS
             : Integer.toUnsignedLong(operation.getTimeoutMillis());
-    return firstNanos + millis * 1_000_000;
+    return millis * 1_000_000;
   }
 }

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.Shares;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
@@ -18,20 +19,28 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes operations from their arrival to their end: it admits or refuses them, queues them for the
- * replica, and ends those whose deadline passes. Thread-safe, unless a method says otherwise.
+ * Takes operations from their arrival to their end: it admits, defers or refuses them, queues them
+ * for the replica, and ends those whose deadline passes. Thread-safe, unless a method says
+ * otherwise.
  */
 public final class Calls {
+  /** What a deferred operation takes beside its request. */
+  private static final int DEFERRED_OVERHEAD_BYTES = 512;
+
   /**
-   * Those that the replica got, in the order in which they began. The next round removes those that
-   * have ended.
+   * Those that the replica got or that were deferred, in that order. The next round removes those
+   * that have ended.
    */
   private final ConcurrentLinkedQueue<InFlight> operations = new ConcurrentLinkedQueue<>();
 
   /** Those of them that begin again once a leader is known. They keep their room meanwhile. */
   private final ConcurrentLinkedQueue<InFlight> postponed = new ConcurrentLinkedQueue<>();
+
+  /** The requests of deferred operations, by connection. */
+  private final Shares<Integer> deferredBytes;
 
   private final Admission admission;
   private final Admission renewals;
@@ -40,6 +49,7 @@ public final class Calls {
   private final Routing routing;
   private final TimeSource time;
   private volatile Runnable whenOneBegins = () -> {};
+  private volatile BiConsumer<Operation, Arrival> dispatch = (_, _) -> {};
   private volatile boolean isStopping;
 
   /**
@@ -61,6 +71,22 @@ public final class Calls {
     this.answers = answers;
     this.routing = routing;
     this.time = time;
+    deferredBytes = new Shares<>(2 * admission.bytesShare().limit());
+  }
+
+  /** Sets who decodes an operation and passes it to its subject. Call it before any arrives. */
+  public void dispatchWith(BiConsumer<Operation, Arrival> now) {
+    dispatch = now;
+  }
+
+  /** Takes an operation that has arrived before: one that has waited, or was forwarded. */
+  public void take(Operation operation, Arrival arrival) {
+    dispatch.accept(operation, arrival);
+  }
+
+  /** For a caller that waits, whose operation arrives now. */
+  public Patience patienceFor(Operation operation, long quorumNanos) {
+    return Patience.of(operation, quorumNanos, nowNanos());
   }
 
   public Routing routing() {
@@ -78,9 +104,68 @@ public final class Calls {
     answers.countsOf(reply).arrived(operation.getRequestCase());
   }
 
-  /** Answers an operation that is not admitted. */
+  /** Answers an operation that is not admitted, or defers it if its caller waits. */
   public void refuse(Operation operation, Error error, Reply reply) {
-    answers.refuse(operation, error, reply);
+    if (!defer(operation, error, reply)) {
+      answers.refuse(operation, error, reply);
+    }
+  }
+
+  /**
+   * Defers a new operation that would overtake deferred ones; returns false if it may be admitted.
+   * Without a leader those may not move, and a stale read must not wait for them. Only in a turn
+   * that serves clients.
+   */
+  public boolean defersBehindOthers(Operation operation, Reply reply) {
+    if (!reply.patience().waits()
+        || !queue.hasDeferred(reply.connection(), operation)
+        || !routing.leadership().isKnown()) {
+      return false;
+    }
+    DeferredOperation deferred = deferred(operation, errorOf(Refusal.OVERLOADED), reply);
+    if (deferred != null) {
+      queue.deferLast(deferred);
+    }
+    return deferred != null;
+  }
+
+  /** Lets an operation wait instead of getting this error; returns false if it must get it. */
+  boolean defer(Operation operation, Error error, Reply reply) {
+    if (!reply.patience().waits() || !reply.patience().outlasts(error, nowNanos())) {
+      return false;
+    }
+    DeferredOperation deferred = deferred(operation, error, reply);
+    if (deferred != null) {
+      queue.defer(deferred, error.getOverloaded().getRetryAfterMillis());
+    }
+    return deferred != null;
+  }
+
+  /** Null if it cannot wait. A renewal can use its own room when others have filled the budget. */
+  private @Nullable DeferredOperation deferred(Operation operation, Error refusal, Reply reply) {
+    if (isStopping || reply.isOver()) {
+      return null;
+    }
+    Connection connection = reply.connection();
+    long bytes = operation.getSerializedSize() + DEFERRED_OVERHEAD_BYTES;
+    Runnable release;
+    if (deferredBytes.take(connection.hashCode(), bytes)) {
+      release = () -> deferredBytes.giveBack(connection.hashCode(), bytes);
+    } else if (WorkClass.of(operation) == WorkClass.RENEW && renewals.admit(connection, bytes)) {
+      release = () -> renewals.release(connection, bytes);
+    } else {
+      return null;
+    }
+    Arrival arrival = new Arrival(nowNanos(), reply.patience().sinceNanos(), reply, List.of());
+    DeferredOperation deferred = new DeferredOperation(operation, refusal, arrival, this, release);
+    deferred.admitted(operation, arrival.nowNanos());
+    began(deferred);
+    return deferred;
+  }
+
+  /** A caller that waits has taken its answer, so all room of that operation is free again. */
+  public void delivered(Connection connection, WorkClass kind) {
+    queue.freed(connection, kind);
   }
 
   /**
@@ -124,11 +209,14 @@ public final class Calls {
             : Error.getDefaultInstance();
     for (Iterator<InFlight> each = operations.iterator(); each.hasNext(); ) {
       InFlight operation = each.next();
-      if (!operation.hasEnded() && operation.deadlineNanos() - nowNanos < 0) {
+      if (!operation.hasEnded() && operation.isLate(nowNanos)) {
         operation.endLate();
       }
+      if (isStopping && operation instanceof DeferredOperation) {
+        operation.end(WireErrors.stopping());
+      }
       if (!operation.hasEnded() && noQuorum.getCode() == ErrorCode.NO_QUORUM) {
-        operation.endWithoutQuorum(noQuorum);
+        operation.endWithoutQuorum(noQuorum, nowNanos);
       }
       if (operation.hasEnded()) {
         each.remove();
@@ -144,17 +232,15 @@ public final class Calls {
 
   /**
    * Lets the postponed operations begin again, in their order. Only in a turn that serves clients.
-   *
-   * @param take admits an operation as if it had just arrived
    */
-  public void resume(BiConsumer<Operation, Arrival> take) {
+  public void resume() {
     long now = nowNanos();
     List<InFlight> due = new ArrayList<>();
     for (InFlight next = postponed.poll(); next != null; next = postponed.poll()) {
       due.add(next);
     }
     List<PendingProposal<Outcome>> proposals = new ArrayList<>();
-    due.forEach(operation -> operation.beginAgain(now, proposals, take));
+    due.forEach(operation -> operation.beginAgain(now, proposals));
     queue.advance(proposals, now);
   }
 
@@ -162,7 +248,11 @@ public final class Calls {
     whenOneBegins = listener;
   }
 
-  /** From now on, no operation waits for another leader. */
+  public boolean isStopping() {
+    return isStopping;
+  }
+
+  /** From now on, no operation is admitted, and none waits for another leader or for room. */
   public void stop() {
     isStopping = true;
   }
@@ -181,7 +271,7 @@ public final class Calls {
     return kind == WorkClass.RENEW ? renewals : admission;
   }
 
-  /** The replica gets this operation; from now on its deadline is checked. */
+  /** From now on the deadline of this operation is checked. */
   void began(InFlight operation) {
     operations.add(operation);
     whenOneBegins.run();

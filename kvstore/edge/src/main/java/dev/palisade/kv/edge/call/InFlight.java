@@ -21,7 +21,6 @@ import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If its caller wants no redirect, an operation that certainly changed nothing is postponed
  * instead of refused when the leader changes. Once a leader is known, a new {@code InFlight} takes
- * its place and its duty to answer.
+ * its place and its duty to answer. If its caller has {@link Patience}, a {@link DeferredOperation}
+ * likewise takes the place of one that finds no room.
  */
 public abstract class InFlight implements QueuedOperation {
   private static final int WAITING = 0;
@@ -53,8 +53,10 @@ public abstract class InFlight implements QueuedOperation {
   /** From its arrival to the begin of this attempt. */
   private final long postponedNanos;
 
-  /** Kept for another attempt; null if the caller wants a redirect instead. */
+  /** Kept for another attempt; null if the caller makes that itself. */
   private final @Nullable Operation repeatable;
+
+  private final boolean isServedAnywhere;
 
   private volatile boolean isPostponed;
 
@@ -88,7 +90,8 @@ public abstract class InFlight implements QueuedOperation {
     this.bytes = bytes;
     this.calls = calls;
     postponedNanos = arrival.nowNanos() - arrival.firstNanos();
-    repeatable = calls.routing().servesAnywhere(reply) ? operation : null;
+    isServedAnywhere = calls.routing().servesAnywhere(reply);
+    repeatable = isServedAnywhere || reply.patience().waits() ? operation : null;
   }
 
   /** It arrived at this time, and was admitted now. Call it before anything else. */
@@ -178,30 +181,28 @@ public abstract class InFlight implements QueuedOperation {
   }
 
   private boolean postpone(Error error) {
-    if (repeatable == null || hasEnded() || mayHaveChangedState(error)) {
+    if (!isServedAnywhere || hasEnded() || mayHaveChangedState(error)) {
       return false;
     }
     isPostponed = true;
     return calls.postpone(this);
   }
 
-  /** Gives its room back, and has {@code take} admit the operation anew. Keeps O1 and O2. */
-  final void beginAgain(
-      long nowNanos,
-      List<PendingProposal<Outcome>> proposals,
-      BiConsumer<Operation, Arrival> take) {
+  /** Keeps O1 and O2. */
+  @Override
+  public final void beginAgain(long nowNanos, List<PendingProposal<Outcome>> proposals) {
     if (isAbandoned() || deadlineNanos - nowNanos < 0) {
       endLate();
     } else if (repeatable != null && claim()) {
       stage.setPlain(ANSWERED);
       releaseRoom();
-      take.accept(repeatable, new Arrival(nowNanos, times.arrivedNanos, reply, proposals));
+      calls.take(repeatable, new Arrival(nowNanos, times.arrivedNanos, reply, proposals));
     }
   }
 
   /** Whether its caller wants the answer from this node, whichever leads. */
   public final boolean isServedAnywhere() {
-    return repeatable != null;
+    return isServedAnywhere;
   }
 
   @Override
@@ -225,6 +226,16 @@ public abstract class InFlight implements QueuedOperation {
     return reply.isOver();
   }
 
+  @Override
+  public final boolean waitsForRoom(long nowNanos) {
+    return reply.patience().waitsForRoom(nowNanos) && !isAbandoned();
+  }
+
+  /** Whether it must {@link #endLate}. */
+  boolean isLate(long nowNanos) {
+    return deadlineNanos - nowNanos < 0 || (isPostponed && isAbandoned());
+  }
+
   public final void endLate() {
     endNow(
         isPostponed
@@ -234,8 +245,11 @@ public abstract class InFlight implements QueuedOperation {
             : late());
   }
 
-  /** This node reports no quorum; that ends the operation if it waits for a leader. */
-  final void endWithoutQuorum(Error refusal) {
+  /** This node reports no quorum; that ends a wait for a leader, unless the caller waits longer. */
+  final void endWithoutQuorum(Error refusal, long nowNanos) {
+    if (reply.patience().waitsForQuorum(nowNanos)) {
+      return;
+    }
     Error error = isPostponed ? refusal : withoutQuorum(refusal);
     if (error != null) {
       endNow(error);
@@ -279,7 +293,7 @@ public abstract class InFlight implements QueuedOperation {
 
   /** Whether a result for the caller may be created now. */
   protected final boolean hasRoom(boolean isSmall) {
-    return reply.hasRoom(isSmall);
+    return reply.hasRoom(workClass, isSmall);
   }
 
   /** Claims the operation; returns whether the caller must {@link #answer} it. */
@@ -326,6 +340,11 @@ public abstract class InFlight implements QueuedOperation {
       result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
     }
     releaseRoom();
+    if (repeatable != null
+        && result.hasError()
+        && calls.defer(repeatable, result.getError(), reply)) {
+      return;
+    }
     calls.answers().send(result.setId(id), reply, audited, times);
   }
 

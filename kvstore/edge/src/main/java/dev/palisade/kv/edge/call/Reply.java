@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.call;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.WorkClass;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Origin;
@@ -25,6 +26,11 @@ public interface Reply {
    */
   boolean hasRoom(boolean isSmall);
 
+  /** The same for this class. A client must not lose its leases because it reads large answers. */
+  default boolean hasRoom(WorkClass kind, boolean isSmall) {
+    return kind == WorkClass.RENEW || hasRoom(isSmall);
+  }
+
   /** The connection of the caller. */
   Connection connection();
 
@@ -47,6 +53,11 @@ public interface Reply {
   /** Whether the caller finds the leader itself, and wants NOT_LEADER from every other node. */
   default boolean wantsRedirect() {
     return false;
+  }
+
+  /** Whether the caller waits, or wants a refusal. */
+  default Patience patience() {
+    return Patience.NONE;
   }
 
   /** Null unless the caller is a follower, which forwards one operation of its own client. */

@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 
 /**
  * The leader's end: runs the calls of followers like those of its own clients, each at most once.
@@ -59,13 +58,8 @@ final class FollowerCalls {
     this.connections = connections;
   }
 
-  /**
-   * Calls and probes of a follower arrived.
-   *
-   * @param take admits or refuses an operation
-   */
-  void received(
-      NodeId from, ForwardFrame frame, long nowNanos, BiConsumer<Operation, Arrival> take) {
+  /** Calls and probes of a follower arrived. */
+  void received(NodeId from, ForwardFrame frame, long nowNanos) {
     long leadingTerm = calls.routing().leadership().leadingTerm();
     if (leadingTerm == 0 || frame.getTerm() != leadingTerm || !isMember(from)) {
       return;
@@ -85,7 +79,7 @@ final class FollowerCalls {
         if (call.hasOperator()) {
           adminRequests.runForFollower(call.getOperator(), reply);
         } else {
-          take.accept(operationOf(call), last);
+          calls.take(operationOf(call), last);
         }
       }
     }

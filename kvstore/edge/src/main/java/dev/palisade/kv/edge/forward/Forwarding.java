@@ -11,7 +11,6 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.TimeSource;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Both ends of forwarding on one node, and their periodic work. */
@@ -71,16 +70,12 @@ public final class Forwarding {
     return true;
   }
 
-  /**
-   * A frame of another node arrived. Only in a turn that serves clients.
-   *
-   * @param take admits or refuses an operation of a follower
-   */
-  public void received(NodeId from, ForwardFrame frame, BiConsumer<Operation, Arrival> take) {
+  /** A frame of another node arrived. Only in a turn that serves clients. */
+  public void received(NodeId from, ForwardFrame frame) {
     if (frame.getAnswersCount() > 0) {
       forwarder.received(from, frame);
     } else {
-      followers.received(from, frame, time.monotonicNanos(), take);
+      followers.received(from, frame, time.monotonicNanos());
     }
   }
 

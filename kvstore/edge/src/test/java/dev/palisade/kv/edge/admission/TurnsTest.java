@@ -103,6 +103,14 @@ class TurnsTest {
       boolean hasEnded)
       implements QueuedOperation {
     @Override
+    public boolean waitsForRoom(long nowNanos) {
+      return false;
+    }
+
+    @Override
+    public void beginAgain(long nowNanos, List<PendingProposal<Outcome>> proposals) {}
+
+    @Override
     public void begin(List<PendingProposal<Outcome>> proposals) {}
 
     @Override

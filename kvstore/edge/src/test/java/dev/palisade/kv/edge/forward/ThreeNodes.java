@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.forward;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ClientCall;
 import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.admission.Connection;
@@ -66,9 +67,13 @@ final class ThreeNodes implements TimeSource {
 
   /** A cluster that has a leader, and has reached this feature level. */
   ThreeNodes(int featureLevel) {
+    this(featureLevel, OneNode.SETTINGS);
+  }
+
+  ThreeNodes(int featureLevel, EdgeSettings settings) {
     try {
       for (NodeId id : IDS) {
-        nodes.add(new Node(id, featureLevel));
+        nodes.add(new Node(id, featureLevel, settings));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -133,9 +138,20 @@ final class ThreeNodes implements TimeSource {
   final class Call {
     private @Nullable Result result;
     private final ClientCall call;
+    private boolean readsAtOnce;
 
     private Call(Node node, Connection connection, Proof proof) {
-      call = node.edge.call(connection, proof, answer -> result = answer);
+      call = node.edge.call(connection, proof, this::answered);
+    }
+
+    private void answered(Result answer) {
+      if (result != null) {
+        throw new AssertionError("answered twice: " + answer);
+      }
+      result = answer;
+      if (readsAtOnce) {
+        call.over();
+      }
     }
 
     boolean isAnswered() {
@@ -173,7 +189,7 @@ final class ThreeNodes implements TimeSource {
         new RestorableStateMachine(new StoreWithoutSnapshots(new MemoryStore()));
     private final ArrayDeque<Runnable> forClients = new ArrayDeque<>();
 
-    private Node(NodeId id, int featureLevel) throws IOException {
+    private Node(NodeId id, int featureLevel, EdgeSettings settings) throws IOException {
       this.id = id;
       wal =
           Wal.open(new FaultDisk(), new WalOptions(new LogIdentity(7, id), 256 << 10, 4 << 20, 1));
@@ -199,7 +215,7 @@ final class ThreeNodes implements TimeSource {
       Connections connections = new Connections(ThreeNodes.this);
       Ports ports =
           new Ports(ThreeNodes.this, connections, this, this, this, CallObserver.NONE, this);
-      edge = new Edge(replica, state::machine, leadership, ports, OneNode.SETTINGS);
+      edge = new Edge(replica, state::machine, leadership, ports, settings);
     }
 
     KvStateMachine state() {
@@ -227,6 +243,14 @@ final class ThreeNodes implements TimeSource {
     Call call(Connection connection, Proof proof, Operation.Builder operation) {
       Call call = new Call(this, connection, proof);
       call.call.run(operation.build());
+      return call;
+    }
+
+    /** The call of a client that waits instead of being refused, and reads its answer at once. */
+    Call await(Connection connection, Operation.Builder operation, long quorumMillis) {
+      Call call = new Call(this, connection, Proof.NOTHING);
+      call.readsAtOnce = true;
+      call.call.runWaiting(operation.build(), quorumMillis * 1_000_000);
       return call;
     }
 

@@ -1,11 +1,11 @@
 package dev.palisade.kv.etcd.call;
 
+import dev.palisade.kv.edge.ClientCall;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
-import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param <R> its answer
  */
 public final class EtcdCall<R> {
+  /** How long etcd keeps a stream open that needs a leader and has none. */
+  private static final long NANOS_FOR_AN_ELECTION = TimeUnit.SECONDS.toNanos(3);
+
   private final EtcdNode node;
 
   private final ServerCallStreamObserver<R> client;
   private final EtcdCaller caller = EtcdCaller.current();
-  private WaitingRoom.@Nullable Ticket running;
+  private @Nullable ClientCall running;
   private Runnable whenOver = () -> {};
   private boolean outlastsElections;
   private boolean isRepeatable;
@@ -66,7 +69,7 @@ public final class EtcdCall<R> {
     if (caller.needsLeader() && !outlastsElections && !node.leadership().isKnown()) {
       fail(EtcdErrors.noLeader());
     } else {
-      send(operation.build(), then);
+      send(operation, then);
     }
   }
 
@@ -126,33 +129,33 @@ public final class EtcdCall<R> {
    * until the call is over.
    */
   public void release() {
-    WaitingRoom.Ticket ticket = running;
-    running = null;
-    if (ticket != null) {
-      ticket.giveBack();
+    if (running != null) {
+      running.over();
+      running = null;
     }
   }
 
-  private void send(Operation operation, Consumer<Result> then) {
+  private void send(Operation.Builder next, Consumer<Result> then) {
     if (hasEnded) {
       return;
     }
     release();
+    Operation operation = next.setTimeoutMillis(caller.timeoutMillis()).build();
     isRepeatable = ReadKinds.isRepeatable(operation);
-    WaitingRoom.Ticket ticket = node.room().ticket(caller, operation, remainingNanos());
-    running = ticket;
-    if (outlastsElections) {
-      ticket.outlastElection();
+    running =
+        node.edge()
+            .call(caller.connection(), caller.proof(), result -> received(operation, result, then));
+    running.runWaiting(
+        operation, Math.max(caller.quorumNanos(), outlastsElections ? NANOS_FOR_AN_ELECTION : 0));
+  }
+
+  private void received(Operation operation, Result result, Consumer<Result> then) {
+    if (isDenial(result) && ReadKinds.isStale(operation)) {
+      // This node may not have applied the caller's rights yet.
+      send(ReadKinds.linearizable(operation), then);
+    } else {
+      deliver(result, then);
     }
-    ticket.run(
-        result -> {
-          if (isDenial(result) && ReadKinds.isStale(operation)) {
-            // This node may not have applied the caller's rights yet.
-            send(ReadKinds.linearizable(operation), then);
-          } else {
-            deliver(result, then);
-          }
-        });
   }
 
   private static boolean isDenial(Result result) {
@@ -187,12 +190,5 @@ public final class EtcdCall<R> {
       release();
       whenOver.run();
     }
-  }
-
-  private long remainingNanos() {
-    Deadline deadline = caller.deadline();
-    return deadline == null
-        ? WaitingRoom.DEFAULT_TIMEOUT_NANOS
-        : deadline.timeRemaining(TimeUnit.NANOSECONDS);
   }
 }

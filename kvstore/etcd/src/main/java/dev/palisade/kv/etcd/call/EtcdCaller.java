@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,19 @@ public record EtcdCaller(
     @Nullable Deadline deadline) {
   public static final Context.Key<EtcdCaller> KEY = Context.key("etcd-caller");
 
-  /** A caller that carries no token in a header, and has no deadline. */
-  public EtcdCaller(Connection connection, Proof proof, boolean needsLeader) {
-    this(connection, proof, needsLeader, List.of(), null);
+  /** As in etcd. After that, a client that repeats its call may reach a node with a leader. */
+  private static final long MOST_NANOS_WITHOUT_LEADER = TimeUnit.SECONDS.toNanos(7);
+
+  /** How long its operations wait at a node that reports no quorum. */
+  long quorumNanos() {
+    return needsLeader ? 0 : MOST_NANOS_WITHOUT_LEADER;
+  }
+
+  /** The time that is left; 0 without a deadline, which means the default. */
+  public int timeoutMillis() {
+    return deadline == null
+        ? 0
+        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 1, Integer.MAX_VALUE);
   }
 
   /** The caller of the current call. */

@@ -28,7 +28,7 @@ final class ReadKinds {
   }
 
   /** The same read, but not stale. */
-  static Operation linearizable(Operation stale) {
+  static Operation.Builder linearizable(Operation stale) {
     Operation.Builder read = stale.toBuilder();
     switch (stale.getRequestCase()) {
       case GET -> read.getGetBuilder().setConsistency(Consistency.LINEARIZABLE);
@@ -37,6 +37,6 @@ final class ReadKinds {
       case TXN -> read.getTxnBuilder().setRead(Consistency.LINEARIZABLE);
       default -> throw new IllegalArgumentException(stale.getRequestCase() + " is never stale");
     }
-    return read.build();
+    return read;
   }
 }
