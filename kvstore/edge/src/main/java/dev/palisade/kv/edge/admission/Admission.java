@@ -2,7 +2,6 @@ package dev.palisade.kv.edge.admission;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.raft.Invariant;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -26,8 +25,8 @@ public final class Admission {
   private final long maxOperations;
   private final long maxBytes;
   private final Function<Connection, Connection.Use> useOf;
-  private final AtomicLong operations = new AtomicLong();
-  private final AtomicLong bytes = new AtomicLong();
+  private final Gauge operations = new Gauge("operations in flight");
+  private final Gauge bytes = new Gauge("bytes in flight");
 
   /**
    * Starts with nothing in flight.
@@ -47,19 +46,19 @@ public final class Admission {
    */
   public boolean admit(Connection connection, long operationBytes) {
     Connection.Use use = useOf.apply(connection);
-    long left = maxOperations - operations.incrementAndGet();
-    if (use.addOperations(1) - 1 > left || left < 0) {
-      operations.decrementAndGet();
-      use.addOperations(-1);
+    long left = maxOperations - operations.add(1);
+    if (use.operations.add(1) - 1 > left || left < 0) {
+      operations.add(-1);
+      use.operations.add(-1);
       return false;
     }
     long large = large(operationBytes);
-    long ofConnection = use.addBytes(operationBytes);
-    long largeOfConnection = use.addLargeBytes(large);
+    long ofConnection = use.bytes.add(operationBytes);
+    long largeOfConnection = use.largeBytes.add(large);
     boolean isWithinShare =
         isWithin(ofConnection, operationBytes, SHARES)
             && (large == 0 || isWithin(largeOfConnection, large, LARGE_SHARES));
-    if (bytes.addAndGet(operationBytes) > maxBytes || !isWithinShare) {
+    if (bytes.add(operationBytes) > maxBytes || !isWithinShare) {
       release(connection, operationBytes);
       return false;
     }
@@ -75,37 +74,11 @@ public final class Admission {
   /** Releases the room of an operation. */
   public void release(Connection connection, long operationBytes) {
     Connection.Use use = useOf.apply(connection);
-    long operationsLeft = operations.decrementAndGet();
-    long connectionOperations = use.addOperations(-1);
-    long connectionLeft = use.addBytes(-operationBytes);
-    long largeLeft = use.addLargeBytes(-large(operationBytes));
-    long bytesLeft = bytes.addAndGet(-operationBytes);
-    Invariant.check(
-        operationsLeft >= 0,
-        "operations in flight must not be negative: in flight, bytes of the one released",
-        operationsLeft,
-        operationBytes);
-    Invariant.check(
-        connectionOperations >= 0,
-        "operations in flight of a connection must not be negative: in flight, bytes of the one"
-            + " released",
-        connectionOperations,
-        operationBytes);
-    Invariant.check(
-        bytesLeft >= 0,
-        "bytes in flight must not be negative: in flight, released",
-        bytesLeft,
-        operationBytes);
-    Invariant.check(
-        connectionLeft >= 0,
-        "bytes in flight of a connection must not be negative: in flight, released",
-        connectionLeft,
-        operationBytes);
-    Invariant.check(
-        largeLeft >= 0,
-        "bytes of large operations of a connection must not be negative: in flight, released",
-        largeLeft,
-        operationBytes);
+    operations.add(-1);
+    bytes.add(-operationBytes);
+    use.operations.add(-1);
+    use.bytes.add(-operationBytes);
+    use.largeBytes.add(-large(operationBytes));
   }
 
   /** Checks at the end that everything admitted was released. */
@@ -152,9 +125,9 @@ public final class Admission {
     Connection.Use use = useOf.apply(connection);
     return "too much is in flight: "
         + (operations.get() + " operations with " + bytes.get() + " bytes on this node;")
-        + (" on this connection " + use.addOperations(0) + " operations with ")
-        + (use.addBytes(0) + " of " + maxBytes / SHARES + " bytes, and ")
-        + (use.addLargeBytes(0) + " of " + maxBytes / LARGE_SHARES)
+        + (" on this connection " + use.operations.get() + " operations with ")
+        + (use.bytes.get() + " of " + maxBytes / SHARES + " bytes, and ")
+        + (use.largeBytes.get() + " of " + maxBytes / LARGE_SHARES)
         + " bytes in operations of 128 KiB and more";
   }
 }

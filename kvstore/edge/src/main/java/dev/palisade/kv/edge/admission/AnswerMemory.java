@@ -1,8 +1,6 @@
 package dev.palisade.kv.edge.admission;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
-import dev.palisade.raft.Invariant;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the bytes of answers that clients have not read yet, from the creation of an answer until
@@ -22,10 +20,10 @@ public final class AnswerMemory {
 
   private final long mostBytes;
   private final Connections connections;
-  private final AtomicLong heldBytes = new AtomicLong();
+  private final Gauge heldBytes = new Gauge("unread bytes of answers");
 
   /** For answers to commands that are not applied yet. */
-  private final AtomicLong reservedBytes = new AtomicLong();
+  private final Gauge reservedBytes = new Gauge("reserved bytes of answers");
 
   /** The approximate limit for all connections together. */
   public AnswerMemory(long mostBytes, Connections connections) {
@@ -67,7 +65,7 @@ public final class AnswerMemory {
    */
   public boolean reserve(Connection connection, long bytes) {
     long ofConnection = connection.reserve(bytes) + connection.heldBytes();
-    long all = reservedBytes.addAndGet(bytes) + heldBytes.get();
+    long all = reservedBytes.add(bytes) + heldBytes.get();
     if (isWithin(ofConnection, bytes, shareBytes())
         && isWithin(all, bytes, mostBytes / SHARES * LARGE_PARTS_OF_FOUR)) {
       return true;
@@ -81,28 +79,13 @@ public final class AnswerMemory {
   }
 
   public void unreserve(Connection connection, long bytes) {
-    long left = reservedBytes.addAndGet(-bytes);
-    long leftOfConnection = connection.reserve(-bytes);
-    Invariant.check(
-        left >= 0,
-        "reserved bytes of answers must not be negative: reserved, released",
-        left,
-        bytes);
-    Invariant.check(
-        leftOfConnection >= 0,
-        "reserved bytes of a connection must not be negative: reserved, released",
-        leftOfConnection,
-        bytes);
-  }
-
-  /** Bytes that are reserved for answers. */
-  long reservedBytes() {
-    return reservedBytes.get();
+    reservedBytes.add(-bytes);
+    connection.reserve(-bytes);
   }
 
   /** Counts an answer that was created; {@link #release} follows once it was sent or dropped. */
   public void hold(Connection connection, long bytes) {
-    long all = heldBytes.addAndGet(bytes);
+    long all = heldBytes.add(bytes);
     if (connection.hold(bytes) > 2 * shareBytes()) {
       connection.close(
           "%,d bytes of answers wait for it, more than %,d"
@@ -113,14 +96,7 @@ public final class AnswerMemory {
   }
 
   public void release(Connection connection, long bytes) {
-    long left = heldBytes.addAndGet(-bytes);
-    long leftOfConnection = connection.hold(-bytes);
-    Invariant.check(
-        left >= 0, "held bytes of answers must not be negative: held, released", left, bytes);
-    Invariant.check(
-        leftOfConnection >= 0,
-        "held bytes of a connection must not be negative: held, released",
-        leftOfConnection,
-        bytes);
+    heldBytes.add(-bytes);
+    connection.hold(-bytes);
   }
 }

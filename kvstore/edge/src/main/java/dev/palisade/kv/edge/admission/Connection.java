@@ -1,6 +1,5 @@
 package dev.palisade.kv.edge.admission;
 
-import dev.palisade.raft.Invariant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -8,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's connection, and how much memory this node uses for it. Thread-safe. */
 public abstract class Connection {
-  private final AtomicLong heldBytes = new AtomicLong();
-  private final AtomicLong reservedBytes = new AtomicLong();
+  private final Gauge heldBytes = new Gauge("unread bytes of a connection");
+  private final Gauge reservedBytes = new Gauge("reserved bytes of a connection");
   private final AtomicLong partialBytes = new AtomicLong();
-  private final AtomicLong longReads = new AtomicLong();
+  private final Gauge longReads = new Gauge("long reads of a connection");
   private final Use use = new Use();
   private final Use renewalUse = new Use();
   private final Use waitingUse = new Use();
@@ -34,26 +33,13 @@ public abstract class Connection {
 
   /** What the operations in flight of a connection use. Thread-safe. */
   public static final class Use {
-    private final AtomicLong operations = new AtomicLong();
-    private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong largeBytes = new AtomicLong();
+    final Gauge operations = new Gauge("operations of a connection");
+    final Gauge bytes = new Gauge("bytes in flight of a connection");
+
+    /** These also count among the bytes. */
+    final Gauge largeBytes = new Gauge("bytes of large operations of a connection");
 
     private Use() {}
-
-    /** Adds or subtracts an operation in flight; returns the new number. */
-    public long addOperations(int change) {
-      return operations.addAndGet(change);
-    }
-
-    /** Adds or subtracts bytes of operations in flight; returns the new number. */
-    long addBytes(long change) {
-      return bytes.addAndGet(change);
-    }
-
-    /** The same for large operations, which also count in the other number. */
-    long addLargeBytes(long change) {
-      return largeBytes.addAndGet(change);
-    }
   }
 
   public Connection(long nowNanos) {
@@ -98,9 +84,7 @@ public abstract class Connection {
 
   /** Adds or subtracts a long read; returns the new number. */
   public final long addLongReads(int change) {
-    long now = longReads.addAndGet(change);
-    Invariant.check(now >= 0, "long reads of a connection: %d after a change by %d", now, change);
-    return now;
+    return longReads.add(change);
   }
 
   /** Whether an operation of this connection is in flight. */
@@ -157,12 +141,12 @@ public abstract class Connection {
 
   /** Adds or subtracts bytes of unread answers; returns the new number. */
   final long hold(long bytes) {
-    return heldBytes.addAndGet(bytes);
+    return heldBytes.add(bytes);
   }
 
   /** Adds bytes for answers whose size is not known yet; returns what is reserved now. */
   final long reserve(long bytes) {
-    return reservedBytes.addAndGet(bytes);
+    return reservedBytes.add(bytes);
   }
 
   /**

@@ -87,6 +87,6 @@ class AdmissionTest {
     admission.requireNone();
     assertThatThrownBy(() -> admission.release(connection, 100))
         .isInstanceOf(Invariant.Violation.class)
-        .hasMessageContaining("(-1, 100)");
+        .hasMessageContaining("operations in flight must not be negative: left, released (-1, 1)");
   }
 }

@@ -2,6 +2,8 @@ package dev.palisade.kv.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.admission.Admission;
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.OperationBatch;
@@ -135,7 +137,7 @@ class ClientConnectionsTest {
       connections.of(silent.getLocalSocketAddress()).heard(now - TimeUnit.SECONDS.toNanos(5));
       ClientConnection asks = connections.of(waiting.getLocalSocketAddress());
       asks.heard(now - TimeUnit.SECONDS.toNanos(9));
-      asks.use().addOperations(1);
+      assertThat(new Admission(1, 1, Connection::use).admit(asks, 1)).isTrue();
       try (Socket fresh = connect()) {
         assertThat(opened.take()).isEqualTo(fresh.getLocalSocketAddress());
         assertThat(ended.take()).isEqualTo(silent.getLocalSocketAddress());

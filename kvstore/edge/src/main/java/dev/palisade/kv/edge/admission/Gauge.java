@@ -1,0 +1,28 @@
+package dev.palisade.kv.edge.admission;
+
+import dev.palisade.raft.Invariant;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** How much of something is in use. Nobody gives back more than was taken. Thread-safe. */
+final class Gauge {
+  private final AtomicLong used = new AtomicLong();
+  private final String rule;
+
+  /**
+   * @param what it counts
+   */
+  Gauge(String what) {
+    rule = what + " must not be negative: left, released";
+  }
+
+  /** Takes this much, or gives it back if it is negative; returns how much is in use now. */
+  long add(long change) {
+    long now = used.addAndGet(change);
+    Invariant.check(now >= 0, rule, now, -change);
+    return now;
+  }
+
+  long get() {
+    return used.get();
+  }
+}
