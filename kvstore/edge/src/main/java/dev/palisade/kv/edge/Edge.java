@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Admission;
 import dev.palisade.kv.edge.admission.AdmissionQueue;
 import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.Answers;
@@ -50,6 +51,7 @@ import java.util.function.Supplier;
  */
 public final class Edge {
   private final TimeSource time;
+  private final Connections connections;
   private final Space space = new Space();
   private final Admission admission;
   private final Admission renewals;
@@ -78,6 +80,7 @@ public final class Edge {
       Ports ports,
       EdgeSettings settings) {
     time = ports.time();
+    connections = ports.connections();
     ClientTurns turns = ports.turns();
 
     // What every call passes.
@@ -87,14 +90,13 @@ public final class Edge {
         new Admission(
             Math.max(8, most.operations() / 8), most.bytes() / 16, Connection::renewalUse);
     queue = new AdmissionQueue(replica, turns, ports.peers()::soon, time);
-    AnswerMemory memory = new AnswerMemory(settings.maxAnswerBytes(), ports.connections());
+    AnswerMemory memory = new AnswerMemory(settings.maxAnswerBytes(), connections);
     answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
     reporter = new CallReporter(replica.self(), ports.calls(), time);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
     calls = new Calls(admission, renewals, queue, answers, new Routing(replica, leadership), time);
     forwarding =
-        new Forwarding(
-            calls, () -> state.get().policy(), ports.peers(), turns, ports.connections(), time);
+        new Forwarding(calls, () -> state.get().policy(), ports.peers(), turns, connections, time);
     Reads reads = new Reads(calls, replica, state, leadership);
 
     // The subjects.
@@ -186,6 +188,7 @@ public final class Edge {
     }
     forwarding.tick(now);
     queue.tick(now);
+    connections.tick(now, answering.turns());
     maintenance.tick(now);
     watches.tick();
     leasesAndLocks.tick(now);

@@ -98,6 +98,30 @@ class EtcdWatchesTest {
   }
 
   @Test
+  void aMistakeEndsOnlyItsOwnRequest() throws Exception {
+    stream.send(create(key("bystander").setWatchId(7)));
+    assertThat(show(stream.next())).isEqualTo("7 created");
+
+    for (var mistake :
+        List.of(
+            key("other").setWatchId(7),
+            key("z").setRangeEnd(copyFromUtf8("a")),
+            key("a").setRangeEnd(copyFromUtf8("b".repeat(100_000))),
+            key("a").setStartRevision(Long.MIN_VALUE),
+            key("palisade/fences/job"))) {
+      stream.send(create(mistake));
+      assertThat(show(stream.next())).startsWith("-1 created canceled");
+    }
+    stream.send(cancel(-1));
+    stream.send(WatchRequest.getDefaultInstance());
+    stream.send(create(key("unknown filter").addFiltersValue(9)));
+    assertThat(show(stream.next())).isEqualTo("0 created");
+
+    put("bystander", "1");
+    assertThat(show(stream.next())).isEqualTo("7 bystander=1");
+  }
+
+  @Test
   void aWatchFromNowGetsWhatFollowsTheRevisionOfItsHeader() throws Exception {
     long before = put("now", "1");
     stream.send(create(key("now").setPrevKv(true)));
@@ -257,7 +281,7 @@ class EtcdWatchesTest {
 
   @Test
   @Tag("slow")
-  void aNodeThatStopsOrHasNoLeaderEndsItsStreamsSoThatClientsGoElsewhere(@TempDir Path directory)
+  void aNodeEndsAllStreamsWhenItStopsAndWithoutALeaderThoseThatNeedOne(@TempDir Path directory)
       throws Exception {
     Metadata needsLeader = new Metadata();
     needsLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
@@ -276,10 +300,12 @@ class EtcdWatchesTest {
       three.nodes().stop(nodes.get(0));
       three.nodes().stop(nodes.get(1));
 
-      assertThat(List.of(stopped.end(), plain.end(), strict.end()))
+      assertThat(List.of(stopped.end(), strict.end()))
           .allMatch(status -> status.getCode() == Status.Code.UNAVAILABLE)
           .extracting(status -> "etcdserver: no leader".equals(status.getDescription()))
-          .containsExactly(false, false, true);
+          .containsExactly(false, true);
+      plain.send(create(key("b")));
+      assertThat(show(plain.next())).isEqualTo("1 created");
     }
   }
 

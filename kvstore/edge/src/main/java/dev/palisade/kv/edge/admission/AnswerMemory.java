@@ -54,8 +54,8 @@ public final class AnswerMemory {
     if (heldBytes.get() + reserved < most) {
       return true;
     }
-    connections.relieve();
-    return heldBytes.get() + reserved < most;
+    connections.memoryIsShort();
+    return false;
   }
 
   /**

@@ -27,6 +27,9 @@ public abstract class Connection {
   // Written by the connection's own thread only.
   private volatile long writtenBytes;
 
+  /** Whether this node has held nothing for it at some moment since the last check. */
+  private volatile boolean wasIdle;
+
   // State of the last check; used by one thread at a time.
   private long writtenAtLook;
   private long progressNanos;
@@ -74,6 +77,7 @@ public abstract class Connection {
 
   /** Adds or subtracts bytes of messages that have arrived only in part. */
   public final void holdPartial(long bytes) {
+    noteIfIdle();
     partialBytes.addAndGet(bytes);
   }
 
@@ -141,7 +145,14 @@ public abstract class Connection {
 
   /** Adds or subtracts bytes of unread answers; returns the new number. */
   final long hold(long bytes) {
+    noteIfIdle();
     return heldBytes.add(bytes);
+  }
+
+  private void noteIfIdle() {
+    if (!wasIdle && allBytes() == 0) {
+      wasIdle = true;
+    }
   }
 
   /** Adds bytes for answers whose size is not known yet; returns what is reserved now. */
@@ -151,14 +162,18 @@ public abstract class Connection {
 
   /**
    * For how many nanoseconds the client has read almost nothing although this node has data for it;
-   * 0 if it makes progress. One caller at a time.
+   * 0 if it makes progress. The time counts from the first check that finds the data. One caller at
+   * a time.
    *
    * @param leastBytes how much it must read between two checks; an idle connection may read a
    *     little less
+   * @param excusedNanos for how long since the last check this node could send nothing
    */
-  final long stalledNanos(long nowNanos, long leastBytes) {
+  final long stalledNanos(long nowNanos, long leastBytes, long excusedNanos) {
     long written = writtenBytes;
-    if (allBytes() == 0 || written - writtenAtLook >= leastBytes) {
+    progressNanos += Math.min(excusedNanos, nowNanos - progressNanos);
+    if (allBytes() == 0 || wasIdle || written - writtenAtLook >= leastBytes) {
+      wasIdle = false;
       writtenAtLook = written;
       progressNanos = nowNanos;
     }

@@ -1,10 +1,12 @@
 package dev.palisade.kv.edge.admission;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.clock.TimeSource;
 import java.util.Comparator;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,12 @@ public final class Connections {
   private final TimeSource time;
   private final ConcurrentLinkedQueue<Connection> open = new ConcurrentLinkedQueue<>();
 
+  private final AtomicBoolean isCheckDue = new AtomicBoolean();
+  private volatile long shortUntilNanos;
+
   public Connections(TimeSource time) {
     this.time = time;
+    shortUntilNanos = time.monotonicNanos();
   }
 
   /** A client connected. */
@@ -56,7 +62,7 @@ public final class Connections {
 
   /** Closes connections that have stalled for a long time. Call it every few seconds. */
   public void closeStalled() {
-    closeStalled(PATIENCE_NANOS);
+    closeStalled(PATIENCE_NANOS, 0);
   }
 
   /**
@@ -77,15 +83,30 @@ public final class Connections {
                         .formatted(each.allBytes())));
   }
 
-  /** Memory is short: closes connections that have stalled even for a short time. */
-  void relieve() {
-    closeStalled(LITTLE_PATIENCE_NANOS);
+  /** An answer found no room. */
+  void memoryIsShort() {
+    shortUntilNanos = time.monotonicNanos() + 2 * LITTLE_PATIENCE_NANOS;
   }
 
-  private synchronized void closeStalled(long patienceNanos) {
+  /**
+   * While memory is short, closes connections that have stalled even for a short time. The check
+   * takes a turn of the thread that sends, because no client can read while that thread is busy.
+   * Call it every few milliseconds.
+   */
+  public void tick(long nowNanos, ClientTurns turns) {
+    if (nowNanos - shortUntilNanos < 0 && isCheckDue.compareAndSet(false, true)) {
+      turns.add(
+          () -> {
+            isCheckDue.set(false);
+            closeStalled(LITTLE_PATIENCE_NANOS, time.monotonicNanos() - nowNanos);
+          });
+    }
+  }
+
+  private synchronized void closeStalled(long patienceNanos, long excusedNanos) {
     long now = time.monotonicNanos();
     for (Connection each : open) {
-      long stalled = each.stalledNanos(now, LEAST_PROGRESS_BYTES);
+      long stalled = each.stalledNanos(now, LEAST_PROGRESS_BYTES, excusedNanos);
       if (stalled > patienceNanos) {
         each.close(
             "%,d bytes wait for it, and the client has read nothing for %,d ms"

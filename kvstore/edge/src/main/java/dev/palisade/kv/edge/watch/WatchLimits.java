@@ -1,11 +1,9 @@
 package dev.palisade.kv.edge.watch;
 
-import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.proto.kv.Error;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +18,11 @@ final class WatchLimits {
   /** The size of the keys that all watches name. */
   private static final long MOST_KEY_BYTES = 1 << 20;
 
-  private final LinkedHashMap<Connection, Integer> ofConnection = new LinkedHashMap<>();
+  // By connection.
+  private final Shares watchesOfConnections = new Shares(MOST_OF_NODE);
+  private final Shares keyBytesOfConnections = new Shares(MOST_KEY_BYTES);
+
+  // By principal.
   private final Shares watches = new Shares(MOST_OF_NODE);
   private final Shares keyBytes = new Shares(MOST_KEY_BYTES);
   private long started;
@@ -28,7 +30,8 @@ final class WatchLimits {
   /** Counts a watch; returns why it is refused, or null. */
   @Nullable Error add(Watch watch) {
     String owner = watch.owner();
-    int here = ofConnection.getOrDefault(watch.stream().connection(), 0);
+    String connection = connectionOf(watch);
+    long here = watchesOfConnections.of(connection);
     String full = null;
     if (watch.stream().open().size() >= MOST_OF_STREAM) {
       full = "this stream has %,d watches, which is the limit".formatted(MOST_OF_STREAM);
@@ -44,14 +47,16 @@ final class WatchLimits {
       full =
           "principal '%s' has its share of this node's watches, %,d with %,d bytes of keys"
               .formatted(owner, watches.of(owner), keyBytes.of(owner));
+    } else if (keyBytesOfConnections.isUsedUpBy(connection)) {
+      full =
+          "this connection has its share of this node's watches, %,d with %,d bytes of keys"
+              .formatted(here, keyBytesOfConnections.of(connection));
     }
     if (full != null) {
       return WireErrors.overloaded(full + "; end some, or use another node");
     }
-    ofConnection.put(watch.stream().connection(), here + 1);
-    watches.add(owner, 1);
+    count(watch, 1);
     started++;
-    keyBytes.add(owner, watch.interest().bytes());
     return null;
   }
 
@@ -72,9 +77,18 @@ final class WatchLimits {
 
   /** The watch has ended. */
   void remove(Watch watch) {
-    ofConnection.computeIfPresent(
-        watch.stream().connection(), (_, count) -> count == 1 ? null : count - 1);
-    watches.add(watch.owner(), -1);
-    keyBytes.add(watch.owner(), -watch.interest().bytes());
+    count(watch, -1);
+  }
+
+  private void count(Watch watch, int change) {
+    long bytes = change * watch.interest().bytes();
+    watches.add(watch.owner(), change);
+    keyBytes.add(watch.owner(), bytes);
+    watchesOfConnections.add(connectionOf(watch), change);
+    keyBytesOfConnections.add(connectionOf(watch), bytes);
+  }
+
+  private static String connectionOf(Watch watch) {
+    return Integer.toString(watch.stream().connection().hashCode());
   }
 }

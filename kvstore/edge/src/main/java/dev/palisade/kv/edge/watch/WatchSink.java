@@ -12,6 +12,11 @@ public interface WatchSink {
    */
   boolean isReady();
 
+  /** Whether its watches end when this node reports no quorum. Otherwise they wait for one. */
+  default boolean needsLeader() {
+    return true;
+  }
+
   void send(WatchResponse response);
 
   /** Requests this many more messages from the client. */

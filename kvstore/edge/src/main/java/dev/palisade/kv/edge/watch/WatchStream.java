@@ -165,6 +165,10 @@ public final class WatchStream {
     return proof;
   }
 
+  boolean needsLeader() {
+    return client.needsLeader();
+  }
+
   TreeMap<Long, Watch> open() {
     return open;
   }

@@ -297,12 +297,14 @@ public final class Watches {
     }
   }
 
-  /** A node that is cut off gets no new revisions, so its watches should move to another node. */
+  /** A node that is cut off gets no new revisions, so watches that need a leader move elsewhere. */
   private void endWithoutQuorum(long nowNanos) {
     if (!answering.leadership().isKnown()) {
       Error why = answering.leadership().refusal(nowNanos);
       if (why.getCode() == ErrorCode.NO_QUORUM) {
-        current.watches().forEach(watch -> end(watch, why));
+        current.watches().stream()
+            .filter(watch -> watch.stream().needsLeader())
+            .forEach(watch -> end(watch, why));
       }
     }
   }

@@ -2,7 +2,9 @@ package dev.palisade.kv.edge.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.raft.clock.TimeSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Closes connections for which this node holds much data while their clients read nothing. */
@@ -59,6 +61,55 @@ class ConnectionsTest {
       lookAfter(10);
     }
     assertThat(slow.closed).isEmpty();
+  }
+
+  @Test
+  void whileMemoryIsShortAClientHasOneSecondFromWhenItsDataCame() {
+    SilentConnection watcher = open();
+    SilentConnection sender = open();
+    lookAfter(0);
+    clock.seconds += 4;
+    watcher.hold(1_000_000);
+    sender.holdPartial(1_000_000);
+
+    lackMemory(0, 0);
+    lackMemory(1, 0);
+    assertThat(List.of(watcher, sender)).allMatch(each -> each.closed.isEmpty());
+    lackMemory(1, 0);
+
+    assertThat(List.of(watcher, sender)).allMatch(each -> each.closed.size() == 1);
+  }
+
+  @Test
+  void theTimeInWhichTheNodeIsTooBusyToSendDoesNotCount() {
+    SilentConnection watcher = open();
+    watcher.hold(1_000_000);
+
+    lackMemory(0, 0);
+    lackMemory(0, 3);
+    lackMemory(1, 0);
+
+    assertThat(watcher.closed).isEmpty();
+  }
+
+  /**
+   * After some seconds an answer finds no room; the thread that sends is then busy for some more.
+   */
+  private void lackMemory(int afterSeconds, int busySeconds) {
+    clock.seconds += afterSeconds;
+    connections.memoryIsShort();
+    connections.tick(
+        clock.monotonicNanos(),
+        new ClientTurns() {
+          @Override
+          public void add(Runnable work) {
+            clock.seconds += busySeconds;
+            work.run();
+          }
+
+          @Override
+          public void run() {}
+        });
   }
 
   @Test

@@ -19,6 +19,7 @@ public final class TestWatcher extends Connection implements WatchSink {
   final List<String> events = new ArrayList<>();
   public final WatchStream stream;
   public boolean takes = true;
+  boolean needsLeader = true;
 
   /** What one message had at most. */
   long largestMessage;
@@ -95,6 +96,11 @@ public final class TestWatcher extends Connection implements WatchSink {
       }
       case ITEM_NOT_SET -> "nothing";
     };
+  }
+
+  @Override
+  public boolean needsLeader() {
+    return needsLeader;
   }
 
   @Override

@@ -17,7 +17,7 @@ class WatchLimitsTest {
   WatchLimitsTest() throws IOException {}
 
   /** Opens another stream on this connection, and starts watches of keys with this prefix. */
-  private void watch(TestWatcher client, int count, String prefix) throws IOException {
+  private WatchStream watch(TestWatcher client, int count, String prefix) throws IOException {
     WatchStream stream = node.edge.watch(client, Proof.NOTHING, client);
     for (int i = 0; i < count; i++) {
       lastId++;
@@ -25,6 +25,7 @@ class WatchLimitsTest {
           WatchRequest.newBuilder().addStart(TestWatcher.key(lastId, prefix + lastId, 0)).build());
     }
     node.settle();
+    return stream;
   }
 
   private long open() throws IOException {
@@ -57,8 +58,29 @@ class WatchLimitsTest {
   @Test
   void watchesOfLongKeysReachALimitInBytes() throws IOException {
     TestWatcher client = new TestWatcher(node);
-    watch(client, 1_100, "k".repeat(1_000));
+    for (int i = 0; i < 6; i++) {
+      client = new TestWatcher(node);
+      watch(client, 1_100, "k".repeat(1_000));
+    }
     assertThat(refusals(client)).isNotEmpty().allMatch(why -> why.contains("bytes of keys"));
     assertThat(open()).isBetween(500L, 1_048L);
+  }
+
+  @Test
+  void aConnectionLeavesBytesOfKeysToOthersAndGetsItsOwnBack() throws IOException {
+    TestWatcher greedy = new TestWatcher(node);
+    TestWatcher other = new TestWatcher(node);
+    WatchStream full = watch(greedy, 2_400, "k".repeat(250));
+    watch(other, 100, "k".repeat(250));
+    assertThat(refusals(greedy))
+        .isNotEmpty()
+        .allMatch(why -> why.startsWith("this connection has its share"));
+    assertThat(refusals(other)).isEmpty();
+
+    full.end();
+    greedy.items.clear();
+    watch(greedy, 1_000, "k".repeat(250));
+
+    assertThat(refusals(greedy)).isEmpty();
   }
 }

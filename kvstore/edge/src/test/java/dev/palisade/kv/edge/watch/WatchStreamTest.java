@@ -9,6 +9,7 @@ import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.proto.kv.WatchGrant;
 import dev.palisade.proto.kv.WatchRequest;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect;
 import dev.palisade.raft.core.Effect.RoleName;
 import java.io.IOException;
@@ -131,6 +132,20 @@ class WatchStreamTest {
     node.pass(3_000);
 
     assertThat(watcher.of(1)).containsExactly("started 2", "ended NO_QUORUM");
+  }
+
+  @Test
+  void aWatchThatNeedsNoLeaderWaitsForOneAndGoesOn() throws IOException {
+    watcher.needsLeader = false;
+    watcher.start(all(1, 0));
+    node.settle();
+    node.roleChanged(new Effect.RoleChanged(RoleName.FOLLOWER, 9, null));
+    node.pass(3_000);
+
+    node.roleChanged(new Effect.RoleChanged(RoleName.LEADER, 10, new NodeId(1)));
+    write();
+
+    assertThat(watcher.of(1)).containsExactly("started 2", "2: a=1");
   }
 
   private void write() throws IOException {

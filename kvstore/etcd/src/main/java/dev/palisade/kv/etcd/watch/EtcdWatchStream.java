@@ -194,7 +194,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private void answerCreation(Creation asked, WatchItem item) {
     creation = null;
     Error why = item.getEnded();
-    StatusRuntimeException ofStream = item.hasEnded() ? WatchEnds.ofStream(why, caller) : null;
+    StatusRuntimeException ofStream = item.hasEnded() ? WatchEnds.ofStream(why) : null;
     if (item.hasStarted()) {
       // A client continues a watch from now on at the revision of this header.
       boolean isFromNow = asked.request().getStartRevision() == 0;
@@ -242,7 +242,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   private void ended(@Nullable EtcdWatch watch, Error why) {
-    StatusRuntimeException ofStream = WatchEnds.ofStream(why, caller);
+    StatusRuntimeException ofStream = WatchEnds.ofStream(why);
     if (ofStream != null) {
       fail(ofStream);
     } else if (watch != null) {
@@ -290,6 +290,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   @Override
   public boolean isReady() {
     return !isOver && client.isReady();
+  }
+
+  @Override
+  public boolean needsLeader() {
+    return caller.needsLeader();
   }
 
   /** Does nothing: some requests never reach the edge, so {@link #proceed} decides. */

@@ -1,6 +1,5 @@
 package dev.palisade.kv.etcd.watch;
 
-import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.proto.etcd.WatchResponse;
 import dev.palisade.proto.kv.Error;
@@ -18,12 +17,10 @@ final class WatchEnds {
    * The error that ends the whole stream; null if only the watch ends. After UNAVAILABLE, Go's
    * client continues its watches on any node, unless the text is "no leader".
    */
-  static @Nullable StatusRuntimeException ofStream(Error why, EtcdCaller caller) {
-    if (why.getCode() == ErrorCode.NO_QUORUM && caller.needsLeader()) {
-      return EtcdErrors.noLeader();
-    }
+  static @Nullable StatusRuntimeException ofStream(Error why) {
     return switch (why.getCode()) {
       case COMPACTED, NOT_ALLOWED, UNKNOWN_CALLER, INVALID, TOO_LARGE, OVERLOADED -> null;
+      case NO_QUORUM -> EtcdErrors.noLeader();
       default -> EtcdErrors.own(Status.UNAVAILABLE, why.getMessage());
     };
   }
