@@ -69,7 +69,7 @@ public final class ClientCall implements Reply {
    * @param quorumNanos how long it waits although this node reports no quorum
    */
   public void runWaiting(Operation operation, long quorumNanos) {
-    patience = calls.patienceFor(operation, quorumNanos);
+    patience = Patience.of(operation, quorumNanos, calls.nowNanos());
     makesRoomIn = WorkClass.of(operation);
     run(operation);
   }

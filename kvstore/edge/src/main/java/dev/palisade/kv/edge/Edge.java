@@ -97,7 +97,7 @@ public final class Edge {
     calls = new Calls(admission, renewals, queue, answers, new Routing(replica, leadership), time);
     forwarding =
         new Forwarding(calls, () -> state.get().policy(), ports.peers(), turns, connections, time);
-    Reads reads = new Reads(calls, replica, state, leadership);
+    Reads reads = new Reads(calls, state);
 
     // The subjects.
     SessionExpiry sessions = new SessionExpiry();
@@ -113,10 +113,11 @@ public final class Edge {
     watches = new Watches(replica, state, answering, ports.reader(), refusedReads, time);
 
     // What clients and the clock set off.
-    Readings readings = new Readings(reads, lookups, sessions, leases, lockWaiters);
+
     HistoryCompaction history =
         new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space);
-    operations = new Operations(calls, writes, lookups, reads, readings, forwarding, state);
+    operations =
+        new Operations(calls, writes, lookups, reads, sessions, leases, lockWaiters, forwarding);
     calls.dispatchWith(operations::resume);
     maintenance =
         new Maintenance(

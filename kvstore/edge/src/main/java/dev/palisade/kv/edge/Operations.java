@@ -9,19 +9,27 @@ import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.forward.Forwarding;
+import dev.palisade.kv.edge.lease.Leases;
+import dev.palisade.kv.edge.lock.AwaitedLock;
+import dev.palisade.kv.edge.lock.LockLookup;
+import dev.palisade.kv.edge.lock.LockWaiters;
+import dev.palisade.kv.edge.lock.ObservedLock;
+import dev.palisade.kv.edge.read.AccessLookup;
 import dev.palisade.kv.edge.read.Lookups;
+import dev.palisade.kv.edge.read.QuotaLookup;
+import dev.palisade.kv.edge.session.KeepAlive;
+import dev.palisade.kv.edge.session.SessionExpiry;
 import dev.palisade.kv.edge.wire.EarlyRequests;
 import dev.palisade.kv.edge.wire.WireCommands;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireQueries;
 import dev.palisade.kv.edge.write.Writes;
-import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import java.util.List;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where every operation begins, from a unary call or a stream: it is decoded, and goes on as a
@@ -32,32 +40,35 @@ final class Operations {
   private final Writes writes;
   private final Lookups lookups;
   private final Reads reads;
-  private final Readings readings;
+  private final SessionExpiry sessions;
+  private final Leases leases;
+  private final LockWaiters lockWaiters;
   private final Forwarding forwarding;
-  private final Supplier<KvStateMachine> state;
 
   Operations(
       Calls calls,
       Writes writes,
       Lookups lookups,
       Reads reads,
-      Readings readings,
-      Forwarding forwarding,
-      Supplier<KvStateMachine> state) {
+      SessionExpiry sessions,
+      Leases leases,
+      LockWaiters lockWaiters,
+      Forwarding forwarding) {
     this.calls = calls;
     this.writes = writes;
     this.lookups = lookups;
     this.reads = reads;
-    this.readings = readings;
+    this.sessions = sessions;
+    this.leases = leases;
+    this.lockWaiters = lockWaiters;
     this.forwarding = forwarding;
-    this.state = state;
   }
 
   /** Accepts operations; without a backlog, the mutations among them are proposed in this order. */
   void submit(List<Operation> operations, Reply reply) {
     Arrival arrival = calls.arrive(operations, reply);
     for (Operation operation : operations) {
-      calls.count(operation, reply);
+
       try {
         Operation translated = EarlyRequests.translate(operation);
         if (translated.hasOnce() && !operation.hasOnce()) {
@@ -108,7 +119,7 @@ final class Operations {
     if (forwarding.takes(operation, arrival)) {
       return;
     }
-    Reading reading = readings.of(operation, arrival);
+    Reading reading = readingOf(operation, arrival);
     if (reading != null) {
       reads.take(operation, reading, arrival);
     } else {
@@ -119,9 +130,24 @@ final class Operations {
     }
   }
 
+  /** An operation that reads neither keys nor fences; null if it is of another kind. */
+  private @Nullable Reading readingOf(Operation operation, Arrival arrival) {
+    return switch (operation.getRequestCase()) {
+      case KEEP_ALIVE -> new KeepAlive(operation, arrival, reads, sessions);
+      case RENEW_LEASES -> leases.renewal(operation, arrival);
+      case LEASE_TIME_TO_LIVE, LIST_LEASES -> leases.lookup(operation, arrival);
+      case AWAIT -> new AwaitedLock(operation, arrival, reads, lockWaiters);
+      case OBSERVE -> new ObservedLock(operation, arrival, reads, lockWaiters);
+      case LIST_PLACES -> new LockLookup(operation, arrival, reads);
+      case LIST_ACCESS, WHO -> new AccessLookup(operation, arrival, reads, lookups);
+      case LIST_QUOTAS -> new QuotaLookup(operation, arrival, reads);
+      default -> null;
+    };
+  }
+
   /** Handles an operation that names another identity than the one that this node knows. */
   private boolean isOfOtherCluster(Operation operation, Arrival arrival) {
-    Lineage lineage = state.get().lineage();
+    Lineage lineage = reads.state().lineage();
     Error refusal = IdentityCheck.refusalOf(operation, lineage);
     if (refusal == null) {
       return false;

@@ -25,20 +25,4 @@ public record Ports(
     RangeReader reader,
     AuditTrail audit,
     CallObserver calls,
-    Peers peers) {
-  /** For a node that is alone. */
-  public Ports(
-      TimeSource time,
-      Connections connections,
-      ClientTurns turns,
-      RangeReader reader,
-      AuditTrail audit,
-      CallObserver calls) {
-    this(time, connections, turns, reader, audit, calls, Peers.NONE);
-  }
-
-  /** The same without an audit log and without observers. */
-  public Ports(TimeSource time, Connections connections, ClientTurns turns, RangeReader reader) {
-    this(time, connections, turns, reader, AuditTrail.NONE, CallObserver.NONE);
-  }
-}
+    Peers peers) {}

@@ -3,6 +3,7 @@ package dev.palisade.kv.edge;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.audit.AuditTrail;
+import dev.palisade.kv.edge.forward.Peers;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.observe.CallObserver;
@@ -16,6 +17,7 @@ import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
@@ -109,7 +111,8 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
             replica,
             state::machine,
             leadership,
-            new Ports(this, connections, this, this, AuditTrail.NONE, new Observer()),
+            new Ports(
+                this, connections, this, this, AuditTrail.NONE, new Observer(), new NoPeers()),
             settings);
   }
 
@@ -258,6 +261,21 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   @Override
   public long monotonicNanos() {
     return nowNanos;
+  }
+
+  private final class NoPeers implements Peers {
+    @Override
+    public boolean isReady(NodeId to) {
+      return false;
+    }
+
+    @Override
+    public void send(NodeId to, ForwardFrame frame) {}
+
+    @Override
+    public void soon(Runnable work) {
+      add(work);
+    }
   }
 
   /** Traces the calls that name a span. */

@@ -84,24 +84,17 @@ public final class Calls {
     dispatch.accept(operation, arrival);
   }
 
-  /** For a caller that waits, whose operation arrives now. */
-  public Patience patienceFor(Operation operation, long quorumNanos) {
-    return Patience.of(operation, quorumNanos, nowNanos());
-  }
-
   public Routing routing() {
     return routing;
   }
 
   /** These operations of this caller arrive now. {@link #advance} follows once all are taken. */
   public Arrival arrive(List<Operation> arriving, Reply reply) {
+    for (Operation each : arriving) {
+      answers.countsOf(reply).arrived(each.getRequestCase());
+    }
     long now = nowNanos();
     return new Arrival(now, now, reply, new ArrayList<>(arriving.size()));
-  }
-
-  /** Counts an operation as it arrived. */
-  public void count(Operation operation, Reply reply) {
-    answers.countsOf(reply).arrived(operation.getRequestCase());
   }
 
   /** Answers an operation that is not admitted, or defers it if its caller waits. */
@@ -185,6 +178,14 @@ public final class Calls {
     long retryMillis = queue.retryMillis();
     refuse(operation, WireErrors.overloaded(room.refusal(connection), retryMillis), reply);
     return false;
+  }
+
+  /** Both steps for an operation that takes only the room of its request. */
+  public void admitAndSubmit(Operation operation, InFlight created, Arrival arrival) {
+    if (admit(operation, created.bytes(), arrival.reply())) {
+      created.admitted(operation, arrival.nowNanos());
+      submit(created, arrival);
+    }
   }
 
   /** Queues an admitted operation for the replica. Only in a turn that serves clients. */
@@ -295,7 +296,7 @@ public final class Calls {
     return answers;
   }
 
-  long nowNanos() {
+  public long nowNanos() {
     return time.monotonicNanos();
   }
 }

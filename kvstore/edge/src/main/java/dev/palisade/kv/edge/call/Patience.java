@@ -19,7 +19,7 @@ public record Patience(long sinceNanos, long roomNanos, long quorumNanos) {
   private static final long MOST_MARGIN_NANOS = 100_000_000;
 
   /** Of a caller whose operation arrives now. */
-  static Patience of(Operation operation, long quorumNanos, long nowNanos) {
+  public static Patience of(Operation operation, long quorumNanos, long nowNanos) {
     long timeoutNanos = Arrival.timeoutNanos(operation);
     long roomNanos = timeoutNanos - Math.min(MOST_MARGIN_NANOS, timeoutNanos / 10);
     return new Patience(nowNanos, roomNanos, Math.min(quorumNanos, roomNanos));

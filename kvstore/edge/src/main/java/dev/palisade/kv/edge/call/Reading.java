@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Reading extends InFlight implements PendingRead {
   private final Reads reads;
+  private final Routing routing;
   private final boolean acceptsFollower;
   private volatile boolean hasAskedLeader;
 
   protected Reading(Operation operation, Arrival arrival, Reads reads) {
     super(operation, operation.getSerializedSize(), arrival, reads.calls());
     this.reads = reads;
+    routing = reads.calls().routing();
     acceptsFollower = isServedAnywhere() && !Routing.readsAtLeader(operation);
   }
 
@@ -53,10 +55,10 @@ public abstract class Reading extends InFlight implements PendingRead {
   @Override
   protected void start(List<PendingProposal<Outcome>> proposals) {
     hasAskedLeader = true;
-    if (acceptsFollower && !reads.leads()) {
+    if (acceptsFollower && !routing.leadership().isHere()) {
       leavePipeline(); // The wait for another node is no work of this replica.
     }
-    reads.confirm(this);
+    routing.replica().read(this);
   }
 
   @Override
@@ -71,7 +73,7 @@ public abstract class Reading extends InFlight implements PendingRead {
 
   /** Instead of {@link #start}: reads what this node has applied, whether it leads or not. */
   protected final void startLocally() {
-    reads.readLocal(this);
+    routing.replica().readLocal(this);
   }
 
   @Override
@@ -94,6 +96,8 @@ public abstract class Reading extends InFlight implements PendingRead {
 
   @Override
   protected Error late() {
-    return reads.late();
+    return routing.leadership().isKnown()
+        ? WireErrors.deadline("the deadline passed before the read began", Error.Outcome.REFUSED)
+        : WireErrors.noQuorum("no majority answered in time", Error.Outcome.REFUSED);
   }
 }

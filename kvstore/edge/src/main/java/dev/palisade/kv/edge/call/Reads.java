@@ -7,11 +7,8 @@ import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.auth.Authorizer;
 import dev.palisade.kv.state.auth.Need;
-import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Denied;
-import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
-import dev.palisade.raft.replica.Replica;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -21,19 +18,15 @@ import java.util.function.Supplier;
  */
 public final class Reads {
   private final Calls calls;
-  private final Replica<Outcome> replica;
+
   private final Supplier<KvStateMachine> state;
   private final Leadership leadership;
 
-  public Reads(
-      Calls calls,
-      Replica<Outcome> replica,
-      Supplier<KvStateMachine> state,
-      Leadership leadership) {
+  public Reads(Calls calls, Supplier<KvStateMachine> state) {
     this.calls = calls;
-    this.replica = replica;
+
     this.state = state;
-    this.leadership = leadership;
+    leadership = calls.routing().leadership();
   }
 
   /** It is answered once a majority has confirmed the leader. */
@@ -41,10 +34,7 @@ public final class Reads {
     if (isEnforcingRoles() && isBarred(operation, reading.needs(), false, arrival.reply())) {
       return;
     }
-    if (calls.admit(operation, operation.getSerializedSize(), arrival.reply())) {
-      reading.admitted(operation, arrival.nowNanos());
-      calls.submit(reading, arrival);
-    }
+    calls.admitAndSubmit(operation, reading, arrival);
   }
 
   /** Whether {@link #isBarred} can refuse anybody. */
@@ -76,28 +66,7 @@ public final class Reads {
     return calls;
   }
 
-  /** Makes it ready once a majority has confirmed the leader. */
-  void confirm(Reading reading) {
-    replica.read(reading);
-  }
-
-  /** Makes it ready without asking another node. */
-  void readLocal(Reading reading) {
-    replica.readLocal(reading);
-  }
-
-  boolean leads() {
-    return leadership.isHere();
-  }
-
-  KvStateMachine state() {
+  public KvStateMachine state() {
     return state.get();
-  }
-
-  /** The error for a read whose deadline has passed. */
-  Error late() {
-    return leadership.isKnown()
-        ? WireErrors.deadline("the deadline passed before the read began", Error.Outcome.REFUSED)
-        : WireErrors.noQuorum("no majority answered in time", Error.Outcome.REFUSED);
   }
 }

@@ -4,6 +4,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.InFlight;
 import dev.palisade.kv.edge.call.Routing;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.proto.forward.ForwardFrame;
@@ -62,11 +63,8 @@ public final class Forwarding {
         || !routing.mayForward(arrival.reply())) {
       return false;
     }
-    if (calls.admit(operation, operation.getSerializedSize(), arrival.reply())) {
-      ForwardedReading reading = new ForwardedReading(operation, arrival, calls, forwarder);
-      reading.admitted(operation, arrival.nowNanos());
-      calls.submit(reading, arrival);
-    }
+    InFlight reading = new ForwardedReading(operation, arrival, calls, forwarder);
+    calls.admitAndSubmit(operation, reading, arrival);
     return true;
   }
 

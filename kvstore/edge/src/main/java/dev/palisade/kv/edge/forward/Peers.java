@@ -5,20 +5,6 @@ import dev.palisade.raft.NodeId;
 
 /** The links to the other nodes; a port. Frames may be lost, duplicated and reordered. */
 public interface Peers {
-  /** For a node that is alone. */
-  Peers NONE =
-      new Peers() {
-        @Override
-        public boolean isReady(NodeId to) {
-          return false;
-        }
-
-        @Override
-        public void send(NodeId to, ForwardFrame frame) {}
-
-        @Override
-        public void soon(Runnable work) {}
-      };
 
   /** Whether the link accepts a frame now; if not, {@code Edge.peersReady} follows. */
   boolean isReady(NodeId to);

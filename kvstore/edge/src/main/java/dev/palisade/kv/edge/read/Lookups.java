@@ -50,12 +50,7 @@ public final class Lookups {
         && reads.isBarred(operation, Needs.of(lookup.query()), lookup.stale(), arrival.reply())) {
       return;
     }
-    if (!calls.admit(operation, operation.getSerializedSize(), arrival.reply())) {
-      return;
-    }
-    Lookup read = new Lookup(operation, lookup, arrival, reads, this);
-    read.admitted(operation, arrival.nowNanos());
-    calls.submit(read, arrival);
+    calls.admitAndSubmit(operation, new Lookup(operation, lookup, arrival, reads, this), arrival);
   }
 
   /** Runs a read on another thread than the applying one; {@link #longReadEnded} must follow. */

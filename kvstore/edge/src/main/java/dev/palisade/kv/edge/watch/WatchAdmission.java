@@ -19,65 +19,52 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides on the applying thread, between two batches, whether watches may start or continue. So a
  * start comes either before a compaction or after it, and a watch knows which.
+ *
+ * @param followed the state machine on which it decided
+ * @param recent the revisions that the state keeps in memory
+ * @param newest the newest revision at that moment
  */
-final class WatchAdmission {
-  private final RefusedReads refusedReads;
-  private final List<Watch> starting;
-  private final List<Watch> guarded;
-  private final LinkedHashMap<Watch, Error> refusals = new LinkedHashMap<>();
-  private @Nullable KvStateMachine followed;
-  private @Nullable RecentRevisions recent;
-  private long newest;
-
-  /**
-   * Will decide on these watches.
-   *
-   * @param guarded watches that end with a token
-   */
-  WatchAdmission(RefusedReads refusedReads, List<Watch> starting, List<Watch> guarded) {
-    this.refusedReads = refusedReads;
-    this.starting = starting;
-    this.guarded = guarded;
-  }
-
+record WatchAdmission(
+    KvStateMachine followed,
+    RecentRevisions recent,
+    long newest,
+    LinkedHashMap<Watch, Error> refusals) {
   /**
    * Decides. Called by the applying thread.
    *
+   * @param guarded running watches that end with a token
    * @param news is called from now on when there are new revisions
    */
-  void run(KvStateMachine machine, Runnable news) {
-    newest = machine.revision();
-    followed = machine;
+  static WatchAdmission of(
+      KvStateMachine machine,
+      RefusedReads refusedReads,
+      List<Watch> starting,
+      List<Watch> guarded,
+      Runnable news) {
+    RecentRevisions recent;
     try (StateView view = machine.view()) {
       recent = view.recent();
     }
     if (!recent.isOpen()) {
-      recent.open(newest, news);
+      recent.open(machine.revision(), news);
     }
+    LinkedHashMap<Watch, Error> refusals = new LinkedHashMap<>();
     for (Watch watch : guarded) {
-      refuse(watch, refusalOfToken(refusedReads, machine, watch));
+      refusals.computeIfAbsent(watch, _ -> refusalOfToken(refusedReads, machine, watch));
     }
     for (Watch watch : starting) {
-      Error denial = watch.denialOf(machine.policy());
-      denial = denial != null ? denial : watch.denialOfStart(machine);
-      if (denial != null) {
-        refuse(watch, denial);
-        continue;
-      }
-      Error ofOtherCluster = refusalOfCluster(machine, watch);
-      if (ofOtherCluster != null) {
-        refuse(watch, ofOtherCluster);
-        continue;
-      }
-      Error stale = refusalOfToken(refusedReads, machine, watch);
-      refuse(watch, stale != null ? stale : refusalOfStart(machine, watch.next()));
+      refusals.computeIfAbsent(watch, _ -> refusalOfNew(refusedReads, machine, watch));
     }
+    return new WatchAdmission(machine, recent, machine.revision(), refusals);
   }
 
-  private void refuse(Watch watch, @Nullable Error why) {
-    if (why != null) {
-      refusals.put(watch, why);
-    }
+  private static @Nullable Error refusalOfNew(
+      RefusedReads refusedReads, KvStateMachine machine, Watch watch) {
+    Error refusal = watch.denialOf(machine.policy());
+    refusal = refusal != null ? refusal : watch.denialOfStart(machine);
+    refusal = refusal != null ? refusal : refusalOfCluster(machine, watch);
+    refusal = refusal != null ? refusal : refusalOfToken(refusedReads, machine, watch);
+    return refusal != null ? refusal : refusalOfStart(machine, watch.next());
   }
 
   /**
@@ -135,33 +122,5 @@ final class WatchAdmission {
     long before = Math.max(fromRevision - 1, 1);
     boolean exists = machine.revisionOf(machine.ordinalOf(before)) == before;
     return exists ? null : WireWatches.compacted(fromRevision, machine.revision());
-  }
-
-  /** Whether it checked the tokens of running watches. */
-  boolean checksTokens() {
-    return !guarded.isEmpty();
-  }
-
-  List<Watch> starting() {
-    return starting;
-  }
-
-  /** The newest revision at that moment. */
-  long newest() {
-    return newest;
-  }
-
-  /** The state machine on which it decided. */
-  @Nullable KvStateMachine followed() {
-    return followed;
-  }
-
-  /** The revisions that the state keeps in memory. */
-  @Nullable RecentRevisions recent() {
-    return recent;
-  }
-
-  LinkedHashMap<Watch, Error> refusals() {
-    return refusals;
   }
 }

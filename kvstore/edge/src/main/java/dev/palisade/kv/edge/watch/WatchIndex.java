@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ final class WatchIndex {
     }
   }
 
-  private long seed;
+  private final SplittableRandom priorities;
   private @Nullable Group root;
 
   /**
@@ -55,7 +56,7 @@ final class WatchIndex {
    * @param seed keeps clients from guessing the shape of the tree
    */
   WatchIndex(long seed) {
-    this.seed = seed;
+    priorities = new SplittableRandom(seed);
   }
 
   boolean isEmpty() {
@@ -65,7 +66,7 @@ final class WatchIndex {
   void add(Watch watch) {
     Group group = find(watch.interest());
     if (group == null) {
-      group = new Group(watch.interest(), nextPriority());
+      group = new Group(watch.interest(), priorities.nextLong());
       root = insert(root, group);
     }
     group.watches.add(watch);
@@ -197,13 +198,5 @@ final class WatchIndex {
     return lower.priority > upper.priority
         ? lower.with(lower.left, join(lower.right, upper))
         : upper.with(join(lower, upper.left), upper.right);
-  }
-
-  /** SplitMix64 (Steele, Lea, Flood 2014). */
-  private long nextPriority() {
-    seed += 0x9E3779B97F4A7C15L;
-    long mixed = (seed ^ (seed >>> 30)) * 0xBF58476D1CE4E5B9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return mixed ^ (mixed >>> 31);
   }
 }

@@ -60,19 +60,13 @@ final class WatchLimits {
     return null;
   }
 
-  /** How many watches were counted since the start of the node. */
-  long started() {
-    return started;
-  }
-
-  /** This many open watches, and the limit of the node. */
-  static EdgeFigures.Share shareOf(long open) {
-    return new EdgeFigures.Share(open, MOST_OF_NODE);
-  }
-
-  /** The size of the keys that all watches name. */
-  EdgeFigures.Share keyBytes() {
-    return new EdgeFigures.Share(keyBytes.total(), MOST_KEY_BYTES);
+  /** For observers, if this many of the watches keep up. */
+  EdgeFigures.Watching figures(long current) {
+    return new EdgeFigures.Watching(
+        new EdgeFigures.Share(watches.total(), MOST_OF_NODE),
+        watches.total() - current,
+        started,
+        new EdgeFigures.Share(keyBytes.total(), MOST_KEY_BYTES));
   }
 
   /** The watch has ended. */

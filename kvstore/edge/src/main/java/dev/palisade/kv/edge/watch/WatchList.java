@@ -3,7 +3,6 @@ package dev.palisade.kv.edge.watch;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.proto.kv.OpenWatch;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
@@ -14,13 +13,12 @@ final class WatchList {
   private WatchList() {}
 
   /**
-   * Up to this many watches of these streams; first those that lack the most revisions.
+   * Up to this many of these watches; first those that lack the most revisions.
    *
    * @param position the newest revision that watches can have
    */
-  static List<OpenWatch> of(Collection<WatchStream> streams, long position, int most) {
-    return streams.stream()
-        .flatMap(stream -> stream.open().values().stream())
+  static List<OpenWatch> of(List<Watch> watches, long position, int most) {
+    return watches.stream()
         .sorted(Comparator.comparingLong((Watch watch) -> behind(watch, position)).reversed())
         .limit(most)
         .map(watch -> describe(watch, position))

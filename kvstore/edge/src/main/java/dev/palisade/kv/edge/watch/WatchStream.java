@@ -260,7 +260,7 @@ public final class WatchStream {
 
   private void unblock(Watch watch) {
     if (watch.hasWindow() && blocked.remove(watch)) {
-      watches.unblocked(watch);
+      watches.addLagging(watch);
     }
   }
 

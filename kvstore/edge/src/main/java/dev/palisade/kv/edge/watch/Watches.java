@@ -15,7 +15,6 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.proto.kv.Error;
-import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
@@ -100,8 +99,7 @@ public final class Watches {
   private volatile boolean stopping;
 
   /** For observers, once a second. */
-  private volatile EdgeFigures.Watching figures =
-      new EdgeFigures.Watching(WatchLimits.shareOf(0), 0, 0, limits.keyBytes());
+  private volatile EdgeFigures.Watching figures = limits.figures(0);
 
   public Watches(
       Replica<Outcome> replica,
@@ -137,7 +135,11 @@ public final class Watches {
   }
 
   public List<OpenWatch> some(int most) {
-    return WatchList.of(streams, position, most);
+    return WatchList.of(all(), position, most);
+  }
+
+  private List<Watch> all() {
+    return streams.stream().flatMap(stream -> stream.open().values().stream()).toList();
   }
 
   void opened(WatchStream stream) {
@@ -154,11 +156,6 @@ public final class Watches {
   /** This stream gets a mark at the end of the first turn in which all its watches keep up. */
   void asksForProgress(WatchStream stream) {
     awaitingProgress.add(stream);
-  }
-
-  /** The client of a watch that is behind accepts revisions again. */
-  void unblocked(Watch watch) {
-    addLagging(watch);
   }
 
   /** This stream has something to send at the end of the turn. */
@@ -218,9 +215,7 @@ public final class Watches {
   }
 
   private void endAll(Error why) {
-    for (WatchStream stream : List.copyOf(streams)) {
-      List.copyOf(stream.open().values()).forEach(watch -> end(watch, why));
-    }
+    all().forEach(watch -> end(watch, why));
     flush();
   }
 
@@ -259,11 +254,7 @@ public final class Watches {
   }
 
   private void count() {
-    int open = streams.stream().mapToInt(stream -> stream.open().size()).sum();
-    int behind = open - current.watches().size();
-    figures =
-        new EdgeFigures.Watching(
-            WatchLimits.shareOf(open), behind, limits.started(), limits.keyBytes());
+    figures = limits.figures(current.watches().size());
   }
 
   /** Ends the watches that the roles do not allow. Call it after taking revisions to send. */
@@ -271,12 +262,10 @@ public final class Watches {
     Policy policy = state.get().policy();
     if (policy != judged) {
       judged = policy;
-      for (WatchStream stream : List.copyOf(streams)) {
-        for (Watch watch : List.copyOf(stream.open().values())) {
-          Error denial = watch.denialOf(policy);
-          if (denial != null) {
-            end(watch, denial);
-          }
+      for (Watch watch : all()) {
+        Error denial = watch.denialOf(policy);
+        if (denial != null) {
+          end(watch, denial);
         }
       }
     }
@@ -299,13 +288,11 @@ public final class Watches {
 
   /** A node that is cut off gets no new revisions, so watches that need a leader move elsewhere. */
   private void endWithoutQuorum(long nowNanos) {
-    if (!answering.leadership().isKnown()) {
+    if (answering.leadership().lacksQuorum(nowNanos)) {
       Error why = answering.leadership().refusal(nowNanos);
-      if (why.getCode() == ErrorCode.NO_QUORUM) {
-        current.watches().stream()
-            .filter(watch -> watch.stream().needsLeader())
-            .forEach(watch -> end(watch, why));
-      }
+      current.watches().stream()
+          .filter(watch -> watch.stream().needsLeader())
+          .forEach(watch -> end(watch, why));
     }
   }
 
@@ -316,27 +303,27 @@ public final class Watches {
       return;
     }
     looking = true;
-    WatchAdmission look =
-        new WatchAdmission(
-            refusedReads, List.copyOf(starting), isDue ? List.copyOf(guarded) : List.of());
+    List<Watch> fresh = List.copyOf(starting);
+    List<Watch> checked = isDue ? List.copyOf(guarded) : List.of();
     starting.clear();
     replica.readLocal(
         new ObserverRead(
             time.monotonicNanos() + DEADLINE_NANOS,
             () -> {
-              look.run(state.get(), this::applied);
-              answering.turns().add(() -> looked(look));
+              WatchAdmission look =
+                  WatchAdmission.of(state.get(), refusedReads, fresh, checked, this::applied);
+              answering.turns().add(() -> looked(look, fresh, !checked.isEmpty()));
             },
-            () -> answering.turns().add(() -> missed(look))));
+            () -> answering.turns().add(() -> missed(fresh))));
   }
 
-  private void looked(WatchAdmission look) {
+  private void looked(WatchAdmission look, List<Watch> fresh, boolean hasCheckedTokens) {
     looking = false;
-    tokensCheckedAt = look.checksTokens() ? look.newest() : tokensCheckedAt;
+    tokensCheckedAt = hasCheckedTokens ? look.newest() : tokensCheckedAt;
     follow(look);
     look.refusals().forEach(this::end);
     previousKeys.tell(recent);
-    for (Watch watch : look.starting()) {
+    for (Watch watch : fresh) {
       if (!watch.hasEnded()) {
         watch.started(watch.next() == 0 ? look.newest() + 1 : watch.next());
         if (!watch.untilFenced().isEmpty()) {
@@ -348,7 +335,7 @@ public final class Watches {
     turn();
   }
 
-  private void missed(WatchAdmission look) {
+  private void missed(List<Watch> fresh) {
     looking = false;
     Error why =
         replica.isRepairing()
@@ -356,7 +343,7 @@ public final class Watches {
             : WireErrors.deadline(
                 "this node was too busy to start the watch; use another node",
                 Error.Outcome.REFUSED);
-    look.starting().forEach(watch -> end(watch, why));
+    fresh.forEach(watch -> end(watch, why));
     flush();
   }
 
@@ -491,7 +478,8 @@ public final class Watches {
 
   // Watches that are behind: they get revisions from memory or, a group at a time, from the store.
 
-  private void addLagging(Watch watch) {
+  /** This watch is behind, and its client accepts revisions. */
+  void addLagging(Watch watch) {
     watch.moveTo(Watch.Place.READY);
     ready.add(watch);
   }
