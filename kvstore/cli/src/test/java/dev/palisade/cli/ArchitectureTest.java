@@ -120,10 +120,12 @@ class ArchitectureTest {
       layers(
           "dev.palisade.kv.state",
           "lock",
+          "session",
+          "codec",
+          "legacy",
           "keys",
           "fence",
           "lease",
-          "session",
           "auth",
           "command",
           "store");
@@ -378,6 +380,7 @@ class ArchitectureTest {
             "Bounds",
             "Command",
             "Condition",
+            "Dialect",
             "FenceHistory",
             "LeaseView",
             "Limits",

@@ -77,7 +77,7 @@ final class WireResults {
       case GET -> get(result.getGet());
       case RANGE -> range(result.getRange());
       case TXN -> txn(result.getTxn());
-      case RESULT_NOT_SET ->
+      case FENCE, RESULT_NOT_SET ->
           throw new IllegalStateException(
               "the server answered an operation of a transaction with a result that this client"
                   + " does not know; use a client of the server's version");

@@ -1,9 +1,9 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.fuzz.Decoder;
+import dev.palisade.kv.state.codec.OutcomeCodec;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import java.util.Arrays;
 import java.util.List;
 

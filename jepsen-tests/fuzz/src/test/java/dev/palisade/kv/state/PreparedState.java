@@ -5,16 +5,17 @@ import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Role;
 import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
@@ -64,13 +65,14 @@ public final class PreparedState {
     apply(new Command.AddCredential("p", new Credential.Token(0, "0123456789abcdef".repeat(4))));
     apply(
         new Command.Txn(
-            List.of(
-                new Command.Compare.Value(bytes("a"), Command.Compare.Operator.EQUAL, bytes("2"))),
-            List.of(
-                new Command.TxnOp.Put(bytes("b"), bytes("3"), true, 0),
-                new Command.TxnOp.Get(bytes("a"))),
-            List.of(new Command.TxnOp.Delete(range("a", "c"), true)),
-            List.of(guard)));
+            new Step.Choice(
+                List.of(
+                    new Condition.Value(
+                        Command.KeyRange.ofKey(bytes("a")), Condition.Operator.EQUAL, bytes("2"))),
+                List.of(new Step.Put(bytes("b"), bytes("3"), 0L, true), new Step.Get(bytes("a"))),
+                List.of(new Step.Delete(range("a", "c"), true))),
+            List.of(guard),
+            Dialect.FLAT));
     Request.Once once = new Request.Once(session, 1, 1);
     apply(new Request(once, new Command.Delete(range("b", "c"), List.of(), true)));
     apply(new Command.Compact(3));
@@ -93,8 +95,8 @@ public final class PreparedState {
         new Step.Choice(
             List.of(
                 new Condition.Number(
-                    range("a", "z"), Command.Compare.Operator.LESS, Condition.Field.LEASE, 1),
-                new Condition.Value(range("a", "b"), Command.Compare.Operator.EQUAL, bytes("2"))),
+                    range("a", "z"), Condition.Operator.LESS, Condition.Field.LEASE, 1),
+                new Condition.Value(range("a", "b"), Condition.Operator.EQUAL, bytes("2"))),
             List.of(
                 new Step.Range(RangeQuery.of(range("a", "z")), new Query.At.Watchable(5)),
                 new Step.Put(bytes("a"), null, -1L, true),
@@ -102,8 +104,10 @@ public final class PreparedState {
             List.of());
     List<Step> steps = List.of(nested, new Step.Delete(range("jobs/", "jobs0"), true));
     apply(
-        new Command.WholeTxn(
-            new Step.Choice(List.of(new Condition.Token(guard)), steps, List.of()), List.of()));
+        new Command.Txn(
+            new Step.Choice(List.of(new Condition.Token(guard)), steps, List.of()),
+            List.of(),
+            Dialect.WHOLE));
   }
 
   private Outcome apply(Command command) {

@@ -1,10 +1,10 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.fuzz.Decoder;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.palisade.kv.model;
 
+import dev.palisade.kv.state.codec.OutcomeCodec;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Query.Answer;
 import java.util.HexFormat;
 
@@ -40,7 +41,7 @@ public final class Descriptions {
               + result.more()
               + " "
               + exactly(new Outcome.DeleteDone(0, 0, 0, result.pairs()));
-      case Answer.Transacted(var root) -> exactly(new Outcome.WholeTxnDone(root, 0));
+      case Answer.Transacted(var root) -> exactly(new Outcome.TxnDone(root, 0, Dialect.WHOLE));
       case Answer.Refused refused -> "refused";
       default -> answer.toString();
     };

@@ -2,13 +2,13 @@ package dev.palisade.kv.model;
 
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
+import dev.palisade.kv.state.command.StepResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -140,6 +140,13 @@ final class NaiveFences {
             || state.kind() == FenceKind.EXTERNAL);
   }
 
+  /** What a transaction reads of a fence. */
+  StepResult.Fence read(String fence, long revision) {
+    return StepResult.Fence.of(
+        isLive(fence) ? locks.withLiveHolder(Objects.requireNonNull(states.get(fence))) : null,
+        revision);
+  }
+
   /** Ends a live token; others may stay live. */
   void release(Guard guard) {
     FenceState state = states.get(guard.fence());
@@ -192,18 +199,7 @@ final class NaiveFences {
     return state.released() ? Reason.RELEASED : null;
   }
 
-  /** A write needs the tokens of all prefixes that it touches. */
-  void checkProtections(List<TxnOp> ops, List<Guard> guards) {
-    for (TxnOp op : ops) {
-      switch (op) {
-        case TxnOp.Put put -> checkProtections(KeyRange.ofKey(put.key()), guards, _ -> false);
-        case TxnOp.Delete delete -> checkProtections(delete.range(), guards, _ -> false);
-        case TxnOp.Get _, TxnOp.Range _ -> {}
-      }
-    }
-  }
-
-  /** The same for one write, whose client has shown that it holds the locks with some keys. */
+  /** A write needs the tokens or the locks of all prefixes that it touches. */
   void checkProtections(KeyRange range, List<Guard> guards, Predicate<byte[]> holds) {
     protections.forEach(
         (prefix, fence) -> {

@@ -1,11 +1,9 @@
 package dev.palisade.kv.model;
 
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.store.Store;
@@ -124,24 +122,18 @@ final class NaiveKeys {
         pair.lease());
   }
 
-  /** Runs one operation; its changes get this revision and timestamp. */
-  TxnResult run(TxnOp op, long atRevision, long hlc) {
-    return switch (op) {
-      case TxnOp.Put(var key, var value, var returnPrevious, var lease) -> {
-        KeyValue before = get(key, NEWEST);
-        long create = before == null ? atRevision : before.createRevision();
-        long version = before == null ? 1 : before.version() + 1;
-        change(key, atRevision, new KeyValue(key, value, create, atRevision, version, hlc, lease));
-        yield new TxnResult.Put(returnPrevious ? before : null);
-      }
-      case TxnOp.Delete(var range, var returnPrevious) -> {
-        List<KeyValue> deleted = select(range, NEWEST);
-        deleted.forEach(pair -> change(pair.key(), atRevision, null));
-        yield new TxnResult.Delete(deleted.size(), returnPrevious ? deleted : List.of());
-      }
-      case TxnOp.Get(var key) -> new TxnResult.Get(get(key, NEWEST));
-      case TxnOp.Range(var query) -> new TxnResult.Range(range(query, NEWEST));
-    };
+  void put(byte[] key, byte[] value, long lease, long atRevision, long hlc) {
+    KeyValue before = get(key, NEWEST);
+    long create = before == null ? atRevision : before.createRevision();
+    long version = before == null ? 1 : before.version() + 1;
+    change(key, atRevision, new KeyValue(key, value, create, atRevision, version, hlc, lease));
+  }
+
+  /** Returns the deleted pairs. */
+  List<KeyValue> delete(KeyRange range, long atRevision) {
+    List<KeyValue> deleted = select(range, NEWEST);
+    deleted.forEach(pair -> change(pair.key(), atRevision, null));
+    return deleted;
   }
 
   /** Deletes all keys that are attached to this lease; returns how many. */
@@ -179,33 +171,12 @@ final class NaiveKeys {
     lastChangeAt = atRevision;
   }
 
-  /** Whether the condition holds in the newest state. */
-  boolean holds(Compare compare) {
-    KeyValue pair = get(compare.key(), NEWEST);
-    return switch (compare) {
-      case Compare.Value(_, var operator, var value) ->
-          pair == null
-              ? operator == Compare.Operator.NOT_EQUAL
-              : holds(operator, Arrays.compareUnsigned(pair.value(), value));
-      case Compare.Number(_, var operator, var field, var number) ->
-          holds(operator, Long.compare(pair == null ? 0 : numberOf(pair, field), number));
-    };
-  }
-
-  static boolean holds(Compare.Operator operator, int order) {
+  static boolean holds(Condition.Operator operator, int order) {
     return switch (operator) {
       case EQUAL -> order == 0;
       case NOT_EQUAL -> order != 0;
       case GREATER -> order > 0;
       case LESS -> order < 0;
-    };
-  }
-
-  private static long numberOf(KeyValue pair, Compare.Field field) {
-    return switch (field) {
-      case VERSION -> pair.version();
-      case CREATE_REVISION -> pair.createRevision();
-      case MOD_REVISION -> pair.modRevision();
     };
   }
 

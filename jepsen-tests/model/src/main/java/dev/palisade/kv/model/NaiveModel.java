@@ -3,15 +3,15 @@ package dev.palisade.kv.model;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.FenceHistory;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Invalid;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.Request;
@@ -265,22 +265,16 @@ public final class NaiveModel {
   private Outcome execute(EntryId id, Command command) {
     try {
       return switch (command) {
-        case Command.Put(var key, var value, var guards, var returnPrevious, var lease) -> {
-          TxnOp put = new TxnOp.Put(key, value, returnPrevious, lease);
-          TxnResult.Put done = (TxnResult.Put) write(guards, List.of(put)).getFirst();
+        case Command.Put put -> {
+          StepResult.Put done = (StepResult.Put) write(put, id.index()).results().getFirst();
           yield new Outcome.PutDone(revision(), hlc, done.previous());
         }
-        case Command.Delete(var range, var guards, var returnPrevious) -> {
-          TxnOp delete = new TxnOp.Delete(range, returnPrevious);
-          TxnResult.Delete done = (TxnResult.Delete) write(guards, List.of(delete)).getFirst();
+        case Command.Delete delete -> {
+          StepResult.Delete done =
+              (StepResult.Delete) write(delete, id.index()).results().getFirst();
           yield new Outcome.DeleteDone(revision(), hlc, done.deleted(), done.previous());
         }
-        case Command.Txn txn -> {
-          boolean succeeded = txn.compares().stream().allMatch(keys::holds);
-          List<TxnResult> results = write(txn.guards(), succeeded ? txn.success() : txn.failure());
-          yield new Outcome.TxnDone(succeeded, results, revision(), hlc);
-        }
-        case Command.WholeTxn(var root, var guards) -> write(root, guards);
+        case Command.Txn txn -> new Outcome.TxnDone(write(txn, id.index()), hlc, txn.dialect());
         case Command.Compact(var revision) -> {
           refuseIf(revision > revision());
           compactedRevision = Math.max(compactedRevision, revision);
@@ -325,53 +319,95 @@ public final class NaiveModel {
     }
   }
 
-  private Outcome release(Guard guard) {
-    FenceState state = fences.states.get(guard.fence());
-    refuseIf(state != null && state.kind() == FenceKind.EXTERNAL);
+  private Outcome.Released release(Guard guard) {
+    requireMinted(guard.fence());
     fences.checkGuards(List.of(guard));
     fences.locks.removeHolder(guard);
     fences.release(guard);
-    Outcome released = new Outcome.Released(nextRevision(), hlc);
+    Outcome.Released released = new Outcome.Released(nextRevision(), hlc);
     fences.locks.passOn(guard.fence(), ownership.revisions());
     return released;
   }
 
-  private Outcome write(Step.Choice root, List<Guard> guards) {
-    fences.checkGuards(guards);
-    NaiveWholeTxn txn = new NaiveWholeTxn(root, guards, keys, fences, revision());
-    txn.checkWrites(ownership);
+  private StepResult.Chosen write(Command.Write write, long index) {
+    long before = revision();
+    fences.checkGuards(write.guards());
+    NaiveTxn txn = new NaiveTxn(write, keys, fences, before);
+    txn.checkWrites(ownership, featureLevel);
     txn.checkRevisions(compactedRevision);
     StepResult.Chosen result = txn.run(hlc);
-    commit(txn.carried);
+    requireRoom(before + 1);
+    try {
+      check(txn.fenceSteps());
+    } catch (NaiveFences.RefusedException refused) {
+      keys.undo(before + 1);
+      throw refused;
+    }
+    long written = keys.hasChangedAt(before + 1) ? nextRevision() : before;
+    fences.raiseMarks(txn.carried, hlc);
     var unused = grants.noteRefusals(txn.ended);
-    return new Outcome.WholeTxnDone(result, hlc);
+    List<StepResult> ofFences = new ArrayList<>();
+    txn.fenceSteps().forEach(step -> ofFences.add(run(step, index)));
+    fences.past.endAllBut(fences::hasNotEnded, written, hlc);
+    return NaiveTxn.with(ofFences.iterator(), result, before);
   }
 
-  /** Check everything before changing anything. */
-  private List<TxnResult> write(List<Guard> guards, List<TxnOp> ops) {
-    fences.checkGuards(guards);
-    for (TxnOp op : ops) {
-      fences.checkProtections(List.of(op), guards);
-      if (op instanceof TxnOp.Put put && put.lease() != 0) {
-        ownership.requireLease(put.lease());
+  private void check(List<Step.OfFence> steps) {
+    List<Step.TakeFence> takes =
+        steps.stream()
+            .filter(Step.TakeFence.class::isInstance)
+            .map(Step.TakeFence.class::cast)
+            .toList();
+    for (Step.OfFence step : steps) {
+      if (step instanceof Step.ReleaseFence(var token)) {
+        requireMinted(token.fence());
+        fences.checkGuards(List.of(token));
+      } else if (step instanceof Step.TakeFence) {
+        refuseIf(takes.size() > 1);
+        refuseIf(
+            steps.stream()
+                .anyMatch(
+                    other ->
+                        other instanceof Step.ReleaseFence && other.fence().equals(step.fence())));
       }
     }
-    long next = revision() + 1;
-    List<TxnResult> results = new ArrayList<>();
-    for (TxnOp op : ops) {
-      results.add(keys.run(op, next, hlc));
+    for (Step.TakeFence take : takes) {
+      if (take.lease() == 0) {
+        requireMinted(take.fence());
+        fences.makeRoom(take.fence());
+      } else {
+        ownership.admit(acquireOf(take));
+      }
     }
-    commit(guards);
-    return results;
   }
 
-  private void commit(List<Guard> guards) {
-    long next = revision() + 1;
-    requireRoom(next);
-    if (keys.hasChangedAt(next)) {
-      nextRevision();
+  private StepResult run(Step.OfFence step, long index) {
+    if (step instanceof Step.ReleaseFence(var token)) {
+      return fences.refusalOf(token) != null
+          ? new StepResult.Fence(0, "", revision())
+          : new StepResult.Fence(token.token(), "", release(token).revision());
     }
-    fences.raiseMarks(guards, hlc);
+    if (step instanceof Step.TakeFence take) {
+      var unused =
+          take.lease() == 0
+              ? grants.grant(new Command.Grant(take.fence(), take.holder(), false))
+              : ownership.run(acquireOf(take), index, revision());
+    }
+    return fences.read(step.fence(), revision());
+  }
+
+  private static Command.Acquire acquireOf(Step.TakeFence take) {
+    return new Command.Acquire(
+        take.fence(),
+        take.lease(),
+        take.holder(),
+        new LockShare(LockShare.Mode.EXCLUSIVE, 0, 0),
+        true);
+  }
+
+  private void requireMinted(String fence) {
+    FenceState state = fences.states.get(fence);
+    refuseIf(state != null && state.kind() == FenceKind.EXTERNAL);
   }
 
   /** Undoes the changes of a revision if a quota has no room for them. */
@@ -480,7 +516,8 @@ public final class NaiveModel {
       return new Query.Answer.Refused(new Invalid(""));
     }
     try {
-      NaiveWholeTxn txn = new NaiveWholeTxn(root, List.of(), keys, fences, revision());
+      NaiveTxn txn =
+          new NaiveTxn(new Command.Txn(root, List.of(), Dialect.WHOLE), keys, fences, revision());
       txn.checkRevisions(compactedRevision);
       return new Query.Answer.Transacted(txn.run(hlc));
     } catch (NaiveFences.RefusedException refused) {
@@ -496,7 +533,8 @@ public final class NaiveModel {
           new Query.Answer.Ranged(keys.range(range, revision), revision);
       case Query.Txn(var root) ->
           new Query.Answer.Transacted(
-              new NaiveWholeTxn(root, List.of(), keys, fences, revision).run(hlc));
+              new NaiveTxn(new Command.Txn(root, List.of(), Dialect.WHOLE), keys, fences, revision)
+                  .run(hlc));
       case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalArgumentException("not a read of keys: " + query);
     };

@@ -108,7 +108,9 @@ final class NaiveOwnership {
         end(ended, revision);
         yield new Outcome.LeasesExpired(ended.size());
       }
-      case Command.RevokeLease(var lease) -> {
+      case Command.RevokeLease(var lease, var guards) -> {
+        fences.checkGuards(guards);
+        fences.raiseMarks(guards, revisions.hlc());
         boolean existed = leases.containsKey(lease);
         long[] done = existed ? end(List.of(lease), revision) : new long[] {0, revision};
         yield new Outcome.LeaseRevoked(existed, done[0], done[1]);
@@ -208,7 +210,8 @@ final class NaiveOwnership {
     };
   }
 
-  private Outcome acquire(Command.Acquire acquire, long index) {
+  /** Refuses the command, or makes room for its fence and says whether the lock is free. */
+  boolean admit(Command.Acquire acquire) {
     requireLease(acquire.lease());
     String lock = acquire.lock();
     FenceState before = fences.states.get(lock);
@@ -221,6 +224,12 @@ final class NaiveOwnership {
     }
     refuseIf(before != null && before.parent() != null && fences.isLive(lock));
     fences.makeRoom(lock);
+    return isFree;
+  }
+
+  private Outcome acquire(Command.Acquire acquire, long index) {
+    boolean isFree = admit(acquire);
+    String lock = acquire.lock();
     NaiveLocks.NaivePlace place = new NaiveLocks.NaivePlace(index, acquire);
     fences.locks.all().add(place);
     if (isFree) {

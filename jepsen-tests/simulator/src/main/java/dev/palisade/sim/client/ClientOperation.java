@@ -50,7 +50,7 @@ sealed interface ClientOperation {
             case Command.Put _ -> Kind.PUT;
             case Command.Delete delete ->
                 isOfOneKey(delete.range()) ? Kind.DELETE : Kind.DELETE_RANGE;
-            case Command.Txn _, Command.WholeTxn _ -> Kind.TRANSACTION;
+            case Command.Txn _ -> Kind.TRANSACTION;
             case Command.Compact _ -> Kind.COMPACT;
             case Command.Grant _ -> Kind.GRANT;
             case Command.Release _ -> Kind.RELEASE;

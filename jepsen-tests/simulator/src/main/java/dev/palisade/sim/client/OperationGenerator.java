@@ -1,12 +1,13 @@
 package dev.palisade.sim.client;
 
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.Result;
@@ -150,12 +151,17 @@ final class OperationGenerator {
     long expected = modRevisions.getOrDefault(key, 0L);
     return new ClientOperation.Write(
         new Command.Txn(
-            List.of(
-                new Compare.Number(
-                    bytes(key), Compare.Operator.EQUAL, Compare.Field.MOD_REVISION, expected)),
-            List.of(new TxnOp.Put(bytes(key), bytes(value), false)),
-            List.of(new TxnOp.Get(bytes(key))),
-            List.of()),
+            new Step.Choice(
+                List.of(
+                    new Condition.Number(
+                        KeyRange.ofKey(bytes(key)),
+                        Condition.Operator.EQUAL,
+                        Condition.Field.MOD_REVISION,
+                        expected)),
+                List.of(new Step.Put(bytes(key), bytes(value), 0L, false)),
+                List.of(new Step.Get(bytes(key)))),
+            List.of(),
+            Dialect.PAGED),
         value);
   }
 
@@ -170,25 +176,29 @@ final class OperationGenerator {
   /** A transaction of a put with a unique value and random other operations. */
   private ClientOperation transaction() {
     String value = value();
-    List<TxnOp> ops = new ArrayList<>();
+    List<Step> ops = new ArrayList<>();
     String key = rng.pick(KEYS);
-    ops.add(new TxnOp.Put(bytes(key), bytes(value), rng.chance(0.3)));
+    ops.add(new Step.Put(bytes(key), bytes(value), 0L, rng.chance(0.3)));
     if (rng.chance(0.5)) {
-      ops.add(new TxnOp.Put(bytes(rng.pick(GUARDED)), bytes(value), rng.chance(0.3)));
+      ops.add(new Step.Put(bytes(rng.pick(GUARDED)), bytes(value), 0L, rng.chance(0.3)));
     }
     for (int more = rng.below(3); more > 0; more--) {
       ops.add(rng.below(ops.size() + 1), anyOp());
     }
     return new ClientOperation.Write(
-        new Command.Txn(List.of(), ops, List.of(), rng.chance(0.6) ? guards() : List.of()), value);
+        new Command.Txn(
+            new Step.Choice(List.of(), ops, List.of()),
+            rng.chance(0.6) ? guards() : List.of(),
+            Dialect.PAGED),
+        value);
   }
 
-  private TxnOp anyOp() {
+  private Step anyOp() {
     return switch (rng.below(4)) {
-      case 0 -> new TxnOp.Delete(KeyRange.ofKey(bytes(rng.pick(anyKeys()))), rng.chance(0.5));
-      case 1 -> new TxnOp.Delete(range(), rng.chance(0.5));
-      case 2 -> new TxnOp.Get(bytes(rng.pick(anyKeys())));
-      default -> new TxnOp.Range(rangeQuery());
+      case 0 -> new Step.Delete(KeyRange.ofKey(bytes(rng.pick(anyKeys()))), rng.chance(0.5));
+      case 1 -> new Step.Delete(range(), rng.chance(0.5));
+      case 2 -> new Step.Get(bytes(rng.pick(anyKeys())));
+      default -> new Step.Range(rangeQuery(), new Query.At.Newest());
     };
   }
 

@@ -3,9 +3,10 @@ package dev.palisade.sim.client;
 import static dev.palisade.sim.client.OperationGenerator.bytes;
 
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Condition.Operator;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
@@ -64,7 +65,7 @@ final class WholeOperations {
     List<Step> success = new ArrayList<>(rest);
     success.addFirst(new Step.Put(bytes(key), bytes(value), 0L, rng.chance(0.3)));
     Step.Choice root = new Step.Choice(conditions, success, some(this::anyRead));
-    return new ClientOperation.Write(new Command.WholeTxn(root, List.of()), value);
+    return new ClientOperation.Write(new Command.Txn(root, List.of(), Dialect.WHOLE), value);
   }
 
   private Query query() {

@@ -43,6 +43,11 @@ final class WireAnswers {
           new StepResult.Get(get.hasKv() ? pair(get.getKv()) : null, get.getNewestRevision());
       case RANGE ->
           new StepResult.Range(range(range), range.getRevision(), range.getNewestRevision());
+      case FENCE ->
+          new StepResult.Fence(
+              result.getFence().getToken(),
+              result.getFence().getHolder(),
+              result.getFence().getRevision());
       case TXN -> chosen(result.getTxn());
       case PUT, DELETE, RESULT_NOT_SET ->
           throw new IllegalArgumentException("not the result of a read: " + result);

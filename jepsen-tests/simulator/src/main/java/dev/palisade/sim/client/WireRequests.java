@@ -4,12 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.CompactRequest;
-import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.DeclareExternalRequest;
 import dev.palisade.proto.kv.DeleteRequest;
@@ -21,12 +20,6 @@ import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.proto.kv.ReleaseRequest;
-import dev.palisade.proto.kv.TxnDelete;
-import dev.palisade.proto.kv.TxnGet;
-import dev.palisade.proto.kv.TxnOperation;
-import dev.palisade.proto.kv.TxnPut;
-import dev.palisade.proto.kv.TxnRange;
-import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.UnprotectRequest;
 import java.util.List;
 
@@ -60,15 +53,11 @@ final class WireRequests {
                   .setRangeEnd(end(delete.range()))
                   .addAllGuards(guards(delete.guards()))
                   .setReturnPrevious(delete.returnPrevious()));
-      case Command.Txn txn ->
+      case Command.Txn(var root, var guards, var dialect) ->
           operation.setTxn(
-              TxnRequest.newBuilder()
-                  .addAllCompares(txn.compares().stream().map(WireRequests::compare).toList())
-                  .addAllSuccess(txn.success().stream().map(WireRequests::operation).toList())
-                  .addAllFailure(txn.failure().stream().map(WireRequests::operation).toList())
-                  .addAllGuards(guards(txn.guards())));
-      case Command.WholeTxn(var root, var guards) ->
-          operation.setTxn(WireWholeRequests.txn(root).setWhole(true).addAllGuards(guards(guards)));
+              WireWholeRequests.txn(root)
+                  .setWhole(dialect == Dialect.WHOLE)
+                  .addAllGuards(guards(guards)));
       case Command.ProtectByLock(var prefix, var lock) ->
           operation.setProtect(
               ProtectRequest.newBuilder().setPrefix(bytes(prefix)).setLockKey(bytes(lock.key())));
@@ -154,58 +143,11 @@ final class WireRequests {
     return at instanceof Query.At.Revision(var revision) ? revision : 0;
   }
 
-  private static TxnOperation operation(TxnOp op) {
-    TxnOperation.Builder operation = TxnOperation.newBuilder();
-    return switch (op) {
-      case TxnOp.Put(var key, var value, var returnPrevious, _) ->
-          operation
-              .setPut(
-                  TxnPut.newBuilder()
-                      .setKey(bytes(key))
-                      .setValue(bytes(value))
-                      .setReturnPrevious(returnPrevious))
-              .build();
-      case TxnOp.Delete(var range, var returnPrevious) ->
-          operation
-              .setDelete(
-                  TxnDelete.newBuilder()
-                      .setKey(bytes(range.from()))
-                      .setRangeEnd(end(range))
-                      .setReturnPrevious(returnPrevious))
-              .build();
-      case TxnOp.Get(var key) -> operation.setGet(TxnGet.newBuilder().setKey(bytes(key))).build();
-      case TxnOp.Range(var range) ->
-          operation
-              .setRange(
-                  TxnRange.newBuilder()
-                      .setKey(bytes(range.keys().from()))
-                      .setRangeEnd(end(range.keys()))
-                      .setLimit(range.limit())
-                      .setDescending(range.direction() == Store.Direction.DESCENDING)
-                      .setKeysOnly(range.shape() == RangeQuery.Shape.KEYS)
-                      .setCountOnly(range.shape() == RangeQuery.Shape.COUNT))
-              .build();
-    };
-  }
-
-  private static Compare compare(Command.Compare compare) {
-    Compare.Builder wire =
-        Compare.newBuilder()
-            .setKey(bytes(compare.key()))
-            .setOperator(Compare.Operator.valueOf(compare.operator().name()));
-    return switch (compare) {
-      case Command.Compare.Value(_, _, var value) ->
-          wire.setTarget(Compare.Target.VALUE).setValue(bytes(value)).build();
-      case Command.Compare.Number(_, _, var field, var number) ->
-          wire.setTarget(Compare.Target.valueOf(field.name())).setNumber(number).build();
-    };
-  }
-
   private static List<Guard> guards(List<Command.Guard> guards) {
     return guards.isEmpty() ? List.of() : guards.stream().map(WireRequests::guard).toList();
   }
 
-  private static Guard guard(Command.Guard guard) {
+  static Guard guard(Command.Guard guard) {
     return Guard.newBuilder().setFence(guard.fence()).setToken(guard.token()).build();
   }
 

@@ -17,6 +17,7 @@ import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
+import dev.palisade.proto.kv.TxnTakeFence;
 import dev.palisade.proto.kv.WholeRange;
 import dev.palisade.proto.kv.WholeRange.Order;
 
@@ -70,7 +71,7 @@ final class WireWholeRequests {
       case Step.Get(var key) -> operation.setGet(TxnGet.newBuilder().setKey(bytes(key)));
       case Step.Range(var range, var at) -> {
         RangeRequest.Builder read = range(range);
-        yield operation.setRange(
+        TxnRange.Builder wire =
             TxnRange.newBuilder()
                 .setKey(read.getKey())
                 .setRangeEnd(read.getRangeEnd())
@@ -79,8 +80,14 @@ final class WireWholeRequests {
                 .setKeysOnly(read.getKeysOnly())
                 .setCountOnly(read.getCountOnly())
                 .setWhole(read.getWhole())
-                .setAtRevision(WireRequests.revision(at)));
+                .setAtRevision(WireRequests.revision(at));
+        yield operation.setRange(range.isPage() ? wire.clearWhole() : wire);
       }
+      case Step.TakeFence(var fence, var holder, var lease) ->
+          operation.setTakeFence(
+              TxnTakeFence.newBuilder().setFence(fence).setHolder(holder).setLease(lease));
+      case Step.GetFence(var fence) -> operation.setGetFence(fence);
+      case Step.ReleaseFence(var token) -> operation.setReleaseFence(WireRequests.guard(token));
       case Step.Choice choice -> operation.setTxn(txn(choice));
     };
   }
@@ -92,6 +99,10 @@ final class WireWholeRequests {
           ofKeys(number)
               .setTarget(Compare.Target.valueOf(number.field().name()))
               .setNumber(number.number());
+      case Condition.Free(var fence) ->
+          Compare.newBuilder()
+              .setTarget(Compare.Target.FREE)
+              .setKey(ByteString.copyFromUtf8(fence));
       case Condition.Token(var token) ->
           Compare.newBuilder()
               .setTarget(Compare.Target.TOKEN)

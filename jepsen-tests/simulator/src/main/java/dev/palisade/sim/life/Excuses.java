@@ -75,7 +75,7 @@ final class Excuses {
 
   private static boolean freesRoom(Ending ending) {
     return switch (ending.request().getRequestCase()) {
-      case DELETE, COMPACT, RELEASE, LEAVE, REVOKE_LEASE -> true;
+      case DELETE, COMPACT, RELEASE, LEAVE, REVOKE_LEASE, FENCED_REVOKE -> true;
       default -> false;
     };
   }

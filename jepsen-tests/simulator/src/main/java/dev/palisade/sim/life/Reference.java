@@ -2,12 +2,12 @@ package dev.palisade.sim.life;
 
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.codec.OutcomeCodec;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Entry;

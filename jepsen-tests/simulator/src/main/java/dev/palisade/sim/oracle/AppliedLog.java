@@ -1,12 +1,11 @@
 package dev.palisade.sim.oracle;
 
+import dev.palisade.kv.state.codec.OutcomeCodec;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -243,7 +242,7 @@ public final class AppliedLog {
     claims.check();
     if (outcomes.revision() > revisionBefore) {
       tookEffect(index, request.command(), outcome);
-      changes.applied(outcomes.revision(), request.command(), outcome);
+      changes.applied(revisionBefore + 1, request.command(), outcome);
     }
     entries.add(new Applied(applied.id, applied.payloadHash, applied.outcomeHash, request, node));
   }
@@ -252,7 +251,7 @@ public final class AppliedLog {
   private static Stream<Long> mayEnd(Command command) {
     return switch (command) {
       case Command.ExpireLeases(_, var expiring) -> expiring.stream().map(Command.Expiring::lease);
-      case Command.RevokeLease(var lease) -> Stream.of(lease);
+      case Command.RevokeLease(var lease, _) -> Stream.of(lease);
       default -> Stream.empty();
     };
   }
@@ -275,18 +274,10 @@ public final class AppliedLog {
   private void tookEffect(long index, Command command, Outcome outcome) {
     switch (command) {
       case Command.Put put -> wrote(index, nameOf(put.value()));
-      case Command.WholeTxn txn when outcome instanceof Outcome.WholeTxnDone done -> {
+      case Command.Txn txn when outcome instanceof Outcome.TxnDone done -> {
         for (Step step : StepsThatRan.of(txn, done).steps()) {
           if (step instanceof Step.Put(_, var value, _, _) && value != null) {
             wrote(index, nameOf(value));
-          }
-        }
-      }
-      case Command.Txn txn -> {
-        boolean succeeded = outcome instanceof Outcome.TxnDone done && done.succeeded();
-        for (TxnOp op : succeeded ? txn.success() : txn.failure()) {
-          if (op instanceof TxnOp.Put put) {
-            wrote(index, nameOf(put.value()));
           }
         }
       }

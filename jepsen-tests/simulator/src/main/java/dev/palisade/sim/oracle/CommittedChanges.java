@@ -3,7 +3,6 @@ package dev.palisade.sim.oracle;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Step;
 import java.nio.charset.StandardCharsets;
@@ -53,17 +52,6 @@ public final class CommittedChanges {
       tokens = delete.guards();
       delete(delete.range(), changes);
     } else if (command instanceof Command.Txn txn && outcome instanceof Outcome.TxnDone done) {
-      hlc = done.hlc();
-      tokens = txn.guards();
-      for (TxnOp op : done.succeeded() ? txn.success() : txn.failure()) {
-        if (op instanceof TxnOp.Put put) {
-          put(put.key(), put.value(), put.lease(), changes);
-        } else if (op instanceof TxnOp.Delete delete) {
-          delete(delete.range(), changes);
-        }
-      }
-    } else if (command instanceof Command.WholeTxn txn
-        && outcome instanceof Outcome.WholeTxnDone done) {
       StepsThatRan ran = StepsThatRan.of(txn, done);
       hlc = done.hlc();
       tokens = ran.tokens();

@@ -31,15 +31,7 @@ public final class Describe {
               + of(guards)
               + (lease == 0 ? "" : " for lease " + lease);
       case Command.Delete(var range, var guards, _) -> "delete " + text(range.from()) + of(guards);
-      case Command.Txn(var compares, var success, var failure, var guards) ->
-          "txn of "
-              + compares.size()
-              + " compares, "
-              + ops(success)
-              + " else "
-              + ops(failure)
-              + of(guards);
-      case Command.WholeTxn(var root, var guards) -> "whole " + of(root) + of(guards);
+      case Command.Txn(var root, var guards, _) -> of(root) + of(guards);
       case Command.ProtectByLock(var prefix, var lock) ->
           "protect " + text(prefix) + " by the keys of " + text(lock.key());
       case Command.Compact(var revision) -> "compact at " + revision;
@@ -90,9 +82,7 @@ public final class Describe {
       case Outcome.PutDone(var revision, _, _) -> "revision " + revision;
       case Outcome.DeleteDone(var revision, _, var deleted, _) ->
           "revision " + revision + ", " + deleted + " deleted";
-      case Outcome.TxnDone(var succeeded, _, var revision, _) ->
-          "revision " + revision + (succeeded ? ", succeeded" : ", compare failed");
-      case Outcome.WholeTxnDone(var root, _) ->
+      case Outcome.TxnDone(var root, _, _) ->
           "revision " + root.revision() + (root.succeeded() ? ", succeeded" : ", compare failed");
       case Outcome.NotHolder(_, var prefix, var lock) ->
           "unguarded: " + text(prefix) + " is protected by the keys of " + text(lock.key());
@@ -106,15 +96,6 @@ public final class Describe {
     };
   }
 
-  private static String of(Command.TxnOp op) {
-    return switch (op) {
-      case Command.TxnOp.Put(var key, var value, _, _) -> "put " + text(key) + "=" + value(value);
-      case Command.TxnOp.Delete(var range, _) -> "delete " + text(range.from());
-      case Command.TxnOp.Get(var key) -> "get " + text(key);
-      case Command.TxnOp.Range _ -> "range";
-    };
-  }
-
   private static String of(Step step) {
     return switch (step) {
       case Step.Put(var key, var value, _, _) ->
@@ -122,6 +103,7 @@ public final class Describe {
       case Step.Delete(var range, _) -> "delete " + text(range.from());
       case Step.Get(var key) -> "get " + text(key);
       case Step.Range(_, var at) -> "range" + of(at);
+      case Step.OfFence _ -> step.toString();
       case Step.Choice(var conditions, var success, var failure) ->
           "txn of "
               + conditions.size()
@@ -130,10 +112,6 @@ public final class Describe {
               + " else "
               + failure.stream().map(Describe::of).toList();
     };
-  }
-
-  private static String ops(List<Command.TxnOp> ops) {
-    return ops.stream().map(Describe::of).collect(Collectors.joining(", ", "[", "]"));
   }
 
   private static String of(List<Guard> guards) {

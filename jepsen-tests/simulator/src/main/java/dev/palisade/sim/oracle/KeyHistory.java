@@ -1,10 +1,10 @@
 package dev.palisade.sim.oracle;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;

@@ -108,8 +108,8 @@ final class Outcomes {
     return switch (outcome) {
       case Outcome.PutDone done -> done.revision();
       case Outcome.DeleteDone done -> done.revision();
-      case Outcome.TxnDone done -> done.revision();
-      case Outcome.WholeTxnDone done -> done.root().revision();
+
+      case Outcome.TxnDone done -> done.root().revision();
       case Outcome.Released done -> done.revision();
       case Outcome.ExternalDeclared done -> done.revision();
       case Outcome.Protected done -> done.revision();

@@ -143,7 +143,7 @@ public final class OwnershipOracle {
   /** Whether the condition holds for this holder, and for none before it. */
   private static boolean names(Condition condition, Pair holder, String lock) {
     if (!(condition instanceof Condition.OfKeys compare)
-        || compare.operator() != Command.Compare.Operator.EQUAL
+        || compare.operator() != Condition.Operator.EQUAL
         || !text(compare.keys().from()).equals(holder.key())) {
       return false;
     }
@@ -182,11 +182,7 @@ public final class OwnershipOracle {
         case Command.Put put -> write(put.key(), carry(put.guards()));
         case Command.Delete delete -> writes.add(new Write(delete.range(), carry(delete.guards())));
         case Command.Txn txn ->
-            add(
-                ((Outcome.TxnDone) outcome).succeeded() ? txn.success() : txn.failure(),
-                carry(txn.guards()));
-        case Command.WholeTxn txn ->
-            add(txn.root(), ((Outcome.WholeTxnDone) outcome).root(), carry(txn.guards()));
+            add(txn.root(), ((Outcome.TxnDone) outcome).root(), carry(txn.guards()));
         case Command.Grant grant ->
             take(grant.fence(), new Holder(((Outcome.Granted) outcome).token(), 0, 0));
         case Command.Acquire acquire -> {
@@ -206,8 +202,11 @@ public final class OwnershipOracle {
           required.addAll(unprotect.guards());
           updates.add(() -> protections.remove(text(unprotect.prefix())));
         }
-        case Command.RevokeLease _, Command.ExpireLeases _, Command.EndHoldings _ ->
-            endsLeases = true;
+        case Command.RevokeLease revoke -> {
+          required.addAll(revoke.guards());
+          endsLeases = true;
+        }
+        case Command.ExpireLeases _, Command.EndHoldings _ -> endsLeases = true;
         // These may change no protected key, and give nobody the right to.
         case Command.GrantLease _,
             Command.GrantLeaseAs _,
@@ -234,21 +233,14 @@ public final class OwnershipOracle {
       }
     }
 
-    private void add(List<Command.TxnOp> operations, List<Condition> shown) {
-      for (Command.TxnOp operation : operations) {
-        switch (operation) {
-          case Command.TxnOp.Put put -> write(put.key(), shown);
-          case Command.TxnOp.Delete delete -> writes.add(new Write(delete.range(), shown));
-          case Command.TxnOp.Get _, Command.TxnOp.Range _ -> {}
-        }
-      }
-    }
-
     private void add(Step step, StepResult result, List<Condition> shown) {
       switch (step) {
         case Step.Put put -> write(put.key(), shown);
         case Step.Delete delete -> writes.add(new Write(delete.range(), shown));
-        case Step.Get _, Step.Range _ -> {}
+        case Step.Get _, Step.Range _, Step.GetFence _ -> {}
+        case Step.TakeFence take ->
+            take(take.fence(), new Holder(((StepResult.Fence) result).token(), take.lease(), 0));
+        case Step.ReleaseFence(var token) -> release(token);
         case Step.Choice choice -> {
           StepResult.Chosen chosen = (StepResult.Chosen) result;
           List<Step> steps = chosen.succeeded() ? choice.success() : choice.failure();

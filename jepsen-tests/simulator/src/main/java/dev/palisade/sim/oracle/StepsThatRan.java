@@ -17,7 +17,7 @@ import java.util.List;
  */
 record StepsThatRan(List<Step> steps, List<Guard> tokens) {
 
-  static StepsThatRan of(Command.WholeTxn txn, Outcome.WholeTxnDone done) {
+  static StepsThatRan of(Command.Txn txn, Outcome.TxnDone done) {
     StepsThatRan ran = new StepsThatRan(new ArrayList<>(), new ArrayList<>(txn.guards()));
     ran.add(txn.root(), done.root());
     return ran;

@@ -3,7 +3,7 @@ package dev.palisade.cli.inspect;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
-import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;

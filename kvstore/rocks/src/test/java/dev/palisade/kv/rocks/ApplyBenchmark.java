@@ -1,10 +1,10 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;

@@ -1,16 +1,18 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -131,12 +133,15 @@ public class StateBenchmark {
   @Benchmark
   @OperationsPerInvocation(BATCH)
   public List<Outcome> latestVersions() {
-    List<Compare> exist = new ArrayList<>(BATCH);
+    List<Condition> exist = new ArrayList<>(BATCH);
     for (int i = 0; i < BATCH; i++) {
       byte[] key = name(random.nextInt(KEYS));
-      exist.add(new Compare.Number(key, Compare.Operator.GREATER, Compare.Field.VERSION, 0));
+      exist.add(
+          new Condition.Number(
+              KeyRange.ofKey(key), Condition.Operator.GREATER, Condition.Field.VERSION, 0));
     }
-    Command txn = new Command.Txn(exist, List.of(), List.of(), List.of());
+    Command txn =
+        new Command.Txn(new Step.Choice(exist, List.of(), List.of()), List.of(), Dialect.FLAT);
     return apply(List.of(entry(new Request(null, txn))));
   }
 

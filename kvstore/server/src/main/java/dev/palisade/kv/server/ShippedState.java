@@ -1,9 +1,10 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.rocks.SnapshotManifest;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.MalformedPayloadException;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.Snapshot;
@@ -37,17 +38,18 @@ record ShippedState(StateStorage storage) implements ArchivedState {
   public boolean changesNothing(Entry command) {
     try {
       return RequestCodec.decode(command.payload().duplicate()).command() instanceof Command.Txn txn
-          && txn.failure().isEmpty()
+          && txn.root().failure().isEmpty()
           && txn.guards().isEmpty()
-          && txn.compares().stream().anyMatch(ShippedState::neverHolds);
+          && txn.root().allTokens().isEmpty()
+          && txn.root().conditions().stream().anyMatch(ShippedState::neverHolds);
     } catch (MalformedPayloadException e) {
       return true;
     }
   }
 
-  private static boolean neverHolds(Command.Compare compare) {
-    return compare instanceof Command.Compare.Number number
-        && number.operator() == Command.Compare.Operator.GREATER
+  private static boolean neverHolds(Condition compare) {
+    return compare instanceof Condition.Number number
+        && number.operator() == Condition.Operator.GREATER
         && number.number() == Long.MAX_VALUE;
   }
 }

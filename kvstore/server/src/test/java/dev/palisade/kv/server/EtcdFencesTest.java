@@ -11,6 +11,7 @@ import static dev.palisade.kv.server.EtcdRequests.put;
 import static dev.palisade.kv.server.EtcdRequests.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.KeyValue;
@@ -28,6 +29,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -147,6 +149,50 @@ class EtcdFencesTest {
   }
 
   @Test
+  void aWriteWithItsReleaseSucceedsOnceHoweverManyOverlap() throws Exception {
+    long token = take("once", "a");
+    TxnRequest finish =
+        holding("once", token, op(put("once/a", "1")), op(txn(op(delete(keyOf("once")))))).build();
+    KVGrpc.KVFutureStub async = KVGrpc.newFutureStub(cluster.channel());
+    int succeeded = 0;
+    for (var answer : Stream.generate(() -> async.txn(finish)).limit(20).toList()) {
+      succeeded += answer.get().getSucceeded() ? 1 : 0;
+    }
+
+    assertThat(succeeded).isEqualTo(1);
+    assertThat(kv.range(get("once/a").build()).getKvs(0).getVersion()).isEqualTo(1);
+  }
+
+  @Test
+  void aStaleHeaderChangesNothingButGetsANewToken() {
+    String stale = "stale=" + take("stale", "a");
+    long newest = take("stale", "b");
+    long lease = grantLease();
+    kv.put(put("stale/a", "by b").setLease(lease).build());
+    var staleLeases = LeaseGrpc.newBlockingStub(carrying(stale).getChannel());
+    List<Runnable> changes =
+        List.of(
+            () -> staleLeases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()),
+            () -> carrying(stale).put(put(keyOf("other"), "a").build()),
+            () ->
+                carrying(stale)
+                    .txn(txn(op(put(keyOf("stale"), "a")), op(put("stale/a", "by a"))).build()),
+            () -> carrying(stale).txn(holding("stale", newest, op(delete(keyOf("stale")))).build()),
+            () ->
+                carrying(stale)
+                    .compact(CompactionRequest.newBuilder().setRevision(newest).build()));
+
+    assertThat(changes.stream().map(EtcdRequests::errorOf))
+        .allMatch(error -> error.startsWith("FAILED_PRECONDITION palisade: fenced"));
+    assertThat(kv.range(get("stale/a").build()).getKvs(0).getValue()).isEqualTo(bytes("by b"));
+    assertThat(look("other")).isEmpty();
+    assertThat(carrying(stale).range(get(keyOf("stale")).build()).getKvsList())
+        .containsExactly(shown("stale", "b", newest));
+    assertThat(carrying(stale).put(put(keyOf("stale"), "a").build()).getHeader().getRevision())
+        .isGreaterThan(newest);
+  }
+
+  @Test
   void otherUsesOfSuchAKeyAreRefused() {
     String key = keyOf("misused");
     long token = take("misused", "a");
@@ -158,11 +204,9 @@ class EtcdFencesTest {
             () -> kv.range(get(key).setRevision(token).build()),
             () -> kv.put(put(keyOf(""), "a").build()),
             () -> kv.put(put(key, "").setIgnoreValue(true).build()),
-            () -> kv.txn(txn(op(put(key, "b"))).build()),
             () -> kv.txn(txn(op(delete(key))).build()),
             () -> kv.txn(txn().addCompare(later).build()),
-            () -> kv.txn(txn(op(put("a", ""))).addCompare(modifiedAt(key, 0)).build()),
-            () -> kv.txn(holding("misused", token, op(txn(op(delete(key))))).build()),
+            () -> kv.txn(holding("misused", 0, op(delete(key))).build()),
             () -> kv.txn(holding("misused", token).addFailure(op(delete(key))).build()));
 
     assertThat(misuses.stream().map(EtcdRequests::errorOf))

@@ -2,40 +2,47 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.auth.Access;
 import dev.palisade.kv.state.auth.Authorizer;
 import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.Refused;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
 import dev.palisade.kv.state.keys.KeyReader;
+import dev.palisade.kv.state.keys.KeyWrites;
 import dev.palisade.kv.state.keys.Keyspace;
+import dev.palisade.kv.state.keys.LockHolder;
 import dev.palisade.kv.state.keys.QuotaCommands;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Revisions;
 import dev.palisade.kv.state.keys.Transaction;
 import dev.palisade.kv.state.keys.TxnPath;
-import dev.palisade.kv.state.keys.WholeTransaction;
-import dev.palisade.kv.state.keys.WholeWrites;
+import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.LeasedKeys;
+import dev.palisade.kv.state.legacy.FlatTransaction;
+import dev.palisade.kv.state.legacy.OldestKey;
 import dev.palisade.kv.state.lock.FenceRoom;
 import dev.palisade.kv.state.lock.LockCommands;
 import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.kv.state.session.Sessions;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.List;
 import java.util.Locale;
@@ -49,8 +56,9 @@ import org.jspecify.annotations.Nullable;
  * refused, the entry in the history of its fence. Not thread-safe.
  *
  * <p>E1: the revision rises by one with a command that changes a key, a fence or a protection, and
- * with no other; and by one more for each lock that the command passes on. If a guard raises the
- * mark of an external fence, that has no revision of its own.
+ * with no other; and by one more for each lock that the command passes on, and each further change
+ * of a fence in a transaction. If a guard raises the mark of an external fence, that has no
+ * revision of its own.
  */
 final class CommandExecutor {
   private final AppliedPosition position;
@@ -68,7 +76,9 @@ final class CommandExecutor {
   private final FenceCommands fenceCommands;
   private final QuotaCommands quotaCommands;
   private final FenceRoom fenceRoom;
-  private final BooleanSupplier drains;
+  private final FenceSteps fenceSteps;
+  private final LiveTokens liveTokens;
+  private final MembershipRow membership;
 
   // State of the current command.
   private Batch batch = new Batch();
@@ -83,8 +93,9 @@ final class CommandExecutor {
       Guarding guarding,
       Sessions sessions,
       Ownership ownership,
-      BooleanSupplier drains) {
-    this.drains = drains;
+      MembershipRow membership) {
+    this.membership = membership;
+    BooleanSupplier drains = membership::drains;
     this.position = position;
     this.keyspace = history.keyspace();
     this.past = history.past();
@@ -99,6 +110,8 @@ final class CommandExecutor {
     lockCommands =
         new LockCommands(fences, fenceRoom, ownership.leases(), ownership.locks(), revisions);
     fenceCommands = new FenceCommands(fences, fenceRoom, protections, lockCommands, revisions);
+    fenceSteps = new FenceSteps(fenceCommands, lockCommands, revisions);
+    liveTokens = new LiveTokens(token -> fences.check(token) == null, lockCommands::liveToken);
     quotaCommands = new QuotaCommands(keyspace);
     LeaseCommands.LockQueues queues =
         new LeaseCommands.LockQueues(fences, ownership.locks(), lockCommands);
@@ -132,8 +145,13 @@ final class CommandExecutor {
       case Command.Grant grant -> fenceRoom.searchesFor(grant.fence());
       case Command.Acquire acquire -> fenceRoom.searchesFor(acquire.lock());
       case Command.DeclareExternal(var fence, _) -> fenceRoom.searchesFor(fence);
+      case Command.Txn txn when txn.root().changesFences() && fences.isFull() -> true;
       default -> command.readsRows();
     };
+  }
+
+  LiveTokens liveTokens() {
+    return liveTokens;
   }
 
   /** About how many fences cannot be forgotten. */
@@ -166,7 +184,7 @@ final class CommandExecutor {
     Command command = request.command();
     caller = request.caller();
     if (access.policy().isEnforced()) {
-      Outcome denied = denialOf(caller, Needs.of(request));
+      Outcome denied = denialOf(caller, needsOf(request));
       if (denied != null) {
         return denied;
       }
@@ -188,16 +206,33 @@ final class CommandExecutor {
         "E1: a refused command makes no revision: %d after %d",
         before + made,
         before);
-    return outcome instanceof Outcome.NoRoom(var message) && !drains.getAsBoolean()
+    return outcome instanceof Outcome.NoRoom(var message) && !membership.drains()
         ? new Outcome.Invalid(message)
         : outcome;
+  }
+
+  /** What a revoke needs depends on who owns the lease, which only the state knows. */
+  private List<Need> needsOf(Request request) {
+    List<Need> needs = Needs.of(request);
+    if (!(request.command() instanceof Command.RevokeLease(var id, _))) {
+      return needs;
+    }
+    Lease lease = hasLegacyRules() ? null : ownership.leases().find(id);
+    if (lease == null || !caller.owner().equals(ownership.ownerOf(id))) {
+      needs.addFirst(new Need.OfCluster(Verb.LEASE));
+    }
+    if (lease != null && "".equals(ownership.ownerOf(id))) {
+      needs.add(new Need.EndOfLease(id, leased.of(lease), List.copyOf(lease.locks())));
+    }
+    return needs;
   }
 
   private static boolean mayPassLocksOn(Command command) {
     return command instanceof Command.LeaseCommand
         || command instanceof Command.LockCommand
         || command instanceof Command.EndHoldings
-        || command instanceof Command.Release;
+        || command instanceof Command.Release
+        || (command instanceof Command.Txn txn && txn.root().changesFences());
   }
 
   private Outcome execute(
@@ -211,10 +246,7 @@ final class CommandExecutor {
     fences.begin(position.revision, hlc);
     lockCommands.begin();
     return switch (command) {
-      case Command.Put put -> put(put);
-      case Command.Delete delete -> delete(delete);
-      case Command.Txn txn -> txn(txn);
-      case Command.WholeTxn txn -> wholeTxn(txn);
+      case Command.Write write -> write(write);
       case Command.Compact(var revision) -> compact(revision);
       case Command.Grant grant -> fenceCommands.grant(grant);
       case Command.Release(var guard) -> fenceCommands.release(guard);
@@ -270,83 +302,74 @@ final class CommandExecutor {
     return entry.index() + past.skippedRevisions();
   }
 
-  /** A put is a transaction of one operation, and so is a deletion. */
-  private Outcome put(Command.Put put) {
-    TxnOp op = new TxnOp.Put(put.key(), put.value(), put.returnPrevious(), put.lease());
-    Transaction transaction = new Transaction(keyspace, protections, leased, reader());
-    Refused refusal = write(transaction, List.of(op), put.guards());
+  private Outcome write(Command.Write write) {
+    Refused refusal = fences.check(write.guards());
     if (refusal != null) {
       return refusal;
     }
-    TxnResult.Put done = (TxnResult.Put) transaction.results().getFirst();
-    return new Outcome.PutDone(position.revision, hlc, done.previous());
-  }
-
-  private Outcome delete(Command.Delete delete) {
-    TxnOp op = new TxnOp.Delete(delete.range(), delete.returnPrevious());
-    Transaction transaction = new Transaction(keyspace, protections, leased, reader());
-    Refused refusal = write(transaction, List.of(op), delete.guards());
-    if (refusal != null) {
-      return refusal;
-    }
-    TxnResult.Delete done = (TxnResult.Delete) transaction.results().getFirst();
-    return new Outcome.DeleteDone(position.revision, hlc, done.deleted(), done.previous());
-  }
-
-  private Outcome txn(Command.Txn txn) {
-    Refused refusal = fences.check(txn.guards());
-    if (refusal != null) {
-      return refusal;
-    }
-    Transaction transaction = new Transaction(keyspace, protections, leased, reader());
-    boolean succeeded = transaction.holds(txn.compares());
-    refusal = write(transaction, succeeded ? txn.success() : txn.failure(), txn.guards());
-    return refusal == null
-        ? new Outcome.TxnDone(succeeded, transaction.results(), position.revision, hlc)
-        : refusal;
-  }
-
-  private KeyReader reader() {
-    return new KeyReader(keyspace, past, budget);
-  }
-
-  private Outcome wholeTxn(Command.WholeTxn txn) {
-    Refused refusal = fences.check(txn.guards());
-    if (refusal != null) {
-      return refusal;
-    }
-    KeyReader reader = reader();
-    TxnPath path =
-        new TxnPath(txn.root(), txn.guards(), reader, token -> fences.check(token) == null);
-    WholeWrites writes = new WholeWrites(keyspace, protections, leased, reader);
-    WholeTransaction transaction = new WholeTransaction(path, reader, writes);
-    StepResult.Chosen result = transaction.run(txn.root());
-    refusal = end(transaction.refusal(), path.tokens());
-    if (refusal != null) {
-      return refusal;
-    }
-    var unused = fenceCommands.noteRefusals(path.endedTokens());
-    return new Outcome.WholeTxnDone(result, hlc);
-  }
-
-  /** Runs the operations; returns why it cannot, or null on success. */
-  private @Nullable Refused write(Transaction transaction, List<TxnOp> ops, List<Guard> guards) {
-    Refused refusal = fences.check(guards);
-    if (refusal != null) {
-      return refusal;
-    }
-    return end(transaction.run(ops, guards), guards);
-  }
-
-  /** Commits the changes, or undoes them if a step or a quota refuses; returns that refusal. */
-  private @Nullable Refused end(@Nullable Refused ofSteps, List<Guard> guards) {
-    Refused refusal = ofSteps != null ? ofSteps : keyspace.overQuota();
-    if (refusal != null) {
+    KeyReader reader = new KeyReader(keyspace, past, budget);
+    Outcome outcome =
+        hasLegacyRules() && write.dialect() != Dialect.WHOLE
+            ? runFlat(write, reader)
+            : runSteps(write, reader);
+    if (outcome instanceof Refused) {
       keyspace.rollback();
+    }
+    return outcome;
+  }
+
+  private Outcome runSteps(Command.Write write, KeyReader reader) {
+    Transaction txn = new Transaction(write, reader, liveTokens);
+    TxnPath path = txn.path();
+    Refused refusal =
+        txn.runKeySteps(
+            new KeyWrites(keyspace, protections, leased, reader, lock -> holderOf(lock, reader)));
+    refusal = refusal != null ? refusal : keyspace.overQuota();
+    if (refusal == null && !path.fenceSteps().isEmpty()) {
+      refusal = fenceSteps.admit(path.fenceSteps(), newId());
+    }
+    if (refusal != null) {
       return refusal;
     }
-    commit(guards);
-    return null;
+    commit(path.tokens());
+    var unused = fenceCommands.noteRefusals(path.endedTokens());
+    fences.begin(position.revision, hlc); // A token that ends here was live for the writes.
+    return outcomeOf(write, txn.finish(step -> fenceSteps.run(step, newId())));
+  }
+
+  private Outcome runFlat(Command.Write write, KeyReader reader) {
+    FlatTransaction txn = new FlatTransaction(keyspace, protections, leased, reader);
+    Refused refusal = txn.run(write.root(), write.guards());
+    refusal = refusal != null ? refusal : keyspace.overQuota();
+    if (refusal != null) {
+      return refusal;
+    }
+    commit(write.guards());
+    return outcomeOf(write, txn.result());
+  }
+
+  private byte[] holderOf(LockKeys lock, KeyReader reader) {
+    return hasLegacyRules()
+        ? OldestKey.of(lock, reader)
+        : LockHolder.of(lock, reader, past.restoredAt());
+  }
+
+  private boolean hasLegacyRules() {
+    return membership.featureLevel() < FeatureLevel.ONE_TRANSACTION;
+  }
+
+  private Outcome outcomeOf(Command.Write write, StepResult.Chosen root) {
+    return switch (write) {
+      case Command.Txn txn -> new Outcome.TxnDone(root, hlc, txn.dialect());
+      case Command.Put _ -> {
+        StepResult.Put put = (StepResult.Put) root.results().getFirst();
+        yield new Outcome.PutDone(root.revision(), hlc, put.previous());
+      }
+      case Command.Delete _ -> {
+        StepResult.Delete delete = (StepResult.Delete) root.results().getFirst();
+        yield new Outcome.DeleteDone(root.revision(), hlc, delete.deleted(), delete.previous());
+      }
+    };
   }
 
   /** Keeps E1. */
@@ -400,7 +423,7 @@ final class CommandExecutor {
     }
     if (command instanceof Command.DropPrincipal(var principal)
         && outcome instanceof Outcome.AccessChanged
-        && drains.getAsBoolean()) {
+        && membership.drains()) {
       sessions.closeAllOf(
           principal); // Its leases run out, because their holders rely on their time.
     }

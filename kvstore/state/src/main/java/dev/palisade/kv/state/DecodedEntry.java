@@ -1,10 +1,10 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.keys.TouchedKeys;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;

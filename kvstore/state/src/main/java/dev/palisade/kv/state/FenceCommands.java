@@ -42,6 +42,12 @@ final class FenceCommands {
   }
 
   Outcome grant(Command.Grant grant) {
+    Refused refusal = admit(grant);
+    return refusal != null ? refusal : mint(grant);
+  }
+
+  /** Why the grant is refused; otherwise it makes room for the fence, and returns null. */
+  @Nullable Refused admit(Command.Grant grant) {
     FenceState before = fences.find(grant.fence());
     Refused full = room.refusalWithoutForgetting(grant.fence());
     if (full != null) {
@@ -55,10 +61,11 @@ final class FenceCommands {
       return lockCommands.held(before);
     }
     Refused refusal = grant.parent() == null ? null : refusalOf(grant.fence(), grant.parent());
-    refusal = refusal != null ? refusal : room.make(grant.fence());
-    if (refusal != null) {
-      return refusal;
-    }
+    return refusal != null ? refusal : room.make(grant.fence());
+  }
+
+  Outcome.Granted mint(Command.Grant grant) {
+    FenceState before = fences.find(grant.fence());
     lockCommands.takenAway(grant.fence());
     long token = revisions.next();
     fences.mint(grant.fence(), grant.holder(), token, revisions.hlc(), grant.parent());
@@ -94,13 +101,17 @@ final class FenceCommands {
     return new Outcome.RefusalsNoted(count);
   }
 
-  Outcome release(Guard guard) {
+  @Nullable Refused refusalOfRelease(Guard guard) {
     FenceState state = fences.find(guard.fence());
     if (state != null && state.kind() == FenceKind.EXTERNAL) {
       return new Outcome.Invalid(
           "fence '" + guard.fence() + "' is external: its tokens are released elsewhere");
     }
-    Fenced refusal = fences.check(guard);
+    return fences.check(guard);
+  }
+
+  Outcome release(Guard guard) {
+    Refused refusal = refusalOfRelease(guard);
     if (refusal != null) {
       return refusal;
     }

@@ -5,16 +5,17 @@ import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.state.auth.Access;
 import dev.palisade.kv.state.auth.Need;
+import dev.palisade.kv.state.codec.OutcomeCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.command.Usage;
 import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
 import dev.palisade.kv.state.keys.KeyReader;
@@ -123,9 +124,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     sessions = new Sessions(hash, bounds, membership::drains);
     CommandExecutor.Guarding guarding = new CommandExecutor.Guarding(fences, protections, access);
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
-    executor =
-        new CommandExecutor(position, versions, guarding, sessions, ownership, membership::drains);
-    reads = new Reads(store, fences, token -> fences.check(token) == null);
+    executor = new CommandExecutor(position, versions, guarding, sessions, ownership, membership);
+    reads = new Reads(store, fences, executor.liveTokens());
     epochs.load(store);
     fences.load();
     keyspace.quotas().load(store);
@@ -307,16 +307,14 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The state after the last batch, for another thread. Called by the applying thread. */
   public StateView view() {
-    return view(List.of());
+    return StateView.of(store, log.recent(), counts, LiveTokens.NONE);
   }
 
-  /** The same for a transaction that compares these tokens; for the view, no other one is live. */
-  public StateView view(List<Command.Guard> tokens) {
-    return StateView.of(
-        store,
-        log.recent(),
-        counts,
-        tokens.stream().filter(token -> fences.check(token) == null).toList());
+  /** The same for this query; the view knows of no other live tokens than those that it names. */
+  public StateView view(Query.Scan query) {
+    return query instanceof Query.Txn(var root)
+        ? StateView.of(store, log.recent(), counts, executor.liveTokens().copyFor(root))
+        : view();
   }
 
   /** Reads the state after the last batch. Called by the applying thread, between batches. */
@@ -447,10 +445,13 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       return decoded.unreadable() == null ? NO_COMMAND : decoded.unreadable();
     }
     // No leader writes this. The programs before that level cannot read it, and change nothing.
-    if (featureLevel() < FeatureLevel.ANY_NODE
-        && request.command().featureLevel() == FeatureLevel.ANY_NODE) {
+    int needed = request.command().featureLevel();
+    if (needed > featureLevel() && needed >= FeatureLevel.ANY_NODE) {
       return new Outcome.Invalid(
-          "this command needs feature level 4, and the cluster runs at " + featureLevel());
+          "this command needs feature level "
+              + needed
+              + ", and the cluster runs at "
+              + featureLevel());
     }
     if (executor.readsRows(request.command())) {
       writeOut();

@@ -76,7 +76,7 @@ final class LeaseCommands {
               checkpoint(term == entryTerm ? remaining : List.of(), entryTerm));
       case Command.ExpireLeases(var term, var expiring) ->
           new Outcome.LeasesExpired(term == entryTerm ? expire(expiring, batch) : 0);
-      case Command.RevokeLease(var lease) -> revoke(lease, batch);
+      case Command.RevokeLease(var lease, var guards) -> revoke(lease, guards, batch);
     };
   }
 
@@ -201,7 +201,12 @@ final class LeaseCommands {
         batch);
   }
 
-  private Outcome revoke(long id, Batch batch) {
+  private Outcome revoke(long id, List<Guard> guards, Batch batch) {
+    Outcome refusal = queues.fences.check(guards);
+    if (refusal != null) {
+      return refusal;
+    }
+    queues.fences.raiseMarks(guards, revisions.hlc());
     Lease lease = leases.find(id);
     if (lease == null) {
       return new Outcome.LeaseRevoked(false, 0, revisions.newest());

@@ -12,21 +12,21 @@ import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.fence.FenceHistoryRow;
 import dev.palisade.kv.state.fence.FenceList;
 import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
-import dev.palisade.kv.state.keys.WholeTransaction;
+import dev.palisade.kv.state.keys.Transaction;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
 
 /**
  * Answers queries: between two batches on the applying thread, or on a {@link StateView}. Not
  * thread-safe.
  *
- * @param isLive judges tokens, since the rows of a fence do not say who shares its lock
+ * @param tokens judges tokens, since the rows of a fence do not say who shares its lock
  */
-record Reads(Store store, Fences fences, Predicate<Guard> isLive) {
+record Reads(Store store, Fences fences, LiveTokens tokens) {
 
   /** If the pause throws, a further call with the same query and reader continues the work. */
   Answer answer(Query query, KeyReader reader, Runnable pause) {
@@ -41,10 +41,10 @@ record Reads(Store store, Fences fences, Predicate<Guard> isLive) {
               reader.resolve(at), revision -> new Answer.Got(reader.get(key, revision), revision));
       case Query.Range(var range, var at) ->
           answerAt(reader.resolve(at), revision -> range(range, revision, reader));
-      case Query.Txn txn -> WholeTransaction.read(txn, reader, isLive);
+      case Query.Txn txn -> Transaction.read(txn, reader, tokens);
       case Query.CheckFence(var fence, var token) -> {
         FenceState state = fences.find(fence);
-        boolean live = token > 0 && isLive.test(new Guard(fence, token));
+        boolean live = token > 0 && tokens.isLive().test(new Guard(fence, token));
         yield new Answer.FenceChecked(live, state, reader.revision());
       }
       case Query.ListFences list -> FenceList.page(store, list, reader.revision());
@@ -53,7 +53,7 @@ record Reads(Store store, Fences fences, Predicate<Guard> isLive) {
         List<Long> live =
             history.tokens().stream()
                 .map(FenceHistory.Tenure::token)
-                .filter(token -> isLive.test(new Guard(fence, token)))
+                .filter(token -> tokens.isLive().test(new Guard(fence, token)))
                 .toList();
         yield new Answer.FenceRemembered(fences.find(fence), history, live, reader.revision());
       }

@@ -1,8 +1,8 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.fence.Fences;
+import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.KnownCounts;
@@ -15,7 +15,6 @@ import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.util.HexFormat;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ public final class StateView implements AutoCloseable {
   private @Nullable KeyReader interrupted;
 
   private StateView(
-      Store snapshot, RecentRevisions recent, KnownCounts counts, List<Guard> liveTokens) {
+      Store snapshot, RecentRevisions recent, KnownCounts counts, LiveTokens liveTokens) {
 
     this.snapshot = snapshot;
     this.recent = recent;
@@ -52,12 +51,12 @@ public final class StateView implements AutoCloseable {
     epochs.load(snapshot);
     keyspace = new Keyspace(snapshot, unused, new RevisionLog(unused));
     past = new RevisionHistory(snapshot, position, epochs);
-    reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens::contains);
+    reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens);
   }
 
   /** Creates a view of a store with complete batches, as the state machine writes them. */
   static StateView of(
-      Store store, RecentRevisions recent, KnownCounts counts, List<Guard> liveTokens) {
+      Store store, RecentRevisions recent, KnownCounts counts, LiveTokens liveTokens) {
     Store snapshot = store.snapshot();
     try {
       return new StateView(snapshot, recent, counts, liveTokens);

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.model.NaiveModel;
+import dev.palisade.kv.state.codec.OutcomeCodec;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;

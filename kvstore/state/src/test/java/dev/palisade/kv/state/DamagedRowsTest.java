@@ -262,7 +262,7 @@ class DamagedRowsTest {
             () -> apply(damaged, TestMachine.delete("leased")),
             () -> apply(damaged, new Command.Leave("lock", 13)),
             () -> apply(damaged, new Command.Leave("lock", 14)),
-            () -> apply(damaged, new Command.RevokeLease(11)),
+            () -> apply(damaged, new Command.RevokeLease(11, List.of())),
             () -> apply(damaged, new Command.SetQuota(bytes("a"), 1)),
             () -> apply(damaged, new Command.RemoveQuota(bytes("a"))),
             () -> apply(damaged, new Command.Unprotect(bytes("p/"), List.of())),

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -30,10 +32,14 @@ class Format2RulesTest {
         new RangeQuery(range("k", "l"), 1, Store.Direction.ASCENDING, RangeQuery.Shape.COUNT);
     Command txn =
         new Command.Txn(
+            new Step.Choice(
+                List.of(),
+                List.of(
+                    new Step.Range(count, new Query.At.Newest()),
+                    new Step.Put(bytes("x"), bytes("1"), 0L, false)),
+                List.of()),
             List.of(),
-            List.of(new TxnOp.Range(count), new TxnOp.Put(bytes("x"), bytes("1"), false, 0)),
-            List.of(),
-            List.of());
+            Dialect.FLAT);
 
     assertThat(old.run(txn)).isInstanceOf(Outcome.TxnDone.class);
     assertThat(today.run(txn)).isInstanceOf(Outcome.Invalid.class);
@@ -72,7 +78,10 @@ class Format2RulesTest {
     inBoth(10, _ -> new Command.OpenSession(60_000));
     old.run(put("large", "v".repeat(1 << 20)));
     Command read =
-        new Command.Txn(List.of(), List.of(new TxnOp.Get(bytes("large"))), List.of(), List.of());
+        new Command.Txn(
+            new Step.Choice(List.of(), List.of(new Step.Get(bytes("large"))), List.of()),
+            List.of(),
+            Dialect.FLAT);
     for (int session = 1; session <= 10; session++) {
       assertThat(mutate(session, 7, read)).allMatch(Outcome.TxnDone.class::isInstance);
     }

@@ -29,7 +29,7 @@ class LeaseIdsTest {
   void idsRiseAcrossRestartsWhileTheClockStandsOrStepsBack() {
     long last = grant(kv, NOW_MILLIS);
     for (int i = 0; i < 1_100; i++) {
-      kv.run(new Command.RevokeLease(last));
+      kv.run(new Command.RevokeLease(last, List.of()));
       kv.reopen();
       assertThat(grant(kv, NOW_MILLIS - i)).isEqualTo(++last);
     }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.model.Descriptions;
 import dev.palisade.kv.model.NaiveModel;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;
@@ -76,7 +76,7 @@ public final class ModelRun {
       }
       applyRest();
       for (int i = 0; i < 4; i++) {
-        read(level == FeatureLevel.ANY_NODE && i > 0 ? wholeRequests.query() : requests.query());
+        read(level >= FeatureLevel.ANY_NODE && i > 0 ? wholeRequests.query() : requests.query());
       }
       if (random.nextInt(8) == 0) {
         crashing.store().flush();
@@ -109,8 +109,8 @@ public final class ModelRun {
       return;
     }
     boolean drains = level >= FeatureLevel.DRAINING;
-    if (level < FeatureLevel.ANY_NODE && random.nextInt(drains ? 60 : 400) == 0) {
-      level = drains ? FeatureLevel.ANY_NODE : FeatureLevel.DRAINING;
+    if (level < FeatureLevel.ONE_TRANSACTION && random.nextInt(drains ? 60 : 400) == 0) {
+      level = drains ? level + 1 : FeatureLevel.DRAINING;
       model.pass(clock);
       model.continueAt(level);
       Entry raise = TestMachine.membership(id.index(), clock, level);
@@ -118,8 +118,14 @@ public final class ModelRun {
       return;
     }
     Request request = drains ? requests.nextWhileDraining() : requests.next();
-    if (random.nextInt(level == FeatureLevel.ANY_NODE ? 2 : 100) == 0) {
-      request = new Request(request.once(), wholeRequests.command(id.index())).by(request.caller());
+    if (random.nextInt(level >= FeatureLevel.ANY_NODE ? 2 : 100) == 0) {
+      request =
+          new Request(
+                  request.once(),
+                  level > FeatureLevel.ANY_NODE && random.nextBoolean()
+                      ? wholeRequests.withFences()
+                      : wholeRequests.command(id.index()))
+              .by(request.caller());
     }
     Entry entry =
         new Entry(id, EntryKind.COMMAND, clock, RequestCodec.encode(request).asReadOnlyBuffer());
@@ -163,6 +169,7 @@ public final class ModelRun {
   private static String kind(Outcome outcome) {
     String name = outcome.getClass().getSimpleName();
     return switch (outcome) {
+      case Outcome.TxnDone done -> name + " " + done.dialect();
       case Outcome.Fenced fenced -> name + " " + fenced.reason();
       case Outcome.Impossible impossible -> name + " " + impossible.reason();
       default -> name;
@@ -194,8 +201,7 @@ public final class ModelRun {
         .as("answer to %s at revision %d", query, machine.revision())
         .isEqualTo(Descriptions.of(model.read(query)));
     if (query instanceof Query.Scan scan) {
-      try (StateView view =
-          machine.view(scan instanceof Query.Txn(var root) ? root.allTokens() : List.of())) {
+      try (StateView view = machine.view(scan)) {
         assertThat(Descriptions.of(view.read(scan, () -> {})))
             .as("answer of a view to %s", query)
             .isEqualTo(Descriptions.of(model.read(query)));

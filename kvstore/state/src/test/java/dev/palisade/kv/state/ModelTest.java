@@ -23,8 +23,9 @@ class ModelTest {
           List.of(
               "PutDone",
               "DeleteDone",
-              "TxnDone",
-              "WholeTxnDone",
+              "TxnDone FLAT",
+              "TxnDone PAGED",
+              "TxnDone WHOLE",
               "Impossible FUTURE_REVISION",
               "Impossible NO_SUCH_KEY",
               "Impossible LEASE_EXISTS",

@@ -39,7 +39,7 @@ final class OwnershipWords {
     long renewals = command.intOption("renewals", 0);
     return switch (what) {
       case "renew" -> new RenewLeases(leases);
-      case "revoke" -> new RevokeLease(leases.getFirst());
+      case "revoke" -> new RevokeLease(leases.getFirst(), List.of());
       case "expire" ->
           new ExpireLeases(
               command.intOption("term", (int) term),

@@ -3,16 +3,17 @@ package dev.palisade.kv.state;
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -118,7 +119,9 @@ public final class RandomRequests {
     }
     if (dice < 70) {
       return new Command.Txn(
-          list(2, this::compare), list(4, this::op), list(4, this::op), guards());
+          new Step.Choice(list(2, this::compare), list(4, this::op), list(4, this::op)),
+          guards(),
+          Dialect.FLAT);
     }
     if (dice < 72) {
       return new Command.Compact(model.revision() + 2 - random.nextInt(8));
@@ -178,7 +181,7 @@ public final class RandomRequests {
       case 6 ->
           new Command.ExpireLeases(
               term, some.stream().map(id -> new Command.Expiring(id, renewals)).toList());
-      default -> new Command.RevokeLease(lease());
+      default -> new Command.RevokeLease(lease(), List.of());
     };
   }
 
@@ -243,20 +246,24 @@ public final class RandomRequests {
     return new Guard(fence, token);
   }
 
-  private Compare compare() {
-    Compare.Operator operator = pick(Compare.Operator.values());
+  Condition compare() {
+    Condition.Operator operator = pick(Condition.Operator.values());
     return random.nextBoolean()
-        ? new Compare.Value(key(), operator, value())
-        : new Compare.Number(key(), operator, pick(Compare.Field.values()), random.nextInt(5));
+        ? new Condition.Value(KeyRange.ofKey(key()), operator, value())
+        : new Condition.Number(
+            KeyRange.ofKey(key()),
+            operator,
+            Condition.Field.values()[random.nextInt(3)],
+            random.nextInt(5));
   }
 
-  private TxnOp op() {
+  Step op() {
     return switch (random.nextInt(4)) {
       case 0 ->
-          new TxnOp.Put(key(), value(), random.nextBoolean(), random.nextInt(6) == 0 ? lease() : 0);
-      case 1 -> new TxnOp.Delete(range(), random.nextBoolean());
-      case 2 -> new TxnOp.Get(key());
-      default -> new TxnOp.Range(rangeQuery());
+          new Step.Put(key(), value(), random.nextInt(6) == 0 ? lease() : 0, random.nextBoolean());
+      case 1 -> new Step.Delete(range(), random.nextBoolean());
+      case 2 -> new Step.Get(key());
+      default -> new Step.Range(rangeQuery(), new Query.At.Newest());
     };
   }
 

@@ -4,9 +4,10 @@ import static dev.palisade.kv.state.RandomRequests.bytes;
 
 import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Condition.Operator;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Query;
@@ -16,10 +17,11 @@ import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 
 /**
- * Random requests of feature level 4: nested transactions whose compares often hold, locks of keys,
- * and lease ids that collide with each other and with those of later entries.
+ * Random requests of feature levels 4 and 5: nested transactions whose compares often hold, locks
+ * of keys, and lease ids that collide with each other and with those of later entries.
  */
 public final class RandomWholeRequests {
   private static final String[] PREFIXES = {"a", "a/", "b", "c", "ÿ"};
@@ -48,13 +50,58 @@ public final class RandomWholeRequests {
       case 3 -> new Command.GrantLeaseAs(index + random.nextInt(6), 5);
       case 4, 5 -> expiry();
       default ->
-          new Command.WholeTxn(
-              choice(2, true), random.nextInt(3) == 0 ? parts.guards() : List.of());
+          new Command.Txn(
+              choice(2, true), random.nextInt(3) == 0 ? parts.guards() : List.of(), Dialect.WHOLE);
     };
   }
 
+  /** A command of feature level 5. */
+  public Command withFences() {
+    return switch (random.nextInt(6)) {
+      case 0 -> new Command.RevokeLease(parts.lease(), parts.guards());
+      case 1 ->
+          new Command.Txn(
+              new Step.Choice(
+                  parts.list(
+                      2,
+                      () ->
+                          random.nextBoolean()
+                              ? parts.compare()
+                              : equalityThatHolds(bytes(parts.pick(HOLDERS)))),
+                  parts.list(4, parts::op),
+                  parts.list(4, parts::op)),
+              parts.guards(),
+              Dialect.PAGED);
+      default -> new Command.Txn(fenceChoice(1), List.of(), Dialect.WHOLE);
+    };
+  }
+
+  private Step.Choice fenceChoice(int levelsBelow) {
+    Command.Guard token = parts.guard();
+    Supplier<Step> step =
+        () ->
+            switch (random.nextInt(levelsBelow + 6)) {
+              case 0 ->
+                  new Step.TakeFence(
+                      parts.guard().fence(), "h", random.nextBoolean() ? 0 : parts.lease());
+              case 1 -> new Step.ReleaseFence(token);
+              case 2, 3 -> new Step.GetFence(parts.guard().fence());
+              case 4, 5 -> step(0, true);
+              default -> fenceChoice(levelsBelow - 1);
+            };
+    Condition condition =
+        random.nextBoolean() ? new Condition.Token(token) : new Condition.Free(token.fence());
+    return new Step.Choice(List.of(condition), parts.list(4, step), parts.list(2, step));
+  }
+
   public Query query() {
-    return switch (random.nextInt(5)) {
+    return switch (random.nextInt(6)) {
+      case 5 ->
+          new Query.Txn(
+              new Step.Choice(
+                  List.of(new Condition.Free(parts.guard().fence())),
+                  List.of(),
+                  List.of(new Step.GetFence(parts.guard().fence()))));
       case 0 -> new Query.Get(parts.key(), at());
       case 1, 2 -> new Query.Range(range(), at());
       default -> new Query.Txn(choice(2, random.nextInt(20) == 0));

@@ -4,11 +4,11 @@ import static dev.palisade.kv.state.TestMachine.guard;
 import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.MemoryStore;

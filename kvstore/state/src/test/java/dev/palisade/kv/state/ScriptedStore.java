@@ -2,6 +2,7 @@ package dev.palisade.kv.state;
 
 import dev.palisade.golden.Command;
 import dev.palisade.golden.ScriptedWorld;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command.CloseSession;
 import dev.palisade.kv.state.command.Command.Compact;
@@ -21,7 +22,6 @@ import dev.palisade.kv.state.command.Command.Unprotect;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;

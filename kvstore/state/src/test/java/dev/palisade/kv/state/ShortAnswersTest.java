@@ -5,15 +5,18 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.AnswerNotShort;
 import dev.palisade.kv.state.command.Outcome.TxnDone;
+import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.store.Store;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,18 +26,22 @@ import org.junit.jupiter.api.Test;
 class ShortAnswersTest {
   private final TestMachine kv = new TestMachine();
 
-  private static Request shortly(TxnOp... ops) {
-    return new Request(null, new Command.Txn(List.of(), List.of(ops), List.of(), List.of()))
+  private static Request shortly(Step... ops) {
+    return new Request(
+            null,
+            new Command.Txn(
+                new Step.Choice(List.of(), List.of(ops), List.of()), List.of(), Dialect.FLAT))
         .shortly();
   }
 
-  private static TxnOp opPut(String key, String value) {
-    return new TxnOp.Put(bytes(key), bytes(value), false);
+  private static Step opPut(String key, String value) {
+    return new Step.Put(bytes(key), bytes(value), 0L, false);
   }
 
-  private static TxnOp range(Shape shape, int limit) {
-    return new TxnOp.Range(
-        new RangeQuery(TestMachine.range("k", "l"), limit, Store.Direction.ASCENDING, shape));
+  private static Step range(Shape shape, int limit) {
+    return new Step.Range(
+        new RangeQuery(TestMachine.range("k", "l"), limit, Store.Direction.ASCENDING, shape),
+        new Query.At.Newest());
   }
 
   private void fill(int keys) {
@@ -50,10 +57,10 @@ class ShortAnswersTest {
     kv.run(put("long", "v".repeat(4_096)));
     kv.run(put("short", "v"));
 
-    assertThat(kv.run(shortly(opPut("a", "1"), new TxnOp.Get(bytes("long")))))
+    assertThat(kv.run(shortly(opPut("a", "1"), new Step.Get(bytes("long")))))
         .isEqualTo(new AnswerNotShort());
     assertThat(kv.value("a")).isEqualTo("-");
-    assertThat(kv.run(shortly(opPut("a", "1"), new TxnOp.Get(bytes("short")))))
+    assertThat(kv.run(shortly(opPut("a", "1"), new Step.Get(bytes("short")))))
         .isInstanceOf(TxnDone.class);
     assertThat(kv.value("a")).isEqualTo("1");
   }
@@ -77,7 +84,7 @@ class ShortAnswersTest {
     assertThat(kv.run(shortly(range(Shape.KEYS, 1_000)))).isEqualTo(new AnswerNotShort());
     assertThat(kv.run(shortly(range(Shape.PAIRS, 1_000)))).isEqualTo(new AnswerNotShort());
     TxnDone page = (TxnDone) kv.run(shortly(range(Shape.PAIRS, 10)));
-    assertThat(((Outcome.TxnResult.Range) page.results().getFirst()).result().pairs()).hasSize(10);
+    assertThat(((StepResult.Range) page.root().results().getFirst()).result().pairs()).hasSize(10);
   }
 
   @Test
@@ -94,8 +101,12 @@ class ShortAnswersTest {
   void aSessionRemembersOnlyTheWholeAnswer() {
     kv.run(put("long", "v".repeat(10_000)));
     long session = kv.openSession();
-    TxnOp get = new TxnOp.Get(bytes("long"));
-    Command txn = new Command.Txn(List.of(), List.of(opPut("a", "1"), get), List.of(), List.of());
+    Step get = new Step.Get(bytes("long"));
+    Command txn =
+        new Command.Txn(
+            new Step.Choice(List.of(), List.of(opPut("a", "1"), get), List.of()),
+            List.of(),
+            Dialect.FLAT);
     Request request = new Request(new Request.Once(session, 1, 0), txn);
 
     assertThat(kv.run(request.shortly())).isEqualTo(new AnswerNotShort());
@@ -110,14 +121,16 @@ class ShortAnswersTest {
   void aLongValueIsOnlyReadToCompareItsOrder() {
     kv.run(put("long", "v".repeat(4_096)));
 
-    assertThat(compare(Compare.Operator.EQUAL)).extracting("succeeded").isEqualTo(false);
-    assertThat(compare(Compare.Operator.NOT_EQUAL)).extracting("succeeded").isEqualTo(true);
-    assertThat(compare(Compare.Operator.GREATER)).isEqualTo(new AnswerNotShort());
+    assertThat(compare(Condition.Operator.EQUAL)).extracting("root.succeeded").isEqualTo(false);
+    assertThat(compare(Condition.Operator.NOT_EQUAL)).extracting("root.succeeded").isEqualTo(true);
+    assertThat(compare(Condition.Operator.GREATER)).isEqualTo(new AnswerNotShort());
   }
 
-  private Outcome compare(Compare.Operator operator) {
-    Compare compare = new Compare.Value(bytes("long"), operator, bytes("a"));
-    Command txn = new Command.Txn(List.of(compare), List.of(), List.of(), List.of());
+  private Outcome compare(Condition.Operator operator) {
+    Condition compare = new Condition.Value(KeyRange.ofKey(bytes("long")), operator, bytes("a"));
+    Command txn =
+        new Command.Txn(
+            new Step.Choice(List.of(compare), List.of(), List.of()), List.of(), Dialect.FLAT);
     return kv.run(new Request(null, txn).shortly());
   }
 }

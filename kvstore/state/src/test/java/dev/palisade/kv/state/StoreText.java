@@ -5,9 +5,9 @@ import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.keys.Quota;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,7 +24,7 @@ final class StoreText {
       case Outcome.DeleteDone(var revision, _, var deleted, var previous) ->
           (deleted == 0 ? "nothing deleted" : "revision " + revision + ", " + deleted + " deleted")
               + (previous.isEmpty() ? "" : ": " + pairs(previous));
-      case Outcome.TxnDone(var succeeded, var results, var revision, _) ->
+      case Outcome.TxnDone(StepResult.Chosen(var succeeded, var results, var revision), _, _) ->
           (succeeded ? "conditions held" : "conditions failed")
               + ", revision "
               + revision
@@ -41,10 +41,7 @@ final class StoreText {
       case Outcome.SessionClosed _ -> "closed";
       case Outcome.SessionsExpired(var count) -> count + " expired";
       case Outcome.RefusalsNoted(var count) -> count + " noted";
-      case Outcome.WholeTxnDone _,
-          Outcome.FenceDeleted _,
-          Outcome.AnswersDropped _,
-          Outcome.HoldingsEnded _ ->
+      case Outcome.FenceDeleted _, Outcome.AnswersDropped _, Outcome.HoldingsEnded _ ->
           outcome.toString();
       case Outcome.OfLease lease -> OwnershipWords.of(lease);
       case Outcome.OfLock lock -> OwnershipWords.of(lock);
@@ -128,12 +125,13 @@ final class StoreText {
         .collect(Collectors.joining(", "));
   }
 
-  private static String of(TxnResult result) {
+  private static String of(StepResult result) {
     return switch (result) {
-      case TxnResult.Put _ -> "put";
-      case TxnResult.Delete(var deleted, _) -> deleted + " deleted";
-      case TxnResult.Get(var found) -> found == null ? "nothing" : pairs(List.of(found));
-      case TxnResult.Range(var range) -> pairs(range.pairs());
+      case StepResult.Put _ -> "put";
+      case StepResult.Delete(var deleted, _, _) -> deleted + " deleted";
+      case StepResult.Get(var found, _) -> found == null ? "nothing" : pairs(List.of(found));
+      case StepResult.Fence _, StepResult.Chosen _ -> result.toString();
+      case StepResult.Range(var range, _, _) -> pairs(range.pairs());
     };
   }
 

@@ -2,6 +2,7 @@ package dev.palisade.kv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
@@ -10,7 +11,6 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;

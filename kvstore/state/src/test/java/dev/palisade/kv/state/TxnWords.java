@@ -1,10 +1,12 @@
 package dev.palisade.kv.state;
 
-import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Command.Txn;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.Step;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,16 +24,16 @@ final class TxnWords {
 
   static Txn parse(List<String> words, List<Guard> guards) {
     TxnWords rest = new TxnWords(words);
-    List<Compare> compares = new ArrayList<>();
+    List<Condition> compares = new ArrayList<>();
     if (rest.skip("if")) {
       do {
         compares.add(rest.compare());
       } while (rest.skip("and"));
     }
     rest.skip("then");
-    List<TxnOp> success = rest.ops();
-    List<TxnOp> failure = rest.skip("else") ? rest.ops() : List.of();
-    return new Txn(compares, success, failure, guards);
+    List<Step> success = rest.ops();
+    List<Step> failure = rest.skip("else") ? rest.ops() : List.of();
+    return new Command.Txn(new Step.Choice(compares, success, failure), guards, Dialect.FLAT);
   }
 
   private boolean skip(String word) {
@@ -46,48 +48,49 @@ final class TxnWords {
     return word.endsWith(";") ? word.substring(0, word.length() - 1) : word;
   }
 
-  private Compare compare() {
+  private Condition compare() {
     String subject = next();
     int open = subject.indexOf('(');
     String field = subject.substring(0, open);
     byte[] key = ScriptedStore.bytes(subject.substring(open + 1, subject.length() - 1));
-    Compare.Operator operator =
+    Condition.Operator operator =
         switch (next()) {
-          case "=" -> Compare.Operator.EQUAL;
-          case "<>" -> Compare.Operator.NOT_EQUAL;
-          case ">" -> Compare.Operator.GREATER;
-          case "<" -> Compare.Operator.LESS;
+          case "=" -> Condition.Operator.EQUAL;
+          case "<>" -> Condition.Operator.NOT_EQUAL;
+          case ">" -> Condition.Operator.GREATER;
+          case "<" -> Condition.Operator.LESS;
           default -> throw new IllegalArgumentException("no such comparison in " + words);
         };
     String operand = next();
     return switch (field) {
-      case "value" -> new Compare.Value(key, operator, ScriptedStore.bytes(operand));
-      case "version" -> number(key, operator, Compare.Field.VERSION, operand);
-      case "revision" -> number(key, operator, Compare.Field.MOD_REVISION, operand);
+      case "value" ->
+          new Condition.Value(KeyRange.ofKey(key), operator, ScriptedStore.bytes(operand));
+      case "version" -> number(key, operator, Condition.Field.VERSION, operand);
+      case "revision" -> number(key, operator, Condition.Field.MOD_REVISION, operand);
       default -> throw new IllegalArgumentException("no such condition: " + subject);
     };
   }
 
-  private static Compare number(
-      byte[] key, Compare.Operator operator, Compare.Field field, String operand) {
-    return new Compare.Number(key, operator, field, Long.parseLong(operand));
+  private static Condition number(
+      byte[] key, Condition.Operator operator, Condition.Field field, String operand) {
+    return new Condition.Number(KeyRange.ofKey(key), operator, field, Long.parseLong(operand));
   }
 
-  private List<TxnOp> ops() {
-    List<TxnOp> ops = new ArrayList<>();
+  private List<Step> ops() {
+    List<Step> ops = new ArrayList<>();
     while (at < words.size() && !words.get(at).equals("else")) {
       String name = next();
       byte[] key = ScriptedStore.bytes(next());
       ops.add(
           switch (name) {
             case "put" ->
-                new TxnOp.Put(
+                new Step.Put(
                     key,
                     ScriptedStore.bytes(next()),
-                    false,
-                    skip("for") ? Long.parseLong(next()) : 0);
-            case "get" -> new TxnOp.Get(key);
-            case "del" -> new TxnOp.Delete(KeyRange.ofKey(key), false);
+                    skip("for") ? Long.parseLong(next()) : 0,
+                    false);
+            case "get" -> new Step.Get(key);
+            case "del" -> new Step.Delete(KeyRange.ofKey(key), false);
             default -> throw new IllegalArgumentException("no such operation: " + name);
           });
     }

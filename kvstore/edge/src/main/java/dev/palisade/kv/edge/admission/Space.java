@@ -4,7 +4,6 @@ import static java.util.Comparator.comparingDouble;
 
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.proto.kv.Error;
 import java.util.List;
@@ -203,15 +202,7 @@ public final class Space {
   }
 
   private static boolean bringsData(Command command) {
-    return command instanceof Command.Put
-        || (command instanceof Command.WholeTxn whole
-            && whole.root().allSteps().stream().anyMatch(Step.Put.class::isInstance))
-        || (command instanceof Command.Txn txn
-            && (bringsData(txn.success()) || bringsData(txn.failure())));
-  }
-
-  private static boolean bringsData(List<TxnOp> operations) {
-    return operations.stream().anyMatch(TxnOp.Put.class::isInstance);
+    return command instanceof Command.Write write && write.root().has(Step.Put.class::isInstance);
   }
 
   /**
@@ -233,7 +224,7 @@ public final class Space {
         || command instanceof Command.DropPrincipal
         || command instanceof Command.DropCredential
         || (command instanceof Command.ChangeAccessIf access && makesRoom(access.change()))
-        || (command instanceof Command.WholeTxn && !bringsData(command))
-        || (command instanceof Command.Txn && !bringsData(command));
+        || (command instanceof Command.Txn txn
+            && !txn.root().has(step -> step instanceof Step.Put || step instanceof Step.TakeFence));
   }
 }

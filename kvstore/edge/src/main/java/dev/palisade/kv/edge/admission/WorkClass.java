@@ -34,6 +34,7 @@ public enum WorkClass {
   public static WorkClass of(Operation operation) {
     return switch (operation.getRequestCase()) {
       case KEEP_ALIVE, RENEW_LEASES, RELEASE, CLOSE_SESSION, REVOKE_LEASE, LEAVE -> RENEW;
+      case FENCED_REVOKE -> RENEW;
       case PUT,
           DELETE,
           GRANT,

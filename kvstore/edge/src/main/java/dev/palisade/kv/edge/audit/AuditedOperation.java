@@ -46,7 +46,8 @@ public record AuditedOperation(
       case ACQUIRE -> write(request, operation.getAcquire().getLockBytes());
       case LEAVE -> write(request, operation.getLeave().getLockBytes());
       case PROCLAIM -> write(request, operation.getProclaim().getGuard().getFenceBytes());
-      case OPEN_SESSION, CLOSE_SESSION, GRANT_LEASE, REVOKE_LEASE -> write(request, NOTHING);
+      case OPEN_SESSION, CLOSE_SESSION, GRANT_LEASE, REVOKE_LEASE, FENCED_REVOKE ->
+          write(request, NOTHING);
       case DELETE_FENCE -> administration(request, operation.getDeleteFence().getFenceBytes());
       case END_HOLDINGS -> administration(request, operation.getEndHoldings().getPrincipalBytes());
       case PROTECT -> administration(request, operation.getProtect().getPrefix());

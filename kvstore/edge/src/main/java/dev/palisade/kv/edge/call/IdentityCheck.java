@@ -18,6 +18,7 @@ import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.WatchStart;
 import dev.palisade.proto.kv.WholeRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -176,13 +177,22 @@ public final class IdentityCheck {
       case GET -> and(operation.getGet().getGuardsList(), operation.getGet().getAsOfToken());
       case DELETE -> operation.getDelete().getGuardsList();
       case RANGE -> and(operation.getRange().getGuardsList(), operation.getRange().getAsOfToken());
-      case TXN -> operation.getTxn().getGuardsList();
+      case TXN -> tokensOf(operation.getTxn());
+      case FENCED_REVOKE -> operation.getFencedRevoke().getGuardsList();
       case GRANT -> List.of(operation.getGrant().getParent());
       case RELEASE -> List.of(operation.getRelease().getGuard());
       case UNPROTECT -> operation.getUnprotect().getGuardsList();
       case PROCLAIM -> List.of(operation.getProclaim().getGuard());
       default -> List.of();
     };
+  }
+
+  private static List<Guard> tokensOf(TxnRequest txn) {
+    List<Guard> tokens = new ArrayList<>(txn.getGuardsList());
+    for (TxnOperation each : WireTxns.operationsOf(txn)) {
+      tokens.addAll(each.hasTxn() ? tokensOf(each.getTxn()) : List.of(each.getReleaseFence()));
+    }
+    return tokens;
   }
 
   private static List<Guard> and(List<Guard> tokens, Guard another) {
@@ -233,13 +243,16 @@ public final class IdentityCheck {
       case RENEW_LEASES ->
           operation.getRenewLeases().getLeasesList().stream().findFirst().orElse(0L);
       case LEASE_TIME_TO_LIVE -> operation.getLeaseTimeToLive().getLease();
+      case FENCED_REVOKE -> operation.getFencedRevoke().getLease();
       case REVOKE_LEASE -> operation.getRevokeLease().getLease();
       default -> 0;
     };
   }
 
   private static long leaseOf(TxnRequest txn) {
-    Stream<Long> attached = operationsOf(txn).map(each -> each.getPut().getLease());
+    Stream<Long> attached =
+        operationsOf(txn)
+            .map(each -> each.hasPut() ? each.getPut().getLease() : each.getTakeFence().getLease());
     Stream<Long> compared =
         comparesOf(txn)
             .filter(each -> each.getTarget() == Compare.Target.LEASE)

@@ -1,10 +1,10 @@
 package dev.palisade.kv.edge.node;
 
 import dev.palisade.kv.access.Caller;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import java.nio.ByteBuffer;

@@ -45,6 +45,7 @@ final class Subjects {
           RENEW_LEASES,
           LEASE_TIME_TO_LIVE,
           REVOKE_LEASE,
+          FENCED_REVOKE,
           LIST_LEASES,
           COMPACT,
           REQUEST_NOT_SET ->

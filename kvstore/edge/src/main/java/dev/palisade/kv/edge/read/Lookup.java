@@ -95,14 +95,14 @@ final class Lookup extends Reading {
       end(lookups.refused(refusal));
       return;
     }
-    List<Guard> compared =
-        lookup.query() instanceof Query.Txn(var root) ? root.allTokens() : List.of();
-    noteEnded(compared);
+    if (lookup.query() instanceof Query.Txn(var root)) {
+      noteEnded(root.allTokens());
+    }
     long newestRevision = state().revision();
     if (!(lookup.query() instanceof Query.Scan scan)) {
       read(state().read(lookup.query()), newestRevision);
     } else if (!scan.isOfSingleKeys() || !readIfShort(scan, newestRevision)) {
-      lookups.readLong(connection(), state().view(compared), new ScanRead(scan, newestRevision));
+      lookups.readLong(connection(), state().view(scan), new ScanRead(scan, newestRevision));
     }
   }
 

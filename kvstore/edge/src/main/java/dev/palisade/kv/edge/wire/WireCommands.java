@@ -1,14 +1,9 @@
 package dev.palisade.kv.edge.wire;
 
-import static dev.palisade.kv.edge.wire.WireTxns.refuseUnlessWhole;
-
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare.Field;
-import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.LockShare;
@@ -18,7 +13,6 @@ import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.CompactRequest;
-import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.GrantRequest;
@@ -29,8 +23,6 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProclaimRequest;
 import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.PutRequest;
-import dev.palisade.proto.kv.TxnOperation;
-import dev.palisade.proto.kv.TxnRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +58,7 @@ public final class WireCommands {
     return switch (operation.getRequestCase()) {
       case PUT -> put(operation.getPut());
       case DELETE -> delete(operation.getDelete());
-      case TXN -> operation.getTxn().hasRead() ? null : txn(operation.getTxn());
+      case TXN -> operation.getTxn().hasRead() ? null : WireTxns.command(operation.getTxn());
       case COMPACT -> compact(operation.getCompact());
       case GRANT -> grant(operation.getGrant());
       case RELEASE -> new Command.Release(guard(operation.getRelease().getGuard()));
@@ -85,7 +77,12 @@ public final class WireCommands {
       case OPEN_SESSION -> openSession(operation.getOpenSession());
       case CLOSE_SESSION -> new Command.CloseSession(operation.getCloseSession().getSession());
       case GRANT_LEASE -> grantLease(operation.getGrantLease());
-      case REVOKE_LEASE -> new Command.RevokeLease(operation.getRevokeLease().getLease());
+      case REVOKE_LEASE ->
+          new Command.RevokeLease(operation.getRevokeLease().getLease(), List.of());
+      case FENCED_REVOKE ->
+          new Command.RevokeLease(
+              operation.getFencedRevoke().getLease(),
+              guards(operation.getFencedRevoke().getGuardsList()));
       case ACQUIRE -> acquire(operation.getAcquire());
       case LEAVE -> leave(operation.getLeave());
       case PROCLAIM -> proclaim(operation.getProclaim());
@@ -184,17 +181,6 @@ public final class WireCommands {
         : new Command.GrantLeaseAs(grant.getLease(), grant.getTtlMillis());
   }
 
-  private static Command txn(TxnRequest txn) {
-    if (txn.getWhole()) {
-      return new Command.WholeTxn(WireTxns.root(txn), guards(txn.getGuardsList()));
-    }
-    return new Command.Txn(
-        txn.getComparesList().stream().map(WireCommands::compare).toList(),
-        txn.getSuccessList().stream().map(WireCommands::operation).toList(),
-        txn.getFailureList().stream().map(WireCommands::operation).toList(),
-        guards(txn.getGuardsList()));
-  }
-
   private static Command openSession(OpenSessionRequest open) {
     long ttl = open.getTtlMillis() == 0 ? DEFAULT_TTL_MILLIS : open.getTtlMillis();
     return new Command.OpenSession(ttl);
@@ -206,72 +192,6 @@ public final class WireCommands {
 
   static Guard guard(dev.palisade.proto.kv.Guard guard) {
     return new Guard(guard.getFence(), guard.getToken());
-  }
-
-  private static TxnOp operation(TxnOperation operation) {
-    refuseUnlessWhole(operation.hasTxn(), "a nested transaction");
-    refuseUnlessWhole(operation.getPut().getKeepValue(), "keep_value");
-    refuseUnlessWhole(operation.getPut().getKeepLease(), "keep_lease");
-    return switch (operation.getOperationCase()) {
-      case PUT ->
-          new TxnOp.Put(
-              operation.getPut().getKey().toByteArray(),
-              operation.getPut().getValue().toByteArray(),
-              operation.getPut().getReturnPrevious(),
-              operation.getPut().getLease());
-      case DELETE ->
-          new TxnOp.Delete(
-              range(operation.getDelete().getKey(), operation.getDelete().getRangeEnd()),
-              operation.getDelete().getReturnPrevious());
-      case GET -> new TxnOp.Get(operation.getGet().getKey().toByteArray());
-      case RANGE -> {
-        var range = operation.getRange();
-        refuseUnlessWhole(range.hasWhole(), "a transaction with a whole range");
-        refuseUnlessWhole(range.getAtRevision() != 0, "at_revision in a transaction");
-        yield new TxnOp.Range(
-            rangeQuery(
-                range(range.getKey(), range.getRangeEnd()),
-                range.getLimit(),
-                direction(range.getDescending()),
-                shape(range.getCountOnly(), range.getKeysOnly())));
-      }
-      case TXN, OPERATION_NOT_SET ->
-          throw new IllegalArgumentException(
-              "an operation of the transaction is empty; set one of put, delete, get, range");
-    };
-  }
-
-  static Operator operator(Compare compare) {
-    return switch (compare.getOperator()) {
-      case EQUAL -> Operator.EQUAL;
-      case NOT_EQUAL -> Operator.NOT_EQUAL;
-      case GREATER -> Operator.GREATER;
-      case LESS -> Operator.LESS;
-      case UNRECOGNIZED ->
-          throw new IllegalArgumentException(
-              "unknown compare operator " + compare.getOperatorValue());
-    };
-  }
-
-  private static Command.Compare compare(Compare compare) {
-    refuseUnlessWhole(!compare.getRangeEnd().isEmpty(), "a compare of a range");
-    refuseUnlessWhole(compare.getTarget() == Compare.Target.LEASE, "a compare of a lease");
-    refuseUnlessWhole(compare.getTarget() == Compare.Target.TOKEN, "a compare of a token");
-    byte[] key = compare.getKey().toByteArray();
-    Operator operator = operator(compare);
-    return switch (compare.getTarget()) {
-      case VALUE -> new Command.Compare.Value(key, operator, compare.getValue().toByteArray());
-      case VERSION -> number(key, operator, Field.VERSION, compare);
-      case CREATE_REVISION -> number(key, operator, Field.CREATE_REVISION, compare);
-      case MOD_REVISION -> number(key, operator, Field.MOD_REVISION, compare);
-      case LEASE, TOKEN, UNRECOGNIZED ->
-          throw new IllegalArgumentException("unknown compare target " + compare.getTargetValue());
-    };
-  }
-
-  private static Command.Compare number(
-      byte[] key, Operator operator, Field field, Compare compare) {
-    return new Command.Compare.Number(key, operator, field, compare.getNumber());
   }
 
   /** With a number to keep, {@code CompactionInSteps} finds the revision. */

@@ -1,10 +1,10 @@
 package dev.palisade.kv.edge.wire;
 
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.FenceHistory.Refusal;
 import dev.palisade.kv.state.command.FenceHistory.Tenure;
 import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.Answer;
@@ -38,7 +38,6 @@ import dev.palisade.proto.kv.RenewLeasesResponse;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.RevokeLeaseResponse;
 import dev.palisade.proto.kv.SetQuotaResponse;
-import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.proto.kv.UnprotectResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +56,8 @@ public final class WireOutcomes {
           result.setPut(put(previous).setRevision(revision).setHlc(hlc));
       case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) ->
           result.setDelete(delete(deleted, previous).setRevision(revision).setHlc(hlc));
-      case Outcome.WholeTxnDone(var root, var hlc) ->
-          result.setTxn(WireTxns.response(root, hlc, false));
-      case Outcome.TxnDone txn -> result.setTxn(txn(txn));
+      case Outcome.TxnDone(var root, var hlc, var dialect) ->
+          result.setTxn(WireTxns.response(root, dialect, hlc, false));
       case Outcome.Compacted(var revision) ->
           result.setCompact(CompactResponse.newBuilder().setCompactedRevision(revision));
       case Outcome.Granted(var token, var hlc, var previous) -> {
@@ -115,7 +113,8 @@ public final class WireOutcomes {
       case Answer.Ranged(var range, var revision) ->
           result.setRange(
               range(range).setRevision(revision).setNewestRevision(newestRevision).setStale(stale));
-      case Answer.Transacted(var root) -> result.setTxn(WireTxns.response(root, 0, stale));
+      case Answer.Transacted(var root) ->
+          result.setTxn(WireTxns.response(root, Dialect.WHOLE, 0, stale));
       case Answer.FenceChecked(var live, var state, var revision) -> {
         CheckResponse.Builder check =
             CheckResponse.newBuilder().setLive(live).setRevision(revision).setStale(stale);
@@ -135,32 +134,6 @@ public final class WireOutcomes {
           result.setFenceHistory(history(remembered).setStale(stale));
       case Answer.Refused(var reason) -> result.setError(WireErrors.of(reason));
     }
-  }
-
-  private static TxnResponse txn(Outcome.TxnDone txn) {
-    TxnResponse.Builder response =
-        TxnResponse.newBuilder()
-            .setSucceeded(txn.succeeded())
-            .setRevision(txn.revision())
-            .setHlc(txn.hlc());
-    for (TxnResult each : txn.results()) {
-      response.addResults(txnResult(each, txn));
-    }
-    return response.build();
-  }
-
-  private static dev.palisade.proto.kv.TxnResult.Builder txnResult(
-      TxnResult each, Outcome.TxnDone txn) {
-    var result = dev.palisade.proto.kv.TxnResult.newBuilder();
-    switch (each) {
-      case TxnResult.Put(var previous) ->
-          result.setPut(put(previous).setRevision(txn.revision()).setHlc(txn.hlc()));
-      case TxnResult.Delete(var deleted, var previous) ->
-          result.setDelete(delete(deleted, previous).setRevision(txn.revision()).setHlc(txn.hlc()));
-      case TxnResult.Get(var found) -> result.setGet(get(found).setRevision(txn.revision()));
-      case TxnResult.Range(var range) -> result.setRange(range(range).setRevision(txn.revision()));
-    }
-    return result;
   }
 
   private static Protection.Builder protection(Query.Protection protection) {

@@ -73,6 +73,7 @@ public final class WireQueries {
           RENEW_LEASES,
           LEASE_TIME_TO_LIVE,
           REVOKE_LEASE,
+          FENCED_REVOKE,
           LIST_LEASES,
           ACQUIRE,
           AWAIT,

@@ -1,9 +1,12 @@
 package dev.palisade.kv.edge.wire;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Condition.Operator;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.RangeQuery;
@@ -12,17 +15,19 @@ import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.proto.kv.Compare;
+import dev.palisade.proto.kv.TxnFenceResult;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.proto.kv.TxnResult;
+import dev.palisade.proto.kv.TxnTakeFence;
 import dev.palisade.proto.kv.WholeRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts whole transactions and ranges from the wire format, and their results to it. */
+/** Converts transactions and ranges from the wire format, and their results to it. */
 public final class WireTxns {
   private WireTxns() {}
 
@@ -72,6 +77,9 @@ public final class WireTxns {
       case DELETE -> first.getDelete().getKey();
       case GET -> first.getGet().getKey();
       case RANGE -> first.getRange().getKey();
+      case TAKE_FENCE -> first.getTakeFence().getFenceBytes();
+      case GET_FENCE -> first.getGetFenceBytes();
+      case RELEASE_FENCE -> first.getReleaseFence().getFenceBytes();
       case TXN, OPERATION_NOT_SET -> ByteString.EMPTY;
     };
   }
@@ -88,15 +96,45 @@ public final class WireTxns {
   }
 
   /**
-   * The tree of a whole transaction.
+   * The tree of a transaction.
    *
    * @throws IllegalArgumentException if it is too deep, or its fields contradict each other
    */
   static Step.Choice root(TxnRequest txn) {
-    return choice(txn, 1);
+    if (!txn.getWhole()) {
+      requireFlat(txn);
+    }
+    return choice(txn, txn.getWhole(), 1);
   }
 
-  private static Step.Choice choice(TxnRequest txn, int depth) {
+  static Command command(TxnRequest txn) {
+    Dialect dialect = txn.getWhole() ? Dialect.WHOLE : Dialect.PAGED;
+    return new Command.Txn(root(txn), WireCommands.guards(txn.getGuardsList()), dialect);
+  }
+
+  /** Nodes that do not know these fields would ignore them. */
+  private static void requireFlat(TxnRequest txn) {
+    for (Compare compare : txn.getComparesList()) {
+      refuseUnlessWhole(!compare.getRangeEnd().isEmpty(), "a compare of a range");
+      refuseUnlessWhole(compare.getTarget() == Compare.Target.LEASE, "a compare of a lease");
+      refuseUnlessWhole(compare.getTarget() == Compare.Target.TOKEN, "a compare of a token");
+      refuseUnlessWhole(compare.getTarget() == Compare.Target.FREE, "a compare of a fence");
+    }
+    for (TxnOperation operation : operationsOf(txn)) {
+      refuseUnlessWhole(operation.hasTxn(), "a nested transaction");
+      refuseUnlessWhole(operation.getPut().getKeepValue(), "keep_value");
+      refuseUnlessWhole(operation.getPut().getKeepLease(), "keep_lease");
+      refuseUnlessWhole(operation.getRange().hasWhole(), "a transaction with a whole range");
+      refuseUnlessWhole(operation.getRange().getAtRevision() != 0, "at_revision in a transaction");
+      refuseUnlessWhole(isOfFence(operation), "an operation on a fence");
+    }
+  }
+
+  public static boolean isOfFence(TxnOperation operation) {
+    return operation.hasTakeFence() || operation.hasGetFence() || operation.hasReleaseFence();
+  }
+
+  private static Step.Choice choice(TxnRequest txn, boolean isWhole, int depth) {
     if (depth > Limits.TXN_DEPTH) {
       throw new IllegalArgumentException(
           "the transaction has more than %d levels; nest it less deeply"
@@ -109,10 +147,12 @@ public final class WireTxns {
     List<Condition> conditions = new ArrayList<>(txn.getComparesCount());
     txn.getComparesList().forEach(compare -> conditions.add(condition(compare)));
     return new Step.Choice(
-        conditions, steps(txn.getSuccessList(), depth), steps(txn.getFailureList(), depth));
+        conditions,
+        steps(txn.getSuccessList(), isWhole, depth),
+        steps(txn.getFailureList(), isWhole, depth));
   }
 
-  private static List<Step> steps(List<TxnOperation> operations, int depth) {
+  private static List<Step> steps(List<TxnOperation> operations, boolean isWhole, int depth) {
     List<Step> steps = new ArrayList<>(operations.size());
     for (TxnOperation operation : operations) {
       steps.add(
@@ -124,8 +164,12 @@ public final class WireTxns {
                         operation.getDelete().getKey(), operation.getDelete().getRangeEnd()),
                     operation.getDelete().getReturnPrevious());
             case GET -> new Step.Get(operation.getGet().getKey().toByteArray());
-            case RANGE -> range(operation.getRange());
-            case TXN -> choice(operation.getTxn(), depth + 1);
+            case RANGE -> isWhole ? range(operation.getRange()) : page(operation.getRange());
+            case TAKE_FENCE -> take(operation.getTakeFence());
+            case GET_FENCE -> new Step.GetFence(operation.getGetFence());
+            case RELEASE_FENCE ->
+                new Step.ReleaseFence(WireCommands.guard(operation.getReleaseFence()));
+            case TXN -> choice(operation.getTxn(), isWhole, depth + 1);
             case OPERATION_NOT_SET ->
                 throw new IllegalArgumentException(
                     "an operation of the transaction is empty; set one of put, delete, get, range, txn");
@@ -146,6 +190,20 @@ public final class WireTxns {
         put.getKeepValue() ? null : put.getValue().toByteArray(),
         put.getKeepLease() ? null : Long.valueOf(put.getLease()),
         put.getReturnPrevious());
+  }
+
+  private static Step take(TxnTakeFence take) {
+    return new Step.TakeFence(take.getFence(), take.getHolder(), take.getLease());
+  }
+
+  private static Step page(TxnRange range) {
+    return new Step.Range(
+        WireCommands.rangeQuery(
+            WireCommands.range(range.getKey(), range.getRangeEnd()),
+            range.getLimit(),
+            WireCommands.direction(range.getDescending()),
+            WireCommands.shape(range.getCountOnly(), range.getKeysOnly())),
+        new At.Newest());
   }
 
   private static Step range(TxnRange range) {
@@ -194,13 +252,14 @@ public final class WireTxns {
       case VALUE ->
           new Condition.Value(
               WireCommands.range(compare.getKey(), compare.getRangeEnd()),
-              WireCommands.operator(compare),
+              operator(compare),
               compare.getValue().toByteArray());
       case VERSION -> number(compare, Condition.Field.VERSION);
       case CREATE_REVISION -> number(compare, Condition.Field.CREATE_REVISION);
       case MOD_REVISION -> number(compare, Condition.Field.MOD_REVISION);
       case LEASE -> number(compare, Condition.Field.LEASE);
-      case TOKEN -> token(compare);
+      case TOKEN -> new Condition.Token(new Guard(fenceOf(compare), compare.getNumber()));
+      case FREE -> new Condition.Free(fenceOf(compare));
       case UNRECOGNIZED ->
           throw new IllegalArgumentException("unknown compare target " + compare.getTargetValue());
     };
@@ -209,57 +268,80 @@ public final class WireTxns {
   private static Condition number(Compare compare, Condition.Field field) {
     return new Condition.Number(
         WireCommands.range(compare.getKey(), compare.getRangeEnd()),
-        WireCommands.operator(compare),
+        operator(compare),
         field,
         compare.getNumber());
   }
 
-  private static Condition token(Compare compare) {
+  private static String fenceOf(Compare compare) {
     if (compare.getOperator() != Compare.Operator.EQUAL
         || !compare.getRangeEnd().isEmpty()
         || !compare.getKey().isValidUtf8()) {
       throw new IllegalArgumentException(
           "invalid compare of a token; expected the name of one fence in UTF-8, and the operator EQUAL");
     }
-    return new Condition.Token(new Guard(compare.getKey().toStringUtf8(), compare.getNumber()));
+    return compare.getKey().toStringUtf8();
   }
 
   /**
-   * The response to a whole transaction.
+   * The response to a transaction.
    *
    * @param hlc 0 if it ran as a read
    */
-  static TxnResponse.Builder response(StepResult.Chosen chosen, long hlc, boolean stale) {
+  static TxnResponse.Builder response(
+      StepResult.Chosen chosen, Dialect dialect, long hlc, boolean stale) {
     TxnResponse.Builder response =
         TxnResponse.newBuilder()
             .setSucceeded(chosen.succeeded())
             .setRevision(chosen.revision())
             .setHlc(hlc);
-    chosen.results().forEach(result -> response.addResults(result(result, hlc, stale)));
+    for (StepResult step : chosen.results()) {
+      // Only a whole transaction reports the revision after each step.
+      long revision = dialect == Dialect.WHOLE ? step.revision() : chosen.revision();
+      response.addResults(result(step, dialect, revision, hlc, stale));
+    }
     return response;
   }
 
-  private static TxnResult.Builder result(StepResult step, long hlc, boolean stale) {
+  private static TxnResult.Builder result(
+      StepResult step, Dialect dialect, long revision, long hlc, boolean stale) {
     TxnResult.Builder result = TxnResult.newBuilder();
+    boolean isWhole = dialect == Dialect.WHOLE;
+    long newest = isWhole ? revision : 0;
     return switch (step) {
-      case StepResult.Put(var previous, var revision) ->
+      case StepResult.Put(var previous, _) ->
           result.setPut(WireOutcomes.put(previous).setRevision(revision).setHlc(hlc));
-      case StepResult.Delete(var deleted, var previous, var revision) ->
+      case StepResult.Delete(var deleted, var previous, _) ->
           result.setDelete(
               WireOutcomes.delete(deleted, previous).setRevision(revision).setHlc(hlc));
-      case StepResult.Get(var found, var revision) ->
+      case StepResult.Get(var found, _) ->
           result.setGet(
               WireOutcomes.get(found)
                   .setRevision(revision)
-                  .setNewestRevision(revision)
+                  .setNewestRevision(newest)
                   .setStale(stale));
-      case StepResult.Range(var range, var readRevision, var revision) ->
+      case StepResult.Range(var range, var readRevision, _) ->
           result.setRange(
               WireOutcomes.range(range)
-                  .setRevision(readRevision)
-                  .setNewestRevision(revision)
+                  .setRevision(isWhole ? readRevision : revision)
+                  .setNewestRevision(newest)
                   .setStale(stale));
-      case StepResult.Chosen chosen -> result.setTxn(response(chosen, hlc, stale));
+      case StepResult.Fence(var token, var holder, _) ->
+          result.setFence(
+              TxnFenceResult.newBuilder().setToken(token).setHolder(holder).setRevision(revision));
+      case StepResult.Chosen chosen -> result.setTxn(response(chosen, dialect, hlc, stale));
+    };
+  }
+
+  private static Operator operator(Compare compare) {
+    return switch (compare.getOperator()) {
+      case EQUAL -> Operator.EQUAL;
+      case NOT_EQUAL -> Operator.NOT_EQUAL;
+      case GREATER -> Operator.GREATER;
+      case LESS -> Operator.LESS;
+      case UNRECOGNIZED ->
+          throw new IllegalArgumentException(
+              "unknown compare operator " + compare.getOperatorValue());
     };
   }
 }

@@ -20,6 +20,7 @@ import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class Writes {
       return;
     }
     if (leadership.isHere()) {
-      lead(operation, request, arrival);
+      lead(operation, FlatTxnCodec.forLevel(request, state.get().featureLevel()), arrival);
     } else if (calls.routing().mayForward(arrival.reply())) {
       forward(operation, request, arrival);
     } else {

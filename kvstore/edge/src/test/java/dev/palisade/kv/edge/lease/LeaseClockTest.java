@@ -3,9 +3,9 @@ package dev.palisade.kv.edge.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.raft.Entry;

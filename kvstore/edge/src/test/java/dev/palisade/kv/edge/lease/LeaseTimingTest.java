@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.TestMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.kv.state.store.MemoryStore;
@@ -262,7 +262,7 @@ class LeaseTimingTest {
     grant(1_000);
     passTo(500);
     for (int i = 0; i < 10_010; i++) {
-      apply(new Command.RevokeLease(grant(60_000)));
+      apply(new Command.RevokeLease(grant(60_000), List.of()));
     }
 
     passTo(2_000);
@@ -278,7 +278,7 @@ class LeaseTimingTest {
     nowMillis = 1_000;
     Command expiry = clock.decide(state, term, nanos()).getFirst();
 
-    apply(new Command.RevokeLease(7));
+    apply(new Command.RevokeLease(7, List.of()));
     apply(new Command.GrantLeaseAs(7, 1_500));
     clock.granted(state, term, nanos());
     apply(expiry);

@@ -2,10 +2,10 @@ package dev.palisade.kv.edge.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.Optional;

@@ -5,11 +5,10 @@ import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.etcd.CompactionResponse;
+import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.kv.CompactRequest;
-import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
-import dev.palisade.proto.kv.TxnRequest;
 import java.util.OptionalLong;
 
 /**
@@ -17,12 +16,13 @@ import java.util.OptionalLong;
  * at the one before, and reads refuse that one too.
  */
 record Compactions(EtcdNode node) {
-  /** The store accepts a repeated compaction, so a read first brings this node up to date. */
+  /**
+   * The store accepts a repeated compaction, so a read first brings this node up to date. It also
+   * checks the caller's tokens.
+   */
   void run(EtcdCall<CompactionResponse> call, long revision) {
-    TxnRequest.Builder nothing =
-        TxnRequest.newBuilder().setWhole(true).setRead(Consistency.LINEARIZABLE);
     call.run(
-        Operation.newBuilder().setTxn(nothing),
+        new KvRequests(node).operationOf(call.caller(), TxnRequest.getDefaultInstance()),
         now -> {
           long compacted = node.compactedRevision();
           if (revision < 0 || (compacted > 0 && revision <= compacted)) {

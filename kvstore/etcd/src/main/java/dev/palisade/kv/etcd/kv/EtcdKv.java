@@ -74,7 +74,8 @@ public final class EtcdKv implements BindableService, KVGrpc.AsyncService {
 
   @Override
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> observer) {
-    new Compactions(node).run(new EtcdCall<>(node, observer), request.getRevision());
+    EtcdCall<CompactionResponse> call = new EtcdCall<>(node, observer);
+    KvRequests.refusing(call, () -> new Compactions(node).run(call, request.getRevision()));
   }
 
   @Override

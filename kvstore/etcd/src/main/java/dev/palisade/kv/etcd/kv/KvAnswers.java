@@ -62,6 +62,7 @@ final class KvAnswers {
               shape
                   .answer(result.getRange())
                   .setHeader(within(result.getRange().getNewestRevision())));
+      case FENCE -> FenceRequests.answer(request, result.getFence());
       case TXN -> answer.setResponseTxn(txn(request.getRequestTxn(), result.getTxn()));
       case RESULT_NOT_SET -> throw new IllegalStateException("an operation has no result");
     };

@@ -17,8 +17,10 @@ import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
+import dev.palisade.proto.kv.TxnRequestOrBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -96,17 +98,41 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
     return operation;
   }
 
+  Operation.Builder revoke(long lease) {
+    Operation.Builder operation = Operation.newBuilder();
+    if (guards.isEmpty()) {
+      operation.getRevokeLeaseBuilder().setLease(lease);
+    } else {
+      operation.getFencedRevokeBuilder().setLease(lease).addAllGuards(guards);
+    }
+    return operation;
+  }
+
   /** A transaction without a write is a read. */
   Operation.Builder txn(TxnRequest request) {
-    var txn = lists(request).setWhole(true).addAllGuards(guards);
+    var txn = lists(request, List.of()).setWhole(true);
+    // A client whose header has a token that has ended must be able to get the next one.
+    String taken = onlyTakesFence(txn) ? txn.getSuccess(0).getTakeFence().getFence() : "";
+    guards.stream().filter(guard -> !guard.getFence().equals(taken)).forEach(txn::addGuards);
     if (!writes(request.getSuccessList()) && !writes(request.getFailureList())) {
       txn.setRead(isSerializable(request) ? Consistency.STALE : Consistency.LINEARIZABLE);
     }
     return Operation.newBuilder().setTxn(txn);
   }
 
+  /** Whether it takes a fence, perhaps only if that is free, and otherwise at most reads it. */
+  static boolean onlyTakesFence(TxnRequestOrBuilder txn) {
+    if (txn.getSuccessCount() != 1 || !txn.getSuccess(0).hasTakeFence()) {
+      return false;
+    }
+    ByteString fence = txn.getSuccess(0).getTakeFence().getFenceBytes();
+    return txn.getComparesList().stream()
+            .allMatch(free -> free.getTarget() == Target.FREE && free.getKey().equals(fence))
+        && txn.getFailureList().stream().allMatch(get -> get.getGetFenceBytes().equals(fence));
+  }
+
   /** Whether one of these operations, or one that is nested in them, is a put or a deletion. */
-  static boolean writes(List<RequestOp> operations) {
+  private static boolean writes(List<RequestOp> operations) {
     for (RequestOp operation : operations) {
       TxnRequest nested = operation.getRequestTxn();
       if (operation.hasRequestPut()
@@ -130,16 +156,29 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
     return operation.getRequestRange().getSerializable();
   }
 
-  private dev.palisade.proto.kv.TxnRequest.Builder lists(TxnRequest request) {
+  /** Translates a transaction that runs only if the compares above it hold. */
+  private dev.palisade.proto.kv.TxnRequest.Builder lists(TxnRequest request, List<Compare> above) {
+    List<Compare> held = new ArrayList<>(above);
+    held.addAll(request.getCompareList());
     var txn = dev.palisade.proto.kv.TxnRequest.newBuilder();
     request.getCompareList().forEach(compare -> txn.addCompares(compare(compare)));
-    request.getSuccessList().forEach(operation -> txn.addSuccess(within(operation)));
-    request.getFailureList().forEach(operation -> txn.addFailure(within(operation)));
+    request.getSuccessList().forEach(operation -> txn.addSuccess(within(operation, held)));
+    request.getFailureList().forEach(operation -> txn.addFailure(within(operation, above)));
     return txn;
   }
 
-  private TxnOperation.Builder within(RequestOp request) {
+  private TxnOperation.Builder within(RequestOp request, List<Compare> held) {
     TxnOperation.Builder operation = TxnOperation.newBuilder();
+    if (FenceKeys.isFence(request.getRequestRange().getKey())) {
+      return operation.setGetFence(FenceRequests.fenceOf(request.getRequestRange()));
+    }
+    if (FenceKeys.isFence(request.getRequestPut().getKey())) {
+      return operation.setTakeFence(FenceRequests.take(request.getRequestPut()));
+    }
+    if (FenceKeys.isFence(request.getRequestDeleteRange().getKey())) {
+      return operation.setReleaseFence(
+          FenceRequests.released(request.getRequestDeleteRange(), held));
+    }
     switch (request.getRequestCase()) {
       case REQUEST_RANGE -> read(request.getRequestRange(), operation);
       case REQUEST_PUT -> operation.setPut(within(request.getRequestPut()));
@@ -147,11 +186,11 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
         DeleteRangeRequest delete = request.getRequestDeleteRange();
         operation
             .getDeleteBuilder()
-            .setKey(stored(delete.getKey()))
+            .setKey(delete.getKey())
             .setRangeEnd(delete.getRangeEnd())
             .setReturnPrevious(delete.getPrevKv());
       }
-      case REQUEST_TXN -> operation.setTxn(lists(request.getRequestTxn()));
+      case REQUEST_TXN -> operation.setTxn(lists(request.getRequestTxn(), held));
       case REQUEST_NOT_SET -> throw EtcdErrors.keyNotFound();
     }
     return operation;
@@ -159,7 +198,7 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
 
   private static TxnPut.Builder within(PutRequest put) {
     return TxnPut.newBuilder()
-        .setKey(stored(put.getKey()))
+        .setKey(put.getKey())
         .setValue(put.getValue())
         .setLease(put.getLease())
         .setReturnPrevious(put.getPrevKv())
@@ -172,11 +211,11 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
     // Only within a transaction does etcd take a negative revision for a compacted one.
     long revision = range.getRevision() < 0 && compactedRevision > 0 ? 1 : shape.revision();
     if (shape.isOneKey() && revision == 0 && !range.getKeysOnly() && !range.getCountOnly()) {
-      into.getGetBuilder().setKey(stored(range.getKey()));
+      into.getGetBuilder().setKey(range.getKey());
       return;
     }
     into.getRangeBuilder()
-        .setKey(stored(range.getKey()))
+        .setKey(range.getKey())
         .setRangeEnd(range.getRangeEnd())
         .setLimit(shape.limit())
         .setDescending(shape.isDescending())
@@ -187,21 +226,10 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
         .setAfterCompacted(true);
   }
 
-  private static ByteString stored(ByteString key) {
-    if (FenceKeys.isFence(key)) {
-      throw FenceRequests.misuseInTransaction(key);
-    }
-    return key;
-  }
-
   private static dev.palisade.proto.kv.Compare.Builder compare(Compare request) {
     var compare = dev.palisade.proto.kv.Compare.newBuilder();
     if (FenceKeys.isFence(request.getKey())) {
-      Guard token = FenceRequests.tokenOf(request);
-      return compare
-          .setTarget(Target.TOKEN)
-          .setKey(token.getFenceBytes())
-          .setNumber(token.getToken());
+      return FenceRequests.compare(request);
     }
     compare
         .setKey(request.getKey())

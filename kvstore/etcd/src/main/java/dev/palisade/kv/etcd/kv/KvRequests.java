@@ -11,6 +11,7 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.PutResponse;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
+import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.TxnResponse;
 import dev.palisade.proto.kv.Error;
@@ -19,6 +20,7 @@ import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import io.grpc.StatusRuntimeException;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -27,11 +29,9 @@ import java.util.function.Consumer;
  */
 public final class KvRequests {
   private final EtcdNode node;
-  private final FenceRequests fences;
 
   public KvRequests(EtcdNode node) {
     this.node = node;
-    fences = new FenceRequests(node, this::storedTxn);
   }
 
   /** Reads a range whose answer fits into one native result. */
@@ -42,7 +42,7 @@ public final class KvRequests {
         () -> {
           RequestChecks.check(request);
           if (FenceKeys.isFence(request.getKey())) {
-            fences.range(call, request, then);
+            getFence(call, request, then);
             return;
           }
           call.run(
@@ -57,7 +57,11 @@ public final class KvRequests {
         () -> {
           RequestChecks.check(request);
           if (FenceKeys.isFence(request.getKey())) {
-            fences.put(call, request, then);
+            txn(
+                call,
+                only(RequestOp.newBuilder().setRequestPut(request)),
+                taken ->
+                    then.accept(PutResponse.newBuilder().setHeader(taken.getHeader()).build()));
             return;
           }
           call.attempt(
@@ -94,16 +98,16 @@ public final class KvRequests {
   }
 
   public void txn(EtcdCall<?> call, TxnRequest request, Consumer<TxnResponse> then) {
+    Consumer<Result> answer = result -> then.accept(answerOf(request, result));
+    refusing(
+        call, () -> new LegacyFences(node, call, answer).run(operationOf(call.caller(), request)));
+  }
+
+  /** Revokes a lease, which deletes its keys, if the caller's tokens are live. */
+  public void revoke(EtcdCall<?> call, long lease, Consumer<Result> then) {
     refusing(
         call,
-        () -> {
-          RequestChecks.check(request);
-          if (FenceTransaction.operatesOnFence(request)) {
-            fences.txn(call, request, then);
-          } else {
-            storedTxn(call, request, then);
-          }
-        });
+        () -> new LegacyFences(node, call, then).run(operations(call.caller()).revoke(lease)));
   }
 
   /**
@@ -136,9 +140,20 @@ public final class KvRequests {
     return new KvOperations(FenceKeys.guardsOf(caller.fences()), node.compactedRevision());
   }
 
-  private void storedTxn(EtcdCall<?> call, TxnRequest request, Consumer<TxnResponse> then) {
+  /** It carries no tokens: a client whose token has ended may see who holds the fence now. */
+  private void getFence(EtcdCall<?> call, RangeRequest request, Consumer<RangeResponse> then) {
+    TxnRequest get = only(RequestOp.newBuilder().setRequestRange(request));
     call.run(
-        operations(call.caller()).txn(request), result -> then.accept(answerOf(request, result)));
+        new KvOperations(List.of(), 0).txn(get),
+        result -> {
+          TxnResponse answer = answerOf(get, result);
+          RangeResponse found = answer.getResponses(0).getResponseRange();
+          then.accept(found.toBuilder().setHeader(answer.getHeader()).build());
+        });
+  }
+
+  private static TxnRequest only(RequestOp.Builder operation) {
+    return TxnRequest.newBuilder().addSuccess(operation).build();
   }
 
   private RangeResponse answerOf(RangeRequest request, Result result) {

@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.lease;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.kv.KvRequests;
 import dev.palisade.proto.etcd.LeaseGrantRequest;
 import dev.palisade.proto.etcd.LeaseGrantResponse;
 import dev.palisade.proto.etcd.LeaseGrpc;
@@ -20,7 +21,6 @@ import dev.palisade.proto.kv.LeaseState;
 import dev.palisade.proto.kv.ListLeasesRequest;
 import dev.palisade.proto.kv.ListLeasesResponse;
 import dev.palisade.proto.kv.Operation;
-import dev.palisade.proto.kv.RevokeLeaseRequest;
 import dev.palisade.proto.kv.RevokeLeaseResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -73,20 +73,21 @@ public final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
       call.fail(EtcdErrors.leaseNotFound());
       return;
     }
-    call.run(
-        Operation.newBuilder()
-            .setRevokeLease(RevokeLeaseRequest.newBuilder().setLease(request.getID())),
-        result -> {
-          RevokeLeaseResponse revoked = result.getRevokeLease();
-          if (revoked.getExisted()) {
-            call.answer(
-                LeaseRevokeResponse.newBuilder()
-                    .setHeader(node.header(revoked.getRevision()))
-                    .build());
-          } else {
-            call.fail(EtcdErrors.leaseNotFound());
-          }
-        });
+    new KvRequests(node)
+        .revoke(
+            call,
+            request.getID(),
+            result -> {
+              RevokeLeaseResponse revoked = result.getRevokeLease();
+              if (revoked.getExisted()) {
+                call.answer(
+                    LeaseRevokeResponse.newBuilder()
+                        .setHeader(node.header(revoked.getRevision()))
+                        .build());
+              } else {
+                call.fail(EtcdErrors.leaseNotFound());
+              }
+            });
   }
 
   @Override

@@ -83,6 +83,12 @@ public final class Authorizer {
       case Need.OfCluster(var verb) -> rights.allows(verb);
       case Need.UseOfLease(var lease) ->
           rights.isAdmin() || isOwner(principal, owners.ofLease(lease));
+      case Need.EndOfLease(_, var keys, var locks) ->
+          keys.stream().allMatch(key -> rights.allowsKeys(Verb.WRITE, Interval.of(key)))
+              && locks.stream()
+                  .allMatch(
+                      lock ->
+                          isMet(Need.ofFence(Verb.FENCE_RELEASE, lock), principal, rights, owners));
       case Need.UseOfSession(var session) -> isOwner(principal, owners.ofSession(session));
       case Need.LeaderOnly() -> false;
     };
@@ -102,6 +108,9 @@ public final class Authorizer {
               + show(names, "fence", "fences");
       case Need.OfCluster(var verb) -> "do this without the verb " + verb.word();
       case Need.UseOfLease(var lease) -> "use lease " + lease + ", which it does not own";
+      // The caller may not be allowed to see the names.
+      case Need.EndOfLease(var lease, _, _) ->
+          "revoke lease " + lease + " without the right to write its keys and release its locks";
       case Need.UseOfSession(var session) -> "use session " + session + ", which it does not own";
       case Need.LeaderOnly() -> "do what only the leader does";
     };

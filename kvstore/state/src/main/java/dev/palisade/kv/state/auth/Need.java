@@ -3,6 +3,7 @@ package dev.palisade.kv.state.auth;
 import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Rights;
 import dev.palisade.kv.access.Verb;
+import java.util.List;
 
 /** One thing that a caller must be allowed to do, or must own, for an operation. */
 public sealed interface Need {
@@ -17,6 +18,9 @@ public sealed interface Need {
 
   /** To renew a lease, read it, attach something to it, or end it with all that is attached. */
   record UseOfLease(long lease) implements Need {}
+
+  /** To end a lease without an owner, which deletes these keys and releases these locks. */
+  record EndOfLease(long lease, List<byte[]> keys, List<String> locks) implements Need {}
 
   /** To use a session, which has answers for its owner. */
   record UseOfSession(long session) implements Need {}

@@ -3,10 +3,8 @@ package dev.palisade.kv.state.auth;
 import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
@@ -98,23 +96,9 @@ public final class Needs {
 
   private void walk(Command command) {
     switch (command) {
-      case Command.Put(var key, _, var guards, var returnPrevious, var lease) -> {
-        put(key, returnPrevious, lease);
-        guards(guards);
-      }
-      case Command.Delete(var range, var guards, var returnPrevious) -> {
-        delete(range, returnPrevious);
-        guards(guards);
-      }
-      case Command.Txn(var compares, var success, var failure, var guards) -> {
-        compares.forEach(this::walk);
-        success.forEach(this::walk);
-        failure.forEach(this::walk);
-        guards(guards);
-      }
-      case Command.WholeTxn(var root, var guards) -> {
-        walk(root, Verb.WRITE);
-        guards(guards);
+      case Command.Write write -> {
+        walk(write.root(), Verb.WRITE);
+        guards(write.guards());
       }
       case Command.Grant(var fence, _, _, var parent) -> {
         fence(Verb.FENCE_GRANT, fence);
@@ -158,7 +142,10 @@ public final class Needs {
     switch (command) {
       case Command.GrantLease _, Command.GrantLeaseAs _ -> cluster(Verb.LEASE);
       case Command.RenewLeases(var leases) -> found.addAll(ofLeases(leases));
-      case Command.RevokeLease(var lease) -> useLease(lease);
+      case Command.RevokeLease(var lease, var guards) -> {
+        found.add(new Need.UseOfLease(lease)); // The executor adds more, unless the caller owns it.
+        guards(guards);
+      }
       case Command.CheckpointLeases _, Command.ExpireLeases _ -> found.add(new Need.LeaderOnly());
     }
   }
@@ -171,19 +158,6 @@ public final class Needs {
       }
       case Command.Leave(var lock, _) -> fence(Verb.FENCE_RELEASE, lock);
       case Command.Proclaim(var guard, _) -> fence(Verb.FENCE_GRANT, guard.fence());
-    }
-  }
-
-  private void walk(Compare compare) {
-    keys(Verb.READ, Interval.of(compare.key()));
-  }
-
-  private void walk(TxnOp op) {
-    switch (op) {
-      case TxnOp.Put(var key, _, var returnPrevious, var lease) -> put(key, returnPrevious, lease);
-      case TxnOp.Delete(var range, var returnPrevious) -> delete(range, returnPrevious);
-      case TxnOp.Get(var key) -> keys(Verb.READ, Interval.of(key));
-      case TxnOp.Range(var query) -> keys(Verb.READ, query.keys());
     }
   }
 
@@ -203,6 +177,14 @@ public final class Needs {
         case Step.Delete(var range, var returnPrevious) -> delete(range, returnPrevious);
         case Step.Get(var key) -> keys(Verb.READ, Interval.of(key));
         case Step.Range(var range, var at) -> read(range, at);
+        case Step.TakeFence(var fence, _, var lease) -> {
+          fence(Verb.FENCE_GRANT, fence);
+          if (lease != 0) {
+            useLease(lease);
+          }
+        }
+        case Step.GetFence(var fence) -> fence(Verb.READ, fence);
+        case Step.ReleaseFence(var token) -> fence(Verb.FENCE_RELEASE, token.fence());
         case Step.Choice choice -> choice.conditions().forEach(each -> walk(each, ofTokens));
       }
     }
@@ -212,6 +194,7 @@ public final class Needs {
     switch (condition) {
       case Condition.OfKeys compare -> keys(Verb.READ, compare.keys());
       case Condition.Token(var token) -> fence(ofTokens, token.fence());
+      case Condition.Free(var fence) -> fence(Verb.READ, fence);
     }
   }
 

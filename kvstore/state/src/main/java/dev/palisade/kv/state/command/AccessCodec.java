@@ -46,16 +46,16 @@ public final class AccessCodec {
     return new Principal(name, readNames(reader), reader.list(3, () -> readCredential(reader)));
   }
 
-  static void writeNames(PayloadWriter writer, List<String> names) {
+  public static void writeNames(PayloadWriter writer, List<String> names) {
     writer.varint(names.size());
     names.forEach(writer::text);
   }
 
-  static List<String> readNames(PayloadReader reader) {
+  public static List<String> readNames(PayloadReader reader) {
     return reader.list(1, reader::text);
   }
 
-  static void writeRules(PayloadWriter writer, Role role) {
+  public static void writeRules(PayloadWriter writer, Role role) {
     writer.varint(role.rules().size());
     for (Rule rule : role.rules()) {
       writer.varint(Verb.bitsOf(rule.verbs()));
@@ -102,7 +102,7 @@ public final class AccessCodec {
     return new Interval(from, reader.bool() ? reader.bytes() : null);
   }
 
-  static void write(PayloadWriter writer, Credential credential) {
+  public static void write(PayloadWriter writer, Credential credential) {
     switch (credential) {
       case Credential.Certificate(var id, var name) -> {
         writer.number8(CERTIFICATE);
@@ -124,7 +124,7 @@ public final class AccessCodec {
     }
   }
 
-  static Credential readCredential(PayloadReader reader) {
+  public static Credential readCredential(PayloadReader reader) {
     int kind = reader.number8();
     return switch (kind) {
       case CERTIFICATE -> new Credential.Certificate(reader.varint(), reader.text());

@@ -1,7 +1,6 @@
 package dev.palisade.kv.state.command;
 
-import dev.palisade.kv.state.command.Command.Compare.Field;
-import dev.palisade.kv.state.command.Command.Compare.Operator;
+import dev.palisade.kv.state.command.Condition.Operator;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
@@ -12,7 +11,7 @@ import java.util.function.ToIntFunction;
 public final class Codes {
   private Codes() {}
 
-  static int of(Operator operator) {
+  public static int of(Operator operator) {
     return switch (operator) {
       case EQUAL -> 0;
       case NOT_EQUAL -> 1;
@@ -21,47 +20,22 @@ public final class Codes {
     };
   }
 
-  static Operator operator(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case 0 -> Operator.EQUAL;
-      case 1 -> Operator.NOT_EQUAL;
-      case 2 -> Operator.GREATER;
-      case 3 -> Operator.LESS;
-      default -> throw reader.malformed("compare operator " + code);
-    };
+  public static Operator operator(PayloadReader reader) {
+    return constant(reader, Operator.values(), Codes::of, "compare operator");
   }
 
-  static int of(Field field) {
-    return switch (field) {
-      case VERSION -> 0;
-      case CREATE_REVISION -> 1;
-      case MOD_REVISION -> 2;
-    };
-  }
-
-  static Field field(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case 0 -> Field.VERSION;
-      case 1 -> Field.CREATE_REVISION;
-      case 2 -> Field.MOD_REVISION;
-      default -> throw reader.malformed("compare field " + code);
-    };
-  }
-
-  static int of(Direction direction) {
+  public static int of(Direction direction) {
     return switch (direction) {
       case ASCENDING -> 0;
       case DESCENDING -> 1;
     };
   }
 
-  static Direction direction(PayloadReader reader) {
+  public static Direction direction(PayloadReader reader) {
     return reader.bool() ? Direction.DESCENDING : Direction.ASCENDING;
   }
 
-  static int of(Shape shape) {
+  public static int of(Shape shape) {
     return switch (shape) {
       case PAIRS -> 0;
       case KEYS -> 1;
@@ -69,17 +43,11 @@ public final class Codes {
     };
   }
 
-  static Shape shape(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case 0 -> Shape.PAIRS;
-      case 1 -> Shape.KEYS;
-      case 2 -> Shape.COUNT;
-      default -> throw reader.malformed("range shape " + code);
-    };
+  public static Shape shape(PayloadReader reader) {
+    return constant(reader, Shape.values(), Codes::of, "range shape");
   }
 
-  static int of(Condition.Field field) {
+  public static int of(Condition.Field field) {
     return switch (field) {
       case VERSION -> 0;
       case CREATE_REVISION -> 1;
@@ -88,11 +56,11 @@ public final class Codes {
     };
   }
 
-  static Condition.Field fieldOfCondition(PayloadReader reader) {
+  public static Condition.Field field(PayloadReader reader) {
     return constant(reader, Condition.Field.values(), Codes::of, "compare field");
   }
 
-  static int of(RangeQuery.Order order) {
+  public static int of(RangeQuery.Order order) {
     return switch (order) {
       case KEY -> 0;
       case VERSION -> 1;
@@ -102,11 +70,11 @@ public final class Codes {
     };
   }
 
-  static RangeQuery.Order order(PayloadReader reader) {
+  public static RangeQuery.Order order(PayloadReader reader) {
     return constant(reader, RangeQuery.Order.values(), Codes::of, "range order");
   }
 
-  static int of(Outcome.Impossible.Reason reason) {
+  public static int of(Outcome.Impossible.Reason reason) {
     return switch (reason) {
       case FUTURE_REVISION -> 0;
       case NO_SUCH_KEY -> 1;
@@ -116,7 +84,7 @@ public final class Codes {
     };
   }
 
-  static Outcome.Impossible.Reason reasonOfImpossible(PayloadReader reader) {
+  public static Outcome.Impossible.Reason reasonOfImpossible(PayloadReader reader) {
     return constant(reader, Outcome.Impossible.Reason.values(), Codes::of, "refusal reason");
   }
 
@@ -142,7 +110,7 @@ public final class Codes {
     return reader.bool() ? FenceKind.EXTERNAL : FenceKind.MINTED;
   }
 
-  static int of(LockShare.Mode mode) {
+  public static int of(LockShare.Mode mode) {
     return switch (mode) {
       case EXCLUSIVE -> 0;
       case SHARED -> 1;
@@ -150,14 +118,8 @@ public final class Codes {
     };
   }
 
-  static LockShare.Mode lockMode(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case 0 -> LockShare.Mode.EXCLUSIVE;
-      case 1 -> LockShare.Mode.SHARED;
-      case 2 -> LockShare.Mode.PERMITS;
-      default -> throw reader.malformed("lock mode " + code);
-    };
+  public static LockShare.Mode lockMode(PayloadReader reader) {
+    return constant(reader, LockShare.Mode.values(), Codes::of, "lock mode");
   }
 
   public static int of(Reason reason) {
@@ -172,15 +134,6 @@ public final class Codes {
   }
 
   public static Reason reason(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case 0 -> Reason.STALE;
-      case 1 -> Reason.NEVER_MINTED;
-      case 2 -> Reason.RELEASED;
-      case 3 -> Reason.HELD;
-      case 4 -> Reason.NO_SUCH_FENCE;
-      case 5 -> Reason.PARENT_ENDED;
-      default -> throw reader.malformed("refusal reason " + code);
-    };
+    return constant(reader, Reason.values(), Codes::of, "refusal reason");
   }
 }

@@ -21,13 +21,16 @@ public sealed interface Command {
         || this instanceof ExpireLeases
         || this instanceof RevokeLease
         || this instanceof EndHoldings
-        || (this instanceof WholeTxn txn && txn.readsThePast());
+        || (this instanceof Txn txn && txn.root.readsThePast());
   }
 
   /** The feature level from which the log may contain it. */
   default int featureLevel() {
     return switch (this) {
-      case WholeTxn _, ProtectByLock _, GrantLeaseAs _, ChangeAccessIf _ -> FeatureLevel.ANY_NODE;
+      case Txn(var root, _, var dialect) ->
+          root.allFences().isEmpty() ? dialect.featureLevel : FeatureLevel.ONE_TRANSACTION;
+      case RevokeLease(_, var guards) when !guards.isEmpty() -> FeatureLevel.ONE_TRANSACTION;
+      case ProtectByLock _, GrantLeaseAs _, ChangeAccessIf _ -> FeatureLevel.ANY_NODE;
       case CheckpointLeases(_, var leases) when leases.stream().anyMatch(each -> each.lease < 0) ->
           FeatureLevel.ANY_NODE;
       case ExpireLeases(_, var leases) when leases.stream().anyMatch(each -> each.lease < 0) ->
@@ -37,37 +40,46 @@ public sealed interface Command {
     };
   }
 
+  /** A transaction. Single puts and deletions are frequent, and have shorter entries. */
+  sealed interface Write extends Command {
+    Step.Choice root();
+
+    /** Tokens that must be live, whichever steps run. */
+    List<Guard> guards();
+
+    default Dialect dialect() {
+      return Dialect.PAGED;
+    }
+  }
+
   /**
    * Sets one key.
    *
    * @param lease to which the key is attached; 0 for none
    */
   record Put(byte[] key, byte[] value, List<Guard> guards, boolean returnPrevious, long lease)
-      implements Command {
+      implements Write {
     /** Without a lease. */
     public Put(byte[] key, byte[] value, List<Guard> guards, boolean returnPrevious) {
       this(key, value, guards, returnPrevious, 0);
     }
+
+    @Override
+    public Step.Choice root() {
+      return Step.Choice.of(new Step.Put(key, value, lease, returnPrevious));
+    }
   }
 
   /** Deletes the keys of a range. */
-  record Delete(KeyRange range, List<Guard> guards, boolean returnPrevious) implements Command {}
-
-  /** Compares, then runs one of two lists. */
-  record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failure, List<Guard> guards)
-      implements Command {}
-
-  /** A transaction that may nest, and whose answer is never shortened; see {@link Step}. */
-  record WholeTxn(Step.Choice root, List<Guard> guards) implements Command {
-    boolean readsThePast() {
-      for (Step step : root.allSteps()) {
-        if (step instanceof Step.Range range && !(range.at() instanceof Query.At.Newest)) {
-          return true;
-        }
-      }
-      return false;
+  record Delete(KeyRange range, List<Guard> guards, boolean returnPrevious) implements Write {
+    @Override
+    public Step.Choice root() {
+      return Step.Choice.of(new Step.Delete(range, returnPrevious));
     }
   }
+
+  /** Runs a tree of steps, all or none; see {@link Step}. */
+  record Txn(Step.Choice root, List<Guard> guards, Dialect dialect) implements Write {}
 
   /** Drops versions that no read at or after {@code revision} can see. */
   record Compact(long revision) implements Command {}
@@ -173,8 +185,8 @@ public sealed interface Command {
    */
   record ExpireLeases(long term, List<Expiring> leases) implements LeaseCommand {}
 
-  /** Ends a lease; does nothing if it does not exist. */
-  record RevokeLease(long lease) implements LeaseCommand {}
+  /** Ends a lease if all tokens are live; does nothing if it does not exist. */
+  record RevokeLease(long lease, List<Guard> guards) implements LeaseCommand {}
 
   /**
    * A lease of a checkpoint.
@@ -267,49 +279,5 @@ public sealed interface Command {
       byte[] end = Arrays.copyOf(key, key.length + 1);
       return new KeyRange(key, end);
     }
-  }
-
-  /** A condition of a transaction. */
-  sealed interface Compare {
-    byte[] key();
-
-    Operator operator();
-
-    /** Compares the value; a missing key is neither equal, greater nor less. */
-    record Value(byte[] key, Operator operator, byte[] value) implements Compare {}
-
-    /** Compares a number of the key, which is 0 for a missing key. */
-    record Number(byte[] key, Operator operator, Field field, long number) implements Compare {}
-
-    /** What to compare. */
-    enum Field {
-      VERSION,
-      CREATE_REVISION,
-      MOD_REVISION
-    }
-
-    /** How. */
-    enum Operator {
-      EQUAL,
-      NOT_EQUAL,
-      GREATER,
-      LESS
-    }
-  }
-
-  /** An operation of a transaction. */
-  sealed interface TxnOp {
-    record Put(byte[] key, byte[] value, boolean returnPrevious, long lease) implements TxnOp {
-      /** Without a lease. */
-      public Put(byte[] key, byte[] value, boolean returnPrevious) {
-        this(key, value, returnPrevious, 0);
-      }
-    }
-
-    record Delete(KeyRange range, boolean returnPrevious) implements TxnOp {}
-
-    record Get(byte[] key) implements TxnOp {}
-
-    record Range(RangeQuery query) implements TxnOp {}
   }
 }

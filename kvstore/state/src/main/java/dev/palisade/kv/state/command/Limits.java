@@ -5,10 +5,8 @@ import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Rights;
 import dev.palisade.kv.access.Role;
 import dev.palisade.kv.access.Rule;
-import dev.palisade.kv.state.command.Command.Compare;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +26,10 @@ public final class Limits {
   /** A value in a whole transaction, and so the largest one that a read can find. */
   public static final int LARGEST_VALUE_BYTES = 3 << 19;
 
-  /** The levels of a whole transaction; the outermost is the first. */
+  /** The levels of a transaction; the outermost is the first. */
   public static final int TXN_DEPTH = 32;
 
-  /** The compares and operations of a whole transaction, on all levels and in all lists. */
+  /** The compares and operations of a transaction, on all levels and in all lists. */
   public static final int TXN_PARTS = 4_096;
 
   /** Those of them that name a range of keys; as many as one level can have. */
@@ -48,6 +46,9 @@ public final class Limits {
    * while it applies.
    */
   public static final int TXN_RANGE_KEYS = 10_000;
+
+  /** The steps of a transaction on fences, and its conditions that a fence is free. */
+  public static final int TXN_FENCES = 64;
 
   public static final int GUARDS = 16;
   public static final int FENCE_NAME_BYTES = 256;
@@ -180,10 +181,9 @@ public final class Limits {
   public static @Nullable Breach check(Query query) {
     return switch (query) {
       case Query.Get(var key, var at) -> first(checkKey(key), checkAt(at));
-      case Query.Range(var range, var at) ->
-          first(range.isPage() ? checkRangeQuery(range) : WholeLimits.check(range), checkAt(at));
+      case Query.Range(var range, var at) -> first(checkRangeQuery(range), checkAt(at));
 
-      case Query.Txn txn -> WholeLimits.check(txn);
+      case Query.Txn txn -> TxnLimits.check(txn);
       case Query.CheckFence(var fence, var token) ->
           token < 0
               ? new Breach.Malformed("token " + token + " is negative; 0 asks only for the state")
@@ -210,13 +210,12 @@ public final class Limits {
   private static @Nullable Breach checkCommand(Command command) {
     return switch (command) {
       case Command.Put put -> {
-        Breach breach = first(checkKey(put.key()), checkValue(put.key(), put.value()));
+        Breach breach = first(checkKey(put.key()), checkValue(put.key(), put.value(), VALUE_BYTES));
         yield breach != null ? breach : checkGuards(put.guards());
       }
       case Command.Delete(var range, var guards, var returnPrevious) ->
           first(checkRange(range), checkGuards(guards));
-      case Command.Txn txn -> checkTxn(txn);
-      case Command.WholeTxn(var root, var guards) -> WholeLimits.check(root, guards);
+      case Command.Txn txn -> TxnLimits.check(txn);
       case Command.Compact(var revision) ->
           revision < 1
               ? new Breach.Malformed("cannot compact at revision " + revision + "; the first is 1")
@@ -310,68 +309,6 @@ public final class Limits {
     return null;
   }
 
-  private static @Nullable Breach checkTxn(Command.Txn txn) {
-    Breach breach =
-        first(
-            tooMany("operations", txn.compares().size(), TXN_OPERATIONS),
-            tooMany(
-                "operations",
-                Math.max(txn.success().size(), txn.failure().size()),
-                TXN_OPERATIONS));
-    if (breach != null) {
-      return breach;
-    }
-    long bytes = 0;
-    for (Compare compare : txn.compares()) {
-      breach = checkCompare(compare);
-      if (breach != null) {
-        return breach;
-      }
-      bytes += compare.key().length;
-      bytes += compare instanceof Compare.Value value ? value.value().length : 0;
-    }
-    for (List<TxnOp> ops : List.of(txn.success(), txn.failure())) {
-      for (TxnOp op : ops) {
-        breach = checkOp(op);
-        if (breach != null) {
-          return breach;
-        }
-        bytes += bytesOf(op);
-      }
-    }
-    if (bytes > TXN_BYTES) {
-      return tooLarge(
-          "transaction", bytes, TXN_BYTES, "transaction of " + bytes + " bytes; split it");
-    }
-    return checkGuards(txn.guards());
-  }
-
-  private static @Nullable Breach checkCompare(Compare compare) {
-    return switch (compare) {
-      case Compare.Value(var key, var operator, var value) ->
-          first(checkKey(key), checkValue(key, value));
-      case Compare.Number number -> checkKey(number.key());
-    };
-  }
-
-  private static @Nullable Breach checkOp(TxnOp op) {
-    return switch (op) {
-      case TxnOp.Put put -> first(checkKey(put.key()), checkValue(put.key(), put.value()));
-      case TxnOp.Delete(var range, var returnPrevious) -> checkRange(range);
-      case TxnOp.Get(var key) -> checkKey(key);
-      case TxnOp.Range(var query) -> checkRangeQuery(query);
-    };
-  }
-
-  private static long bytesOf(TxnOp op) {
-    return switch (op) {
-      case TxnOp.Put put -> (long) put.key().length + put.value().length;
-      case TxnOp.Delete(var range, var returnPrevious) -> bytesOf(range);
-      case TxnOp.Get(var key) -> key.length;
-      case TxnOp.Range(var query) -> bytesOf(query.keys());
-    };
-  }
-
   static long bytesOf(KeyRange range) {
     byte[] toExclusive = range.toExclusive();
     return (long) range.from().length + (toExclusive == null ? 0 : toExclusive.length);
@@ -389,10 +326,14 @@ public final class Limits {
         : null;
   }
 
-  private static @Nullable Breach checkRangeQuery(RangeQuery query) {
-    return query.limit() < 1 || query.limit() > RANGE_PAIRS
-        ? new Breach.Malformed(
-            "invalid range limit " + query.limit() + "; expected 1 to " + RANGE_PAIRS)
+  static @Nullable Breach checkRangeQuery(RangeQuery query) {
+    long limit = query.limit();
+    if (query.isPage() && (limit < 1 || limit > RANGE_PAIRS)) {
+      return new Breach.Malformed(
+          "invalid range limit " + limit + "; expected 1 to " + RANGE_PAIRS);
+    }
+    return limit < 0
+        ? new Breach.Malformed("limit " + limit + " is negative; give 0 for no limit")
         : checkRange(query.keys());
   }
 
@@ -421,10 +362,6 @@ public final class Limits {
         : null;
   }
 
-  private static @Nullable Breach checkValue(byte[] key, byte[] value) {
-    return checkValue(key, value, VALUE_BYTES);
-  }
-
   static @Nullable Breach checkValue(byte[] key, byte[] value, int limit) {
     return value.length > limit
         ? tooLarge(
@@ -443,14 +380,14 @@ public final class Limits {
     return breach;
   }
 
-  private static @Nullable Breach checkGuard(Guard guard) {
+  static @Nullable Breach checkGuard(Guard guard) {
     return guard.token() < 1
         ? new Breach.Malformed(
             "invalid token " + guard.token() + " of '" + guard.fence() + "'; tokens begin at 1")
         : checkFenceName(guard.fence());
   }
 
-  private static @Nullable Breach checkFenceName(String name) {
+  static @Nullable Breach checkFenceName(String name) {
     if (name.isEmpty()) {
       return new Breach.Malformed(
           "fence name is empty; give 1 to " + FENCE_NAME_BYTES + " bytes of UTF-8");
@@ -458,7 +395,7 @@ public final class Limits {
     return checkText("fence name", name, FENCE_NAME_BYTES);
   }
 
-  private static @Nullable Breach checkHolder(String holder) {
+  static @Nullable Breach checkHolder(String holder) {
     return checkText("holder", holder, HOLDER_BYTES);
   }
 
@@ -476,7 +413,7 @@ public final class Limits {
           first(
               tooManyLeases(leases.size()),
               checkOrder(leases.stream().map(Command.Expiring::lease).toList()));
-      case Command.RevokeLease(_) -> null;
+      case Command.RevokeLease(_, var guards) -> checkGuards(guards);
     };
   }
 

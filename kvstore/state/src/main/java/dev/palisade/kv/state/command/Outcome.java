@@ -13,10 +13,7 @@ public sealed interface Outcome {
   record DeleteDone(long revision, long hlc, long deleted, List<KeyValue> previous)
       implements Outcome {}
 
-  record TxnDone(boolean succeeded, List<TxnResult> results, long revision, long hlc)
-      implements Outcome {}
-
-  record WholeTxnDone(StepResult.Chosen root, long hlc) implements Outcome {}
+  record TxnDone(StepResult.Chosen root, long hlc, Dialect dialect) implements Outcome {}
 
   record Compacted(long compactedRevision) implements Outcome {}
 
@@ -182,17 +179,6 @@ public sealed interface Outcome {
    * outcome: the leader proposes the command again once it has room for a long answer.
    */
   record AnswerNotShort() implements Refused {}
-
-  /** The result of one operation of a transaction. */
-  sealed interface TxnResult {
-    record Put(@Nullable KeyValue previous) implements TxnResult {}
-
-    record Delete(long deleted, List<KeyValue> previous) implements TxnResult {}
-
-    record Get(@Nullable KeyValue found) implements TxnResult {}
-
-    record Range(RangeResult result) implements TxnResult {}
-  }
 
   /**
    * The result of reading a range.

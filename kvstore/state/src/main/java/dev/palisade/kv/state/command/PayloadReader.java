@@ -118,8 +118,11 @@ public final class PayloadReader {
   }
 
   /** A count, and that many items of at least this size. */
-  <T> List<T> list(int leastBytesEach, Supplier<T> item) {
+  public <T> List<T> list(int leastBytesEach, Supplier<T> item) {
     int count = count(leastBytesEach);
+    if (count == 0) {
+      return List.of();
+    }
     List<T> items = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       items.add(item.get());

@@ -25,7 +25,7 @@ public sealed interface Query {
     }
   }
 
-  /** A whole transaction without puts and deletions. */
+  /** A transaction that changes nothing. */
   record Txn(Step.Choice root) implements Scan {
     @Override
     public boolean isOfSingleKeys() {

@@ -19,6 +19,21 @@ public sealed interface StepResult {
 
   record Range(RangeResult result, long readRevision, long revision) implements StepResult {}
 
+  /**
+   * The token that the step minted, found live or released.
+   *
+   * @param token 0 if none is live, or if an earlier step has ended the one to release
+   * @param holder empty for a release
+   */
+  record Fence(long token, String holder, long revision) implements StepResult {
+    /** The result of reading a fence that has this live token, or none. */
+    public static Fence of(Outcome.@Nullable FenceState live, long revision) {
+      return live == null
+          ? new Fence(0, "", revision)
+          : new Fence(live.currentToken(), live.holder(), revision);
+    }
+  }
+
   /** With one result for each step of the list that ran. */
   record Chosen(boolean succeeded, List<StepResult> results, long revision) implements StepResult {}
 }

@@ -137,12 +137,7 @@ public final class Protections {
         : null;
   }
 
-  /** The protection for which a write of this key has no token, or null. */
-  public @Nullable Refused missingFor(byte[] key, List<Guard> guards) {
-    return missingFor(key, guards, _ -> false);
-  }
-
-  /** The same for a writer that has shown that it holds some locks. */
+  /** The protection for which a write of this key shows neither a token nor a lock, or null. */
   public @Nullable Refused missingFor(byte[] key, List<Guard> guards, Predicate<LockKeys> holds) {
     return protectors.isEmpty()
         ? null
@@ -166,12 +161,7 @@ public final class Protections {
     return null;
   }
 
-  /** The protection for which a deletion of this range has no token, or null. */
-  public @Nullable Refused missingFor(KeyRange range, List<Guard> guards) {
-    return missingFor(range, guards, _ -> false);
-  }
-
-  /** The same for a writer that has shown that it holds some locks. */
+  /** The same for the deletion of a range. */
   public @Nullable Refused missingFor(
       KeyRange range, List<Guard> guards, Predicate<LockKeys> holds) {
     if (protectors.isEmpty() || Keys.isEmpty(range)) {

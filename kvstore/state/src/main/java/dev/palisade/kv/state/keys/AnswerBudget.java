@@ -90,7 +90,7 @@ public final class AnswerBudget {
   }
 
   /** Reserves room for a pair with its value; returns false if there is not enough. */
-  boolean take(Version version) {
+  public boolean take(Version version) {
     return take(version, version.valueBytes());
   }
 
@@ -167,8 +167,19 @@ public final class AnswerBudget {
     return new Outcome.Impossible(Outcome.Impossible.Reason.ANSWER_TOO_LONG, message);
   }
 
+  /** The same for a transaction whose ranges may end early. */
+  public Outcome.Invalid refusalOfPages() {
+    return new Outcome.Invalid(
+        String.format(
+            Locale.ROOT,
+            "the answer exceeds %,d bytes, or its ranges read more than %,d keys; read less at"
+                + " once, outside of a transaction, or without previous values",
+            limitBytes,
+            Limits.TXN_RANGE_KEYS));
+  }
+
   /** Reserves room for a value that a transaction compares by order; false if there is none. */
-  boolean takeCompared(Version version) {
+  public boolean takeCompared(Version version) {
     return rules == Bounds.Rules.FORMAT_2 || take(version);
   }
 

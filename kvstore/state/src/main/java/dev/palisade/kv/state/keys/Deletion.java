@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Deletes one range for a command, which may delete {@link Limits#DELETED_KEYS} keys of {@link
  * Limits#DELETED_KEY_BYTES} bytes: each takes three rows of a batch.
  */
-final class Deletion {
+public final class Deletion {
   private final Keyspace keyspace;
   private final AnswerBudget budget;
   private final List<KeyValue> previous = new ArrayList<>();
@@ -25,29 +25,29 @@ final class Deletion {
   private long deletedBytes;
 
   /** Begins after the command has already deleted this many keys with this many bytes. */
-  Deletion(Keyspace keyspace, AnswerBudget budget, long keysBefore, long bytesBefore) {
+  public Deletion(Keyspace keyspace, AnswerBudget budget, long keysBefore, long bytesBefore) {
     this.keyspace = keyspace;
     this.budget = budget;
     mostKeys = budget.keysToDelete(Limits.DELETED_KEYS - keysBefore);
     mostBytes = budget.bytesToDelete() - bytesBefore;
   }
 
-  long deleted() {
+  public long deleted() {
     return deleted;
   }
 
   /** The size of the deleted keys. */
-  long deletedBytes() {
+  public long deletedBytes() {
     return deletedBytes;
   }
 
   /** The deleted pairs in key order, if they were requested. */
-  List<KeyValue> previous() {
+  public List<KeyValue> previous() {
     return previous;
   }
 
   /** Deletes the range; returns why it cannot, or null on success. */
-  Outcome.@Nullable Invalid run(KeyRange range, boolean returnPrevious) {
+  public Outcome.@Nullable Invalid run(KeyRange range, boolean returnPrevious) {
     List<Version> found = find(range);
     budget.deleted(found.size());
     if (found.size() > mostKeys || deletedBytes > mostBytes) {

@@ -1,10 +1,10 @@
 package dev.palisade.kv.state.keys;
 
-import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Condition.Operator;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Keys;
-import dev.palisade.kv.state.command.LockKeys;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Query;
@@ -89,38 +89,43 @@ public final class KeyReader {
   }
 
   /** Whether the condition holds in the newest state. */
-  public boolean holds(Condition.OfKeys condition) {
+  public boolean holds(Condition.OfKeys condition, Dialect dialect) {
     RangeCursor cursor = cursor(RangeQuery.of(condition.keys()), revision());
     if (!cursor.allMatch(version -> holds(condition, version))) {
       return false;
     }
     return cursor.passed() > 0
-        || (condition instanceof Condition.Number(_, var operator, _, var number)
-            && Transaction.holds(operator, Long.compare(0, number)));
+        || switch (condition) {
+          case Condition.Number(_, var operator, _, var number) ->
+              operator.holds(Long.compare(0, number));
+          case Condition.Value value ->
+              dialect != Dialect.WHOLE && value.operator() == Operator.NOT_EQUAL;
+        };
   }
 
   private boolean holds(Condition.OfKeys condition, Version version) {
     return switch (condition) {
       case Condition.Value value -> holdsForValue(value, version);
       case Condition.Number(_, var operator, var field, var number) ->
-          Transaction.holds(operator, Long.compare(numberOf(version, field), number));
+          operator.holds(Long.compare(numberOf(version, field), number));
     };
   }
 
   private boolean holdsForValue(Condition.Value condition, Version version) {
     Operator operator = condition.operator();
-    boolean isOrder = operator == Operator.GREATER || operator == Operator.LESS;
-    if (!isOrder && version.valueBytes() != condition.value().length) {
+
+    if (!operator.isOrder() && version.valueBytes() != condition.value().length) {
       return operator == Operator.NOT_EQUAL;
     }
     // One value of the same length as that in the request is already counted there.
-    long bytes = isOrder || !Keys.isSingleKey(condition.keys()) ? version.valueBytes() : 0;
+    long bytes =
+        operator.isOrder() || !Keys.isSingleKey(condition.keys()) ? version.valueBytes() : 0;
     if (!budget.examine(bytes)) {
       return false;
     }
     int order = Arrays.compareUnsigned(source.valueOf(version), condition.value());
     budget.dropped(bytes);
-    return Transaction.holds(operator, order);
+    return operator.holds(order);
   }
 
   private static long numberOf(Version version, Condition.Field field) {
@@ -137,21 +142,5 @@ public final class KeyReader {
       cursors.add(new RangeCursor(source, range, atRevision));
     }
     return cursors.get(reads++);
-  }
-
-  /** The key of a lock that was created first, and of those the lowest; null if it has none. */
-  byte @Nullable [] holderOf(LockKeys lock) {
-    List<Version> first = new ArrayList<>(1);
-    Predicate<Version> keepFirst =
-        version -> {
-          if (first.isEmpty() || version.createRevision() < first.getFirst().createRevision()) {
-            first.clear();
-            first.add(version);
-          }
-          return true;
-        };
-    boolean isComplete =
-        allMatch(KeyRange.ofKey(lock.key()), keepFirst) && allMatch(lock.queue(), keepFirst);
-    return isComplete && !first.isEmpty() ? first.getFirst().key() : null;
   }
 }

@@ -189,6 +189,11 @@ public final class RevisionHistory {
     return epoch == null ? ChangeRow.at(store, revision).hlcOf(revision) : epoch.hlc();
   }
 
+  /** The revision of the last restore; 0 if there was none. */
+  public long restoredAt() {
+    return epochs.restoredAt();
+  }
+
   /** The number of revisions that all restores of this state skipped. */
   public long skippedRevisions() {
     return epochs.skipped();

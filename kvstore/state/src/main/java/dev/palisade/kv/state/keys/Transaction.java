@@ -1,195 +1,139 @@
 package dev.palisade.kv.state.keys;
 
-import dev.palisade.kv.state.command.Command.Compare;
-import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Command.TxnOp;
-import dev.palisade.kv.state.command.Limits;
-import dev.palisade.kv.state.command.Outcome.Invalid;
-import dev.palisade.kv.state.command.Outcome.KeyValue;
-import dev.palisade.kv.state.command.Outcome.RangeResult;
+import static java.util.Objects.requireNonNull;
+
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Refused;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
-import dev.palisade.kv.state.command.RangeQuery;
-import dev.palisade.kv.state.fence.Protections;
-import dev.palisade.kv.state.lease.LeasedKeys;
+import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.command.StepResult;
+import dev.palisade.kv.state.fence.LiveTokens;
+import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction: compares, then one of two lists of operations. Later operations see the changes
- * of earlier ones. A put or a deletion by itself is a transaction of one operation. Not
- * thread-safe.
+ * Runs the steps on the {@link TxnPath} of a transaction, for the log and for reads. Like etcd, it
+ * first checks all writes and then all revisions, against the state before it. Not thread-safe.
  */
 public final class Transaction {
-  private final Keyspace keyspace;
-  private final Protections protections;
-  private final LeasedKeys leased;
+  private final Step.Choice root;
+  private final Dialect dialect;
   private final KeyReader reader;
-  private final AnswerBudget budget;
-  private List<TxnResult> results = List.of();
-  private long deleted;
-  private long deletedBytes;
+  private final TxnPath path;
+  private final List<StepResult> keyResults = new ArrayList<>();
+  private @Nullable Refused refusal;
 
-  /** Its compares exceed what it may read. */
-  private boolean comparesTooMuch;
+  /** The newest revision among the results that {@link #finish} has collected. */
+  private long revision;
 
-  public Transaction(
-      Keyspace keyspace, Protections protections, LeasedKeys leased, KeyReader reader) {
-    this.keyspace = keyspace;
-    this.protections = protections;
-    this.leased = leased;
+  /** Judges the conditions of a transaction whose guards are live. */
+  public Transaction(Command.Write txn, KeyReader reader, LiveTokens fences) {
     this.reader = reader;
-    budget = reader.budget();
+    root = txn.root();
+    dialect = txn.dialect();
+    revision = reader.revision();
+    path = new TxnPath(root, txn.guards(), dialect, reader, fences);
   }
 
-  /** The results, one for each operation that ran. */
-  public List<TxnResult> results() {
-    return results;
-  }
-
-  public boolean holds(List<Compare> compares) {
-    for (Compare compare : compares) {
-      if (!holds(compare)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean holds(Compare compare) {
-    Version version = keyspace.find(compare.key());
-    return switch (compare) {
-      case Compare.Value(var key, var operator, var value) -> {
-        if (version == null) {
-          yield operator == Compare.Operator.NOT_EQUAL;
-        }
-        boolean isOrder = operator == Compare.Operator.GREATER || operator == Compare.Operator.LESS;
-        if (!isOrder && version.valueBytes() != value.length) {
-          yield operator == Compare.Operator.NOT_EQUAL;
-        }
-        // A value that equals one in the request is already counted there; any other counts as
-        // read.
-        if (isOrder && !budget.takeCompared(version)) {
-          comparesTooMuch = true;
-          yield false;
-        }
-        yield holds(operator, Arrays.compareUnsigned(keyspace.valueOf(version), value));
-      }
-      case Compare.Number(var key, var operator, var field, var number) ->
-          holds(operator, Long.compare(numberOf(version, field), number));
-    };
-  }
-
-  static boolean holds(Compare.Operator operator, int order) {
-    return switch (operator) {
-      case EQUAL -> order == 0;
-      case NOT_EQUAL -> order != 0;
-      case GREATER -> order > 0;
-      case LESS -> order < 0;
-    };
-  }
-
-  private static long numberOf(@Nullable Version version, Compare.Field field) {
-    if (version == null) {
-      return 0;
-    }
-    return switch (field) {
-      case VERSION -> version.version();
-      case CREATE_REVISION -> version.createRevision();
-      case MOD_REVISION -> version.modRevision();
-    };
-  }
-
-  /** Runs the operations; returns why not all of them are possible, or null on success. */
-  public @Nullable Refused run(List<TxnOp> ops, List<Guard> guards) {
-    if (comparesTooMuch) {
-      return tooMuch();
-    }
-    results = new ArrayList<>(ops.size());
-    for (int i = 0; i < ops.size(); i++) {
-      Refused refusal =
-          switch (ops.get(i)) {
-            case TxnOp.Put put -> put(put, guards);
-            case TxnOp.Delete delete -> delete(delete, guards);
-            case TxnOp.Get(var key) -> get(key);
-            case TxnOp.Range(var query) -> range(query);
-          };
-      if (refusal != null) {
-        return refusal;
-      }
-    }
-    return null;
-  }
-
-  private @Nullable Refused put(TxnOp.Put put, List<Guard> guards) {
-    Refused refusal = protections.missingFor(put.key(), guards);
+  /** Answers a transaction that only reads. */
+  public static Answer read(Query.Txn query, KeyReader reader, LiveTokens fences) {
+    Transaction txn =
+        new Transaction(new Command.Txn(query.root(), List.of(), Dialect.WHOLE), reader, fences);
+    Refused refusal = txn.runKeySteps(null);
     if (refusal != null) {
-      return refusal;
+      return new Answer.Refused(refusal);
     }
-    Version previous = keyspace.find(put.key());
-    boolean isAttached = previous != null && previous.lease() == put.lease();
-    if (put.lease() != 0 && !isAttached) {
-      refusal = leased.refusalOf(put.lease(), put.key());
-      if (refusal != null) {
-        return refusal;
+    return new Answer.Transacted(
+        txn.finish(
+            get -> StepResult.Fence.of(fences.ofFence().apply(get.fence()), reader.revision())));
+  }
+
+  public TxnPath path() {
+    return path;
+  }
+
+  /**
+   * Runs the steps on keys. If it returns a refusal, the caller must undo their changes.
+   *
+   * @param writes null if it only reads
+   */
+  public @Nullable Refused runKeySteps(@Nullable KeyWrites writes) {
+    List<TxnPath.Taken> taken = path.taken();
+    for (int i = 0; writes != null && goesOn() && i < taken.size(); i++) {
+      refusal = writes.refusalOf(taken.get(i));
+    }
+    for (int i = 0; goesOn() && i < taken.size(); i++) {
+      if (taken.get(i).step() instanceof Step.Range range
+          && reader.resolve(range.at()) instanceof Resolved.Unreadable(var reason)) {
+        refusal = reason;
       }
     }
-    KeyValue shown = null;
-    if (put.returnPrevious() && previous != null) {
-      if (!budget.take(previous)) {
-        return tooMuch();
+    for (int i = 0; goesOn() && i < taken.size(); i++) {
+      run(taken.get(i).step(), writes);
+    }
+    return reader.budget().isExceeded() ? tooMuch() : refusal;
+  }
+
+  /** Runs the steps on fences, which can no longer fail, and returns the results of all steps. */
+  public StepResult.Chosen finish(Function<Step.OfFence, StepResult> runner) {
+    return collect(root, path.decisions(), keyResults.iterator(), runner);
+  }
+
+  private boolean goesOn() {
+    return refusal == null && !reader.budget().isExceeded();
+  }
+
+  /** It replaces the refusal of a check, which may be wrong because it could not read enough. */
+  private Refused tooMuch() {
+    if (dialect == Dialect.WHOLE) {
+      return reader.budget().refusal();
+    }
+    return refusal instanceof Outcome.Invalid ofDeletion
+        ? ofDeletion
+        : reader.budget().refusalOfPages();
+  }
+
+  private void run(Step step, @Nullable KeyWrites writes) {
+    switch (step) {
+      case Step.Put put -> refusal = requireNonNull(writes).put(put, keyResults);
+      case Step.Delete delete -> refusal = requireNonNull(writes).delete(delete, keyResults);
+      case Step.Get(var key) ->
+          keyResults.add(new StepResult.Get(reader.get(key), reader.revision()));
+      case Step.Range(var range, var at) -> {
+        long readRevision = ((Resolved.At) reader.resolve(at)).revision();
+        Outcome.RangeResult result = reader.read(range, readRevision);
+        if (result != null) {
+          keyResults.add(new StepResult.Range(result, readRevision, reader.revision()));
+        }
       }
-      shown = keyspace.pairOf(previous);
+      case Step.OfFence _, Step.Choice _ ->
+          throw new IllegalArgumentException("not on keys: " + step);
     }
-    keyspace.put(put.key(), put.value(), put.lease(), previous);
-    results.add(new TxnResult.Put(shown));
-    return null;
   }
 
-  private @Nullable Refused delete(TxnOp.Delete delete, List<Guard> guards) {
-    Refused refusal = protections.missingFor(delete.range(), guards);
-    if (refusal != null) {
-      return refusal;
+  private StepResult.Chosen collect(
+      Step.Choice choice,
+      Iterator<Boolean> decisions,
+      Iterator<StepResult> ofKeys,
+      Function<Step.OfFence, StepResult> runner) {
+    boolean succeeded = decisions.next();
+    List<StepResult> results = new ArrayList<>();
+    for (Step step : succeeded ? choice.success() : choice.failure()) {
+      results.add(
+          switch (step) {
+            case Step.Choice nested -> collect(nested, decisions, ofKeys, runner);
+            case Step.OfFence ofFence -> runner.apply(ofFence);
+            case Step.Put _, Step.Delete _, Step.Get _, Step.Range _ -> ofKeys.next();
+          });
+      revision = Math.max(revision, results.getLast().revision());
     }
-    Deletion deletion = new Deletion(keyspace, budget, deleted, deletedBytes);
-    refusal = deletion.run(delete.range(), delete.returnPrevious());
-    if (refusal != null) {
-      return refusal;
-    }
-    deleted += deletion.deleted();
-    deletedBytes += deletion.deletedBytes();
-    results.add(new TxnResult.Delete(deletion.deleted(), deletion.previous()));
-    return null;
-  }
-
-  private @Nullable Refused get(byte[] key) {
-    Version version = keyspace.find(key);
-    if (version != null && !budget.take(version)) {
-      return tooMuch();
-    }
-    results.add(new TxnResult.Get(version == null ? null : keyspace.pairOf(version)));
-    return null;
-  }
-
-  private @Nullable Refused range(RangeQuery query) {
-    RangeResult result = reader.read(query, reader.revision());
-    if (result == null) {
-      return tooMuch();
-    }
-    results.add(new TxnResult.Range(result));
-    return null;
-  }
-
-  private Invalid tooMuch() {
-    return new Invalid(
-        String.format(
-            Locale.ROOT,
-            "the answer exceeds %,d bytes, or its ranges read more than %,d keys; read less at"
-                + " once, outside of a transaction, or without previous values",
-            budget.limitBytes(),
-            Limits.TXN_RANGE_KEYS));
+    return new StepResult.Chosen(succeeded, results, revision);
   }
 }

@@ -1,32 +1,34 @@
 package dev.palisade.kv.state.keys;
 
-import dev.palisade.kv.state.command.Command.Compare.Operator;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Condition.Operator;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.fence.LiveTokens;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
- * The way that a whole transaction takes through its choices. All conditions on it are judged
- * before the first step runs, so nested ones too see the state before the transaction. Not
- * thread-safe.
+ * The way that a transaction takes through its choices. All conditions on it are judged before the
+ * first step runs, so nested ones too see the state before the transaction. Not thread-safe.
  */
 public final class TxnPath {
   private final KeyReader reader;
-  private final Predicate<Guard> isLive;
+  private final LiveTokens fences;
+  private final Dialect dialect;
 
   /** Whether each choice on the path succeeded, in the order in which they are reached. */
   private final List<Boolean> decisions = new ArrayList<>();
 
   private final List<Taken> taken = new ArrayList<>();
+  private final List<Step.OfFence> fenceSteps = new ArrayList<>(0);
   private final List<Guard> tokens = new ArrayList<>(0);
   private final List<Guard> endedTokens = new ArrayList<>(0);
 
-  /** A step on the path other than a choice, and what its client has shown for it. */
+  /** A step on keys, and what its client has shown for it. */
   record Taken(Step step, Shown shown) {}
 
   /**
@@ -41,6 +43,7 @@ public final class TxnPath {
       for (Condition condition : held) {
         switch (condition) {
           case Condition.Token(var token) -> moreTokens.add(token);
+          case Condition.Free _ -> {}
           case Condition.OfKeys compare -> {
             if (compare.operator() == Operator.EQUAL && Keys.isSingleKey(compare.keys())) {
               moreEqualities.add(compare);
@@ -53,9 +56,11 @@ public final class TxnPath {
   }
 
   /** Judges the conditions of a transaction whose guards are live. */
-  public TxnPath(Step.Choice root, List<Guard> guards, KeyReader reader, Predicate<Guard> isLive) {
+  TxnPath(
+      Step.Choice root, List<Guard> guards, Dialect dialect, KeyReader reader, LiveTokens fences) {
     this.reader = reader;
-    this.isLive = isLive;
+    this.fences = fences;
+    this.dialect = dialect;
     tokens.addAll(guards);
     follow(root, new Shown(guards, List.of()));
   }
@@ -68,6 +73,11 @@ public final class TxnPath {
   /** The tokens on the path that are not live. */
   public List<Guard> endedTokens() {
     return endedTokens;
+  }
+
+  /** The steps on fences that will run, in their order. */
+  public List<Step.OfFence> fenceSteps() {
+    return fenceSteps;
   }
 
   List<Taken> taken() {
@@ -91,6 +101,8 @@ public final class TxnPath {
     for (Step step : succeeds ? choice.success() : choice.failure()) {
       if (step instanceof Step.Choice nested) {
         follow(nested, shown);
+      } else if (step instanceof Step.OfFence ofFence) {
+        fenceSteps.add(ofFence);
       } else {
         taken.add(new Taken(step, shown));
       }
@@ -103,13 +115,14 @@ public final class TxnPath {
     for (Condition condition : conditions) {
       switch (condition) {
         case Condition.Token(var token) -> {
-          if (!isLive.test(token)) {
+          if (!fences.isLive().test(token)) {
             endedTokens.add(token);
             holds = false;
           }
         }
+        case Condition.Free(var fence) -> holds &= fences.ofFence().apply(fence) == null;
         case Condition.OfKeys compare ->
-            holds = holds && !reader.budget().isExceeded() && reader.holds(compare);
+            holds = holds && !reader.budget().isExceeded() && reader.holds(compare, dialect);
       }
     }
     return holds;

@@ -1,7 +1,7 @@
 /**
  * Keys with their versions and revisions: puts, deletes and transactions, scans of the present and
  * the past, the changes that watches read, compaction and quotas. Start with {@code Keyspace};
- * watches get their events from {@code RecentRevisions}. {@code WholeTransaction} runs nested
+ * watches get their events from {@code RecentRevisions}. {@code Transaction} runs nested
  * transactions, and {@code KeyReader} reads for them and for queries. {@code RangeCursor} evaluates
  * every range.
  *

@@ -14,6 +14,7 @@ import dev.palisade.kv.state.lease.Leases;
 import dev.palisade.kv.state.store.RowDamage;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,12 @@ public final class LockCommands {
   }
 
   private Outcome acquire(Command.Acquire acquire, long ticket) {
+    Outcome.Refused refusal = admit(acquire, ticket);
+    return refusal != null ? refusal : enter(acquire, ticket);
+  }
+
+  /** Why it gets no place; otherwise this makes room for the fence, and returns null. */
+  public Outcome.@Nullable Refused admit(Command.Acquire acquire, long ticket) {
     Lease lease = leases.find(acquire.lease());
     if (lease == null) {
       return new Outcome.LeaseEnded(acquire.lease());
@@ -68,18 +75,25 @@ public final class LockCommands {
     String name = acquire.lock();
     FenceState before = fences.find(name);
     Place place = Place.waiting(ticket, acquire);
-    boolean isFree = isFree(place);
-    if (before != null && acquire.onlyIfFree() && before.kind() == FenceKind.MINTED && !isFree) {
+
+    if (before != null
+        && acquire.onlyIfFree()
+        && before.kind() == FenceKind.MINTED
+        && !isFree(place)) {
       return held(before);
     }
     Outcome.Refused refusal = room.refusalWithoutForgetting(name);
     refusal = refusal != null ? refusal : refusalOf(place, lease, before);
-    refusal = refusal != null ? refusal : room.make(name);
-    if (refusal != null) {
-      return refusal;
-    }
+    return refusal != null ? refusal : room.make(name);
+  }
+
+  /** Adds the place of a command that was admitted. */
+  public Outcome.Acquired enter(Command.Acquire acquire, long ticket) {
+    String name = acquire.lock();
+    Place place = Place.waiting(ticket, acquire);
+    boolean isFree = isFree(place);
     locks.add(place);
-    lease.places().put(ticket, name);
+    Objects.requireNonNull(leases.find(acquire.lease())).places().put(ticket, name);
     if (isFree) {
       grant(place);
     }
@@ -96,6 +110,12 @@ public final class LockCommands {
   /** The refusal of a client that wants a fence only if it is free. */
   public Fenced held(FenceState fence) {
     return new Fenced(Fenced.Reason.HELD, 0, locks.withLiveHolder(fence));
+  }
+
+  /** The newest live token of a fence, with its holder; null if it is free. */
+  public @Nullable FenceState liveToken(String name) {
+    FenceState state = fences.find(name);
+    return state != null && fences.hasLiveToken(name) ? locks.withLiveHolder(state) : null;
   }
 
   /** Whether somebody waits for a lock. */

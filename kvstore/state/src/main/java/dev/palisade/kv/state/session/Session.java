@@ -1,9 +1,9 @@
 package dev.palisade.kv.state.session;
 
+import dev.palisade.kv.state.codec.OutcomeCodec;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.command.OutcomeCodec;
 import dev.palisade.kv.state.command.PayloadWriter;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.BigEndian;

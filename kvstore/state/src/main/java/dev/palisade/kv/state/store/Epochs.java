@@ -175,6 +175,11 @@ public final class Epochs {
         .orElse(newest);
   }
 
+  /** The revision of the last restore; 0 if there was none. */
+  public long restoredAt() {
+    return epochs.isEmpty() ? 0 : epochs.getLast().firstRevision;
+  }
+
   /** The number of all skipped revisions. */
   public long skipped() {
     return epochs.stream().mapToLong(Epoch::skipped).sum();

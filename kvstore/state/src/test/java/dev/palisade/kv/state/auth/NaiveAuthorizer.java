@@ -6,7 +6,6 @@ import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Query;
@@ -36,14 +35,7 @@ final class NaiveAuthorizer {
           mayPut(who, put.key(), put.returnPrevious(), put.lease()) && mayGuard(who, put.guards());
       case Command.Delete delete ->
           mayDelete(who, delete.range(), delete.returnPrevious()) && mayGuard(who, delete.guards());
-      case Command.Txn txn -> {
-        List<TxnOp> ops = new ArrayList<>(txn.success());
-        ops.addAll(txn.failure());
-        yield txn.compares().stream().allMatch(each -> at(who, Verb.READ, each.key()))
-            && ops.stream().allMatch(op -> mayRun(who, op))
-            && mayGuard(who, txn.guards());
-      }
-      case Command.WholeTxn txn ->
+      case Command.Txn txn ->
           mayRun(who, txn.root(), fence -> mayGuard(who, List.of(new Guard(fence, 1))))
               && mayGuard(who, txn.guards());
       case Command.ProtectByLock(var prefix, var lock) ->
@@ -64,7 +56,10 @@ final class NaiveAuthorizer {
       case Command.GrantLease _, Command.GrantLeaseAs _ -> has(who, Verb.LEASE);
       case Command.RenewLeases renew ->
           has(who, Verb.LEASE) && renew.leases().stream().allMatch(lease -> owns(who, lease));
-      case Command.RevokeLease revoke -> has(who, Verb.LEASE) && owns(who, revoke.lease());
+      case Command.RevokeLease revoke ->
+          (has(who, Verb.LEASE) || who.equals(leases.get(revoke.lease())))
+              && owns(who, revoke.lease())
+              && mayGuard(who, revoke.guards());
       case Command.Acquire acquire ->
           fence(who, acquire.lock(), Verb.FENCE_GRANT)
               && has(who, Verb.LEASE)
@@ -107,15 +102,6 @@ final class NaiveAuthorizer {
     return fence(who, fence, Verb.READ, Verb.WRITE, Verb.FENCE_GRANT, Verb.FENCE_RELEASE);
   }
 
-  private boolean mayRun(String who, TxnOp op) {
-    return switch (op) {
-      case TxnOp.Put put -> mayPut(who, put.key(), put.returnPrevious(), put.lease());
-      case TxnOp.Delete delete -> mayDelete(who, delete.range(), delete.returnPrevious());
-      case TxnOp.Get get -> at(who, Verb.READ, get.key());
-      case TxnOp.Range range -> all(who, Verb.READ, range.query().keys());
-    };
-  }
-
   private boolean mayRun(String who, Step step, Predicate<String> mayCompareToken) {
     return switch (step) {
       case Step.Put put ->
@@ -124,12 +110,18 @@ final class NaiveAuthorizer {
       case Step.Delete delete -> mayDelete(who, delete.range(), delete.returnPrevious());
       case Step.Get get -> at(who, Verb.READ, get.key());
       case Step.Range range -> all(who, Verb.READ, range.range().keys());
+      case Step.TakeFence take ->
+          fence(who, take.fence(), Verb.FENCE_GRANT)
+              && (take.lease() == 0 || (has(who, Verb.LEASE) && owns(who, take.lease())));
+      case Step.GetFence get -> mayLookAt(who, get.fence());
+      case Step.ReleaseFence release -> fence(who, release.fence(), Verb.FENCE_RELEASE);
       case Step.Choice(var conditions, var success, var failure) ->
           conditions.stream()
                   .allMatch(
                       each ->
                           switch (each) {
                             case Condition.OfKeys compare -> all(who, Verb.READ, compare.keys());
+                            case Condition.Free free -> mayLookAt(who, free.fence());
                             case Condition.Token(var token) -> mayCompareToken.test(token.fence());
                           })
               && success.stream().allMatch(each -> mayRun(who, each, mayCompareToken))

@@ -15,13 +15,13 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RandomRequests;
 import dev.palisade.kv.state.RandomWholeRequests;
 import dev.palisade.kv.state.TestMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;
@@ -69,10 +69,10 @@ class RandomRolesTest {
 
   @Test
   void everyReplicaAllowsWhatANaiveAuthorizerAllows() {
-    Entry raise = TestMachine.membership(++index, 1, FeatureLevel.ANY_NODE);
+    Entry raise = TestMachine.membership(++index, 1, FeatureLevel.newest());
     leader.apply(List.of(raise));
     behind.add(raise);
-    model.continueAt(FeatureLevel.ANY_NODE);
+    model.continueAt(FeatureLevel.newest());
     run(new Command.PutPrincipal("root", List.of(Role.ROOT.name())), Caller.STRANGER);
     run(certificate("root"), Caller.STRANGER);
     Caller root = leader.policy().callerOf(new Proof.Certificate("root"));
@@ -95,7 +95,12 @@ class RandomRolesTest {
       }
       String who = pick(NAMES);
       Caller caller = leader.policy().callerOf(new Proof.Certificate(who));
-      Command command = i % 3 == 0 ? wholeRequests.command(index) : requests.next().command();
+      Command command =
+          switch (i % 4) {
+            case 0 -> wholeRequests.command(index);
+            case 1 -> wholeRequests.withFences();
+            default -> requests.next().command();
+          };
       if (Limits.check(new Request(null, command)) == null) {
         write(who, caller, command);
       }

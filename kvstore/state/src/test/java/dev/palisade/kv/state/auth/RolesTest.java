@@ -141,11 +141,12 @@ class RolesTest {
     Command attach = new Command.Put(bytes("k"), bytes("v"), List.of(), false, lease);
 
     assertThat(run(eve, attach)).isInstanceOf(Denied.class);
-    assertThat(run(eve, new Command.RevokeLease(lease))).isInstanceOf(Denied.class);
+    assertThat(run(eve, new Command.RevokeLease(lease, List.of()))).isInstanceOf(Denied.class);
     assertThat(run(eve, new Command.Acquire("l", lease, "eve", LockShare.EXCLUSIVE, false)))
         .isInstanceOf(Denied.class);
     assertThat(run(ann, attach)).isInstanceOf(Outcome.PutDone.class);
-    assertThat(run(root, new Command.RevokeLease(lease))).isInstanceOf(Outcome.LeaseRevoked.class);
+    assertThat(run(root, new Command.RevokeLease(lease, List.of())))
+        .isInstanceOf(Outcome.LeaseRevoked.class);
   }
 
   @Test
@@ -156,9 +157,10 @@ class RolesTest {
     Caller ann = add("ann", rule(Verb.WRITE, Verb.LEASE));
     Caller eve = add("eve", rule(Verb.WRITE));
 
-    assertThat(run(eve, new Command.RevokeLease(lease))).isInstanceOf(Denied.class);
+    assertThat(run(eve, new Command.RevokeLease(lease, List.of()))).isInstanceOf(Denied.class);
     assertThat(run(ann, new Command.RenewLeases(List.of(lease))))
         .isEqualTo(new Outcome.LeasesRenewed(List.of()));
-    assertThat(run(ann, new Command.RevokeLease(lease))).isInstanceOf(Outcome.LeaseRevoked.class);
+    assertThat(run(ann, new Command.RevokeLease(lease, List.of())))
+        .isInstanceOf(Outcome.LeaseRevoked.class);
   }
 }

@@ -96,12 +96,14 @@ class SharesTest {
             TestMachine.range("a", "c"), 10, Store.Direction.ASCENDING, RangeQuery.Shape.PAIRS);
     Command.Txn txn =
         new Command.Txn(
+            new Step.Choice(
+                List.of(),
+                List.of(
+                    new Step.Put(bytes("c"), bytes("v"), 0L, false),
+                    new Step.Range(both, new Query.At.Newest())),
+                List.of()),
             List.of(),
-            List.of(
-                new Command.TxnOp.Put(bytes("c"), bytes("v"), false),
-                new Command.TxnOp.Range(both)),
-            List.of(),
-            List.of());
+            Dialect.FLAT);
 
     assertThat(store.run(reader, 1, txn)).isInstanceOf(Outcome.NoRoom.class);
     assertThat(store.value("c")).isEqualTo("-");

@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceKind;
 import dev.palisade.kv.state.command.Outcome.FenceState;
@@ -16,6 +17,7 @@ import dev.palisade.kv.state.command.Outcome.Fenced.Reason;
 import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.Answer.FenceChecked;
+import dev.palisade.kv.state.command.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -139,10 +141,16 @@ class FencesTest {
 
     kv.run(
         new Command.Txn(
-            List.of(new Compare.Value(bytes("absent"), Compare.Operator.EQUAL, bytes("x"))),
-            List.of(new Command.TxnOp.Put(bytes("a"), bytes("1"), false)),
-            List.of(),
-            List.of(guard("zk", 20))));
+            new Step.Choice(
+                List.of(
+                    new Condition.Value(
+                        Command.KeyRange.ofKey(bytes("absent")),
+                        Condition.Operator.EQUAL,
+                        bytes("x"))),
+                List.of(new Step.Put(bytes("a"), bytes("1"), 0L, false)),
+                List.of()),
+            List.of(guard("zk", 20)),
+            Dialect.FLAT));
 
     assertThat(mark("zk")).isEqualTo(20);
     assertThat(kv.machine.revision()).isEqualTo(revision);

@@ -9,11 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.TestMachine;
+import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.DeleteDone;
 import dev.palisade.kv.state.command.Outcome.Invalid;
@@ -21,7 +22,7 @@ import dev.palisade.kv.state.command.Outcome.PutDone;
 import dev.palisade.kv.state.command.Outcome.Unguarded;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
-import dev.palisade.kv.state.command.RequestCodec;
+import dev.palisade.kv.state.command.Step;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -94,12 +95,22 @@ class ProtectionsTest {
   @Test
   void onlyTheListThatRunsNeedsTheToken() {
     protect("p/", "f");
-    TxnOp free = new TxnOp.Put(bytes("free"), bytes("1"), false);
-    TxnOp protectedOp = new TxnOp.Put(bytes("p/a"), bytes("1"), false);
+    Step free = new Step.Put(bytes("free"), bytes("1"), 0L, false);
+    Step protectedOp = new Step.Put(bytes("p/a"), bytes("1"), 0L, false);
 
-    assertThat(kv.run(new Command.Txn(List.of(), List.of(free), List.of(protectedOp), List.of())))
+    assertThat(
+            kv.run(
+                new Command.Txn(
+                    new Step.Choice(List.of(), List.of(free), List.of(protectedOp)),
+                    List.of(),
+                    Dialect.FLAT)))
         .isInstanceOf(Outcome.TxnDone.class);
-    assertThat(kv.run(new Command.Txn(List.of(), List.of(free, protectedOp), List.of(), List.of())))
+    assertThat(
+            kv.run(
+                new Command.Txn(
+                    new Step.Choice(List.of(), List.of(free, protectedOp), List.of()),
+                    List.of(),
+                    Dialect.FLAT)))
         .isInstanceOf(Unguarded.class);
     assertThat(kv.get("free")).extracting("version").isEqualTo(1L);
   }

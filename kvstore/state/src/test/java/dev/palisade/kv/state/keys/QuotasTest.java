@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.command.Outcome.OverQuota;
 import dev.palisade.kv.state.command.Outcome.PutDone;
 import dev.palisade.kv.state.command.Outcome.QuotaSet;
+import dev.palisade.kv.state.command.Step;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,12 +52,20 @@ class QuotasTest {
   void aTransactionCountsByWhatItLeaves() {
     kv.run(put("t/a", "12345"));
     set("t/", 8);
-    TxnOp gone = new TxnOp.Delete(Command.KeyRange.ofKey(bytes("t/a")), false);
-    TxnOp back = new TxnOp.Put(bytes("t/b"), bytes("54321"), false);
+    Step gone = new Step.Delete(Command.KeyRange.ofKey(bytes("t/a")), false);
+    Step back = new Step.Put(bytes("t/b"), bytes("54321"), 0L, false);
 
-    assertThat(kv.run(new Command.Txn(List.of(), List.of(back), List.of(), List.of())))
+    assertThat(
+            kv.run(
+                new Command.Txn(
+                    new Step.Choice(List.of(), List.of(back), List.of()), List.of(), Dialect.FLAT)))
         .isInstanceOf(OverQuota.class);
-    assertThat(kv.run(new Command.Txn(List.of(), List.of(back, gone), List.of(), List.of())))
+    assertThat(
+            kv.run(
+                new Command.Txn(
+                    new Step.Choice(List.of(), List.of(back, gone), List.of()),
+                    List.of(),
+                    Dialect.FLAT)))
         .isInstanceOf(Outcome.TxnDone.class);
   }
 
@@ -67,7 +76,7 @@ class QuotasTest {
     kv.run(new Command.Put(bytes("a"), bytes("12345"), List.of(), false, lease));
     assertThat(kv.machine.quotas().getFirst().usedBytes()).isEqualTo(6);
 
-    kv.run(new Command.RevokeLease(lease));
+    kv.run(new Command.RevokeLease(lease, List.of()));
 
     assertThat(kv.machine.quotas().getFirst().usedBytes()).isZero();
   }

@@ -11,6 +11,7 @@ import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.DeleteDone;
@@ -23,6 +24,7 @@ import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.RangeQuery.Shape;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.StateDamagedException;
@@ -222,7 +224,9 @@ class RevisionsTest {
     kv.run(new Command.Put(bytes("large"), new byte[1 << 20], List.of(), false));
     Command read =
         new Command.Txn(
-            List.of(), List.of(new Command.TxnOp.Get(bytes("large"))), List.of(), List.of());
+            new Step.Choice(List.of(), List.of(new Step.Get(bytes("large"))), List.of()),
+            List.of(),
+            Dialect.FLAT);
 
     assertThat(kv.runTogether(Collections.nCopies(10, read).toArray(Command[]::new))).hasSize(4);
   }

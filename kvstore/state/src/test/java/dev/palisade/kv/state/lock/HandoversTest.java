@@ -30,7 +30,7 @@ class HandoversTest {
         acquire(lock, lease);
       }
     }
-    kv.run(new Command.RevokeLease(1));
+    kv.run(new Command.RevokeLease(1, List.of()));
   }
 
   private Acquired acquire(String lock, long lease) {

@@ -9,11 +9,13 @@ import dev.palisade.kv.model.Descriptions;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.command.Outcome.NoSuchSession;
 import dev.palisade.kv.state.command.Outcome.PutDone;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -151,7 +153,9 @@ class SessionsTest {
     kv.run(put("big", "x".repeat(3_000)));
     Command fetch =
         new Command.Txn(
-            List.of(), List.of(new Command.TxnOp.Get(bytes("big"))), List.of(), List.of());
+            new Step.Choice(List.of(), List.of(new Step.Get(bytes("big"))), List.of()),
+            List.of(),
+            Dialect.FLAT);
     kv.run(session, 1, fetch);
     kv.run(session, 2, fetch);
 
@@ -165,7 +169,9 @@ class SessionsTest {
 
   private static Command get(String key) {
     return new Command.Txn(
-        List.of(), List.of(new Command.TxnOp.Get(bytes(key))), List.of(), List.of());
+        new Step.Choice(List.of(), List.of(new Step.Get(bytes(key))), List.of()),
+        List.of(),
+        Dialect.FLAT);
   }
 
   @Test

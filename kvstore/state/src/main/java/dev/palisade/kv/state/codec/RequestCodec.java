@@ -1,14 +1,20 @@
-package dev.palisade.kv.state.command;
+package dev.palisade.kv.state.codec;
 
 import dev.palisade.kv.access.Caller;
-import dev.palisade.kv.state.command.Command.Compare;
+import dev.palisade.kv.state.command.AccessCodec;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
+import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.FieldCodec;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.LockShare;
+import dev.palisade.kv.state.command.PayloadReader;
+import dev.palisade.kv.state.command.PayloadWriter;
+import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a {@link Request} to the payload of a log entry, and back; docs/formats-state.md
@@ -24,7 +30,7 @@ public final class RequestCodec {
   private static final int ALL_FLAGS = OF_SESSION | SHORT_ANSWER | OF_PRINCIPAL | OF_NODE;
   private static final int PUT = 1;
   private static final int DELETE = 2;
-  private static final int TXN = 3;
+  private static final int FLAT_TXN = 3;
   private static final int COMPACT = 4;
   private static final int GRANT = 5;
   private static final int RELEASE = 6;
@@ -62,15 +68,8 @@ public final class RequestCodec {
   private static final int GRANT_LEASE_AS = 71;
   private static final int CHANGE_ACCESS_IF = 72;
   private static final int PROTECT_BY_LOCK = 73;
-
-  private static final int COMPARE_VALUE = 0;
-  private static final int COMPARE_NUMBER = 1;
-
-  private static final int OP_PUT = 0;
-  private static final int OP_DELETE = 1;
-  private static final int OP_GET = 2;
-  private static final int OP_RANGE = 3;
-  private static final int OP_PUT_WITH_LEASE = 4;
+  private static final int PAGED_TXN = 80;
+  private static final int FENCED_REVOKE = 81;
 
   private RequestCodec() {}
 
@@ -131,7 +130,7 @@ public final class RequestCodec {
   }
 
   private static int expectedBytes(Command command) {
-    if (command instanceof Command.WholeTxn txn) {
+    if (command instanceof Command.Txn txn) {
       return StepCodec.expectedBytes(txn.root());
     }
     return command instanceof Command.Put put ? put.key().length + put.value().length + 64 : 256;
@@ -143,7 +142,7 @@ public final class RequestCodec {
         writer.number8(lease == 0 ? PUT : PUT_WITH_LEASE);
         writer.bytes(key);
         writer.bytes(value);
-        writeGuards(writer, guards);
+        FieldCodec.writeGuards(writer, guards);
         writer.bool(returnPrevious);
         if (lease != 0) {
           writer.varint(lease);
@@ -151,15 +150,12 @@ public final class RequestCodec {
       }
       case Command.Delete(var range, var guards, var returnPrevious) -> {
         writer.number8(DELETE);
-        writeRange(writer, range);
-        writeGuards(writer, guards);
+        FieldCodec.writeRange(writer, range);
+        FieldCodec.writeGuards(writer, guards);
         writer.bool(returnPrevious);
       }
-      case Command.Txn txn -> {
-        writer.number8(TXN);
-        writeTxn(writer, txn);
-      }
-      case Command.WholeTxn txn -> write(writer, txn);
+
+      case Command.Txn txn -> write(writer, txn);
       case Command.Compact(var revision) -> writeNumber(writer, COMPACT, revision);
       case Command.Grant(var fence, var holder, var onlyIfFree, var parent) -> {
         writer.number8(parent == null ? GRANT : GRANT_CHILD);
@@ -167,16 +163,16 @@ public final class RequestCodec {
         writer.text(holder);
         writer.bool(onlyIfFree);
         if (parent != null) {
-          writeGuard(writer, parent);
+          FieldCodec.writeGuard(writer, parent);
         }
       }
       case Command.NoteRefusals(var tokens) -> {
         writer.number8(NOTE_REFUSALS);
-        writeGuards(writer, tokens);
+        FieldCodec.writeGuards(writer, tokens);
       }
       case Command.Release(var guard) -> {
         writer.number8(RELEASE);
-        writeGuard(writer, guard);
+        FieldCodec.writeGuard(writer, guard);
       }
       case Command.DeclareExternal(var fence, var mark) -> {
         writer.number8(DECLARE_EXTERNAL);
@@ -188,7 +184,7 @@ public final class RequestCodec {
       case Command.Unprotect(var prefix, var guards) -> {
         writer.number8(UNPROTECT);
         writer.bytes(prefix);
-        writeGuards(writer, guards);
+        FieldCodec.writeGuards(writer, guards);
       }
       case Command.OpenSession(var ttlMillis) -> writeNumber(writer, OPEN_SESSION, ttlMillis);
       case Command.CloseSession(var session) -> writeNumber(writer, CLOSE_SESSION, session);
@@ -206,10 +202,20 @@ public final class RequestCodec {
     }
   }
 
-  private static void write(PayloadWriter writer, Command.WholeTxn txn) {
-    writer.number8(WHOLE_TXN);
-    StepCodec.write(writer, txn.root());
-    writeGuards(writer, txn.guards());
+  private static void write(PayloadWriter writer, Command.Txn txn) {
+    if (txn.dialect() == Dialect.FLAT) {
+      writer.number8(FLAT_TXN);
+      FlatTxnCodec.write(writer, txn.root());
+    } else {
+      writer.number8(txn.dialect() == Dialect.WHOLE ? WHOLE_TXN : PAGED_TXN);
+      StepCodec.write(writer, txn.root());
+    }
+    FieldCodec.writeGuards(writer, txn.guards());
+  }
+
+  private static Command readTxn(PayloadReader reader, Dialect dialect) {
+    Step.Choice root = dialect == Dialect.FLAT ? FlatTxnCodec.read(reader) : StepCodec.read(reader);
+    return new Command.Txn(root, FieldCodec.readGuards(reader), dialect);
   }
 
   private static void write(PayloadWriter writer, Command.Protect protect) {
@@ -244,30 +250,42 @@ public final class RequestCodec {
     int code = reader.number8();
     return switch (code) {
       case PUT ->
-          new Command.Put(reader.bytes(), reader.bytes(), readGuards(reader), reader.bool());
+          new Command.Put(
+              reader.bytes(), reader.bytes(), FieldCodec.readGuards(reader), reader.bool());
       case PUT_WITH_LEASE ->
           new Command.Put(
-              reader.bytes(), reader.bytes(), readGuards(reader), reader.bool(), readLease(reader));
-      case DELETE -> new Command.Delete(readRange(reader), readGuards(reader), reader.bool());
-      case TXN -> readTxn(reader);
-      case WHOLE_TXN -> new Command.WholeTxn(StepCodec.read(reader), readGuards(reader));
+              reader.bytes(),
+              reader.bytes(),
+              FieldCodec.readGuards(reader),
+              reader.bool(),
+              FieldCodec.readLease(reader));
+      case DELETE ->
+          new Command.Delete(
+              FieldCodec.readRange(reader), FieldCodec.readGuards(reader), reader.bool());
+      case FLAT_TXN -> readTxn(reader, Dialect.FLAT);
+      case WHOLE_TXN -> readTxn(reader, Dialect.WHOLE);
+      case PAGED_TXN -> readTxn(reader, Dialect.PAGED);
       case COMPACT -> new Command.Compact(reader.varint());
       case GRANT -> new Command.Grant(reader.text(), reader.text(), reader.bool());
       case GRANT_CHILD ->
-          new Command.Grant(reader.text(), reader.text(), reader.bool(), readGuard(reader));
-      case NOTE_REFUSALS -> new Command.NoteRefusals(readGuards(reader));
-      case RELEASE -> new Command.Release(readGuard(reader));
+          new Command.Grant(
+              reader.text(), reader.text(), reader.bool(), FieldCodec.readGuard(reader));
+      case NOTE_REFUSALS -> new Command.NoteRefusals(FieldCodec.readGuards(reader));
+      case RELEASE -> new Command.Release(FieldCodec.readGuard(reader));
       case DECLARE_EXTERNAL -> new Command.DeclareExternal(reader.text(), reader.varint());
       case PROTECT -> new Command.Protect(reader.bytes(), reader.text());
       case PROTECT_BY_LOCK ->
           new Command.ProtectByLock(reader.bytes(), new LockKeys(reader.bytes()));
-      case UNPROTECT -> new Command.Unprotect(reader.bytes(), readGuards(reader));
+      case UNPROTECT -> new Command.Unprotect(reader.bytes(), FieldCodec.readGuards(reader));
       case OPEN_SESSION -> new Command.OpenSession(reader.varint());
       case CLOSE_SESSION -> new Command.CloseSession(reader.varint());
-      case EXPIRE_SESSIONS -> new Command.ExpireSessions(readSessions(reader));
+      case EXPIRE_SESSIONS -> new Command.ExpireSessions(reader.list(1, reader::varint));
       case DELETE_FENCE -> new Command.DeleteFence(reader.text(), reader.bool());
-      case DROP_ANSWERS -> readDropAnswers(reader);
-      case END_IDLE_SESSIONS -> new Command.EndIdleSessions(readSessions(reader), reader.varint());
+      case DROP_ANSWERS ->
+          new Command.DropAnswers(
+              reader.list(2, () -> new Command.Acknowledged(reader.varint(), reader.varint())));
+      case END_IDLE_SESSIONS ->
+          new Command.EndIdleSessions(reader.list(1, reader::varint), reader.varint());
       case END_HOLDINGS -> new Command.EndHoldings(reader.text());
       case SET_QUOTA -> new Command.SetQuota(reader.bytes(), reader.varint());
       case REMOVE_QUOTA -> new Command.RemoveQuota(reader.bytes());
@@ -304,7 +322,12 @@ public final class RequestCodec {
           writer.varint(each.renewals());
         }
       }
-      case Command.RevokeLease(var lease) -> writeNumber(writer, REVOKE_LEASE, lease);
+      case Command.RevokeLease(var lease, var guards) -> {
+        writeNumber(writer, guards.isEmpty() ? REVOKE_LEASE : FENCED_REVOKE, lease);
+        if (!guards.isEmpty()) {
+          FieldCodec.writeGuards(writer, guards);
+        }
+      }
     }
   }
 
@@ -347,7 +370,8 @@ public final class RequestCodec {
           new Command.ExpireLeases(
               reader.varint(),
               reader.list(2, () -> new Command.Expiring(reader.varint(), reader.varint())));
-      case REVOKE_LEASE -> new Command.RevokeLease(reader.varint());
+      case REVOKE_LEASE -> new Command.RevokeLease(reader.varint(), List.of());
+      case FENCED_REVOKE -> new Command.RevokeLease(reader.varint(), FieldCodec.readGuards(reader));
       case ACQUIRE ->
           new Command.Acquire(
               reader.text(), reader.varint(), reader.text(), LockShare.read(reader), reader.bool());
@@ -452,193 +476,8 @@ public final class RequestCodec {
     }
   }
 
-  private static Command readDropAnswers(PayloadReader reader) {
-    int count = reader.count(2);
-    List<Command.Acknowledged> sessions = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      sessions.add(new Command.Acknowledged(reader.varint(), reader.varint()));
-    }
-    return new Command.DropAnswers(List.copyOf(sessions));
-  }
-
-  private static List<Long> readSessions(PayloadReader reader) {
-    int count = reader.count(1);
-    List<Long> sessions = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      sessions.add(reader.varint());
-    }
-    return List.copyOf(sessions);
-  }
-
-  /** The commands without a lease have codes of their own. */
-  private static long readLease(PayloadReader reader) {
-    long lease = reader.varint();
-    if (lease == 0) {
-      throw reader.malformed("lease 0");
-    }
-    return lease;
-  }
-
   private static void writeNumber(PayloadWriter writer, int code, long number) {
     writer.number8(code);
     writer.varint(number);
-  }
-
-  private static void writeGuards(PayloadWriter writer, List<Guard> guards) {
-    writer.varint(guards.size());
-    for (Guard guard : guards) {
-      writeGuard(writer, guard);
-    }
-  }
-
-  static void writeGuard(PayloadWriter writer, Guard guard) {
-    writer.text(guard.fence());
-    writer.varint(guard.token());
-  }
-
-  private static List<Guard> readGuards(PayloadReader reader) {
-    int count = reader.count(2);
-    if (count == 0) {
-      return List.of();
-    }
-    List<Guard> guards = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      guards.add(readGuard(reader));
-    }
-    return List.copyOf(guards);
-  }
-
-  static Guard readGuard(PayloadReader reader) {
-    return new Guard(reader.text(), reader.varint());
-  }
-
-  static void writeRange(PayloadWriter writer, KeyRange range) {
-    writer.bytes(range.from());
-    byte[] toExclusive = range.toExclusive();
-    writer.bool(toExclusive != null);
-    if (toExclusive != null) {
-      writer.bytes(toExclusive);
-    }
-  }
-
-  static KeyRange readRange(PayloadReader reader) {
-    byte[] from = reader.bytes();
-    byte @Nullable [] toExclusive = reader.bool() ? reader.bytes() : null;
-    return new KeyRange(from, toExclusive);
-  }
-
-  private static void writeTxn(PayloadWriter writer, Command.Txn txn) {
-    writer.varint(txn.compares().size());
-    for (Compare compare : txn.compares()) {
-      writeCompare(writer, compare);
-    }
-    writeOps(writer, txn.success());
-    writeOps(writer, txn.failure());
-    writeGuards(writer, txn.guards());
-  }
-
-  private static Command.Txn readTxn(PayloadReader reader) {
-    int count = reader.count(4);
-    List<Compare> compares = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      compares.add(readCompare(reader));
-    }
-    return new Command.Txn(
-        List.copyOf(compares), readOps(reader), readOps(reader), readGuards(reader));
-  }
-
-  private static void writeCompare(PayloadWriter writer, Compare compare) {
-    switch (compare) {
-      case Compare.Value(var key, var operator, var value) -> {
-        writer.number8(COMPARE_VALUE);
-        writer.bytes(key);
-        writer.number8(Codes.of(operator));
-        writer.bytes(value);
-      }
-      case Compare.Number(var key, var operator, var field, var number) -> {
-        writer.number8(COMPARE_NUMBER);
-        writer.bytes(key);
-        writer.number8(Codes.of(operator));
-        writer.number8(Codes.of(field));
-        writer.varint(number);
-      }
-    }
-  }
-
-  private static Compare readCompare(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case COMPARE_VALUE ->
-          new Compare.Value(reader.bytes(), Codes.operator(reader), reader.bytes());
-      case COMPARE_NUMBER ->
-          new Compare.Number(
-              reader.bytes(), Codes.operator(reader), Codes.field(reader), reader.varint());
-      default -> throw reader.malformed("compare code " + code);
-    };
-  }
-
-  private static void writeOps(PayloadWriter writer, List<TxnOp> ops) {
-    writer.varint(ops.size());
-    for (TxnOp op : ops) {
-      writeOp(writer, op);
-    }
-  }
-
-  private static void writeOp(PayloadWriter writer, TxnOp op) {
-    switch (op) {
-      case TxnOp.Put(var key, var value, var returnPrevious, var lease) -> {
-        writer.number8(lease == 0 ? OP_PUT : OP_PUT_WITH_LEASE);
-        writer.bytes(key);
-        writer.bytes(value);
-        writer.bool(returnPrevious);
-        if (lease != 0) {
-          writer.varint(lease);
-        }
-      }
-      case TxnOp.Delete(var range, var returnPrevious) -> {
-        writer.number8(OP_DELETE);
-        writeRange(writer, range);
-        writer.bool(returnPrevious);
-      }
-      case TxnOp.Get(var key) -> {
-        writer.number8(OP_GET);
-        writer.bytes(key);
-      }
-      case TxnOp.Range(RangeQuery(var range, var limit, var sorting, var shape, _, _, _)) -> {
-        writer.number8(OP_RANGE);
-        writeRange(writer, range);
-        writer.varint(limit);
-        writer.number8(Codes.of(sorting.direction()));
-        writer.number8(Codes.of(shape));
-      }
-    }
-  }
-
-  private static List<TxnOp> readOps(PayloadReader reader) {
-    int count = reader.count(2);
-    List<TxnOp> ops = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      ops.add(readOp(reader));
-    }
-    return List.copyOf(ops);
-  }
-
-  private static TxnOp readOp(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case OP_PUT -> new TxnOp.Put(reader.bytes(), reader.bytes(), reader.bool());
-      case OP_PUT_WITH_LEASE ->
-          new TxnOp.Put(reader.bytes(), reader.bytes(), reader.bool(), readLease(reader));
-      case OP_DELETE -> new TxnOp.Delete(readRange(reader), reader.bool());
-      case OP_GET -> new TxnOp.Get(reader.bytes());
-      case OP_RANGE ->
-          new TxnOp.Range(
-              new RangeQuery(
-                  readRange(reader),
-                  reader.smallNumber(),
-                  Codes.direction(reader),
-                  Codes.shape(reader)));
-      default -> throw reader.malformed("operation code " + code);
-    };
   }
 }

@@ -1,12 +1,20 @@
-package dev.palisade.kv.state.command;
+package dev.palisade.kv.state.codec;
 
+import dev.palisade.kv.state.command.Codes;
+import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.FieldCodec;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.PayloadReader;
+import dev.palisade.kv.state.command.PayloadWriter;
 import dev.palisade.kv.state.command.Query.At;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.command.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a whole transaction in a log entry; docs/formats-state.md describes them. */
+/** The bytes of a transaction in a log entry; docs/formats-state.md describes them. */
 final class StepCodec {
   // On disk and on the wire: never renumber.
   private static final int PUT = 0;
@@ -14,10 +22,15 @@ final class StepCodec {
   private static final int GET = 2;
   private static final int RANGE = 3;
   private static final int CHOICE = 4;
+  private static final int PAGE = 5;
+  private static final int TAKE_FENCE = 6;
+  private static final int GET_FENCE = 7;
+  private static final int RELEASE_FENCE = 8;
 
   private static final int VALUE = 0;
   private static final int NUMBER = 1;
   private static final int TOKEN = 2;
+  private static final int FREE = 3;
 
   private static final int AT_NEWEST = 0;
   private static final int AT_REVISION = 1;
@@ -81,20 +94,24 @@ final class StepCodec {
     switch (condition) {
       case Condition.Value(var keys, var operator, var value) -> {
         writer.number8(VALUE);
-        RequestCodec.writeRange(writer, keys);
+        FieldCodec.writeRange(writer, keys);
         writer.number8(Codes.of(operator));
         writer.bytes(value);
       }
       case Condition.Number(var keys, var operator, var field, var number) -> {
         writer.number8(NUMBER);
-        RequestCodec.writeRange(writer, keys);
+        FieldCodec.writeRange(writer, keys);
         writer.number8(Codes.of(operator));
         writer.number8(Codes.of(field));
         writer.varint(number);
       }
+      case Condition.Free(var fence) -> {
+        writer.number8(FREE);
+        writer.text(fence);
+      }
       case Condition.Token(var token) -> {
         writer.number8(TOKEN);
-        RequestCodec.writeGuard(writer, token);
+        FieldCodec.writeGuard(writer, token);
       }
     }
   }
@@ -103,15 +120,15 @@ final class StepCodec {
     int code = reader.number8();
     return switch (code) {
       case VALUE ->
-          new Condition.Value(
-              RequestCodec.readRange(reader), Codes.operator(reader), reader.bytes());
+          new Condition.Value(FieldCodec.readRange(reader), Codes.operator(reader), reader.bytes());
       case NUMBER ->
           new Condition.Number(
-              RequestCodec.readRange(reader),
+              FieldCodec.readRange(reader),
               Codes.operator(reader),
-              Codes.fieldOfCondition(reader),
+              Codes.field(reader),
               reader.varint());
-      case TOKEN -> new Condition.Token(RequestCodec.readGuard(reader));
+      case FREE -> new Condition.Free(reader.text());
+      case TOKEN -> new Condition.Token(FieldCodec.readGuard(reader));
       default -> throw reader.malformed("compare code " + code);
     };
   }
@@ -121,17 +138,35 @@ final class StepCodec {
       case Step.Put put -> writePut(writer, put);
       case Step.Delete(var range, var returnPrevious) -> {
         writer.number8(DELETE);
-        RequestCodec.writeRange(writer, range);
+        FieldCodec.writeRange(writer, range);
         writer.bool(returnPrevious);
       }
       case Step.Get(var key) -> {
         writer.number8(GET);
         writer.bytes(key);
       }
+      case Step.Range(var range, _) when range.isPage() -> {
+        writer.number8(PAGE);
+        FieldCodec.writePage(writer, range);
+      }
       case Step.Range(var range, var at) -> {
         writer.number8(RANGE);
         writeRange(writer, range);
         writeAt(writer, at);
+      }
+      case Step.TakeFence(var fence, var holder, var lease) -> {
+        writer.number8(TAKE_FENCE);
+        writer.text(fence);
+        writer.text(holder);
+        writer.varint(lease);
+      }
+      case Step.GetFence(var fence) -> {
+        writer.number8(GET_FENCE);
+        writer.text(fence);
+      }
+      case Step.ReleaseFence(var token) -> {
+        writer.number8(RELEASE_FENCE);
+        FieldCodec.writeGuard(writer, token);
       }
       case Step.Choice choice -> {
         writer.number8(CHOICE);
@@ -144,9 +179,13 @@ final class StepCodec {
     int code = reader.number8();
     return switch (code) {
       case PUT -> readPut();
-      case DELETE -> new Step.Delete(RequestCodec.readRange(reader), reader.bool());
+      case DELETE -> new Step.Delete(FieldCodec.readRange(reader), reader.bool());
       case GET -> new Step.Get(reader.bytes());
       case RANGE -> new Step.Range(readRange(), readAt());
+      case PAGE -> new Step.Range(FieldCodec.readPage(reader), new At.Newest());
+      case TAKE_FENCE -> new Step.TakeFence(reader.text(), reader.text(), reader.varint());
+      case GET_FENCE -> new Step.GetFence(reader.text());
+      case RELEASE_FENCE -> new Step.ReleaseFence(FieldCodec.readGuard(reader));
       case CHOICE -> readChoice(depth + 1);
       default -> throw reader.malformed("operation code " + code);
     };
@@ -176,7 +215,7 @@ final class StepCodec {
   }
 
   private static void writeRange(PayloadWriter writer, RangeQuery range) {
-    RequestCodec.writeRange(writer, range.keys());
+    FieldCodec.writeRange(writer, range.keys());
     writer.varint(range.limit());
     writer.number8(Codes.of(range.sorting().order()));
     writer.number8(Codes.of(range.sorting().direction()));
@@ -189,7 +228,7 @@ final class StepCodec {
 
   private RangeQuery readRange() {
     return new RangeQuery(
-        RequestCodec.readRange(reader),
+        FieldCodec.readRange(reader),
         reader.varint(),
         new RangeQuery.Sorting(Codes.order(reader), Codes.direction(reader)),
         Codes.shape(reader),

@@ -9,23 +9,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks whole transactions and ranges against the {@link Limits}. Not thread-safe. */
-final class WholeLimits {
+/** Checks a transaction against the {@link Limits}. Not thread-safe. */
+final class TxnLimits {
   private final List<Guard> tokens;
+  private final int valueBytes;
   private int parts;
+  private int fences;
   private int ranges;
   private long bytes;
 
-  private WholeLimits(List<Guard> guards) {
-    tokens = new ArrayList<>(guards);
+  private TxnLimits(Command.Txn txn) {
+    tokens = new ArrayList<>(txn.guards());
+    valueBytes = txn.dialect() == Dialect.WHOLE ? Limits.LARGEST_VALUE_BYTES : Limits.VALUE_BYTES;
   }
 
   /** How the transaction exceeds the limits, or null. */
-  static @Nullable Breach check(Step.Choice root, List<Guard> guards) {
-    WholeLimits sum = new WholeLimits(guards);
-    Breach breach = sum.checkChoice(root, 1);
+  static @Nullable Breach check(Command.Txn txn) {
+    TxnLimits sum = new TxnLimits(txn);
+    Breach breach = sum.checkChoice(txn.root(), 1);
     breach = first(breach, Limits.tooMany("operations", sum.parts, Limits.TXN_PARTS));
     breach = first(breach, Limits.tooMany("ranges", sum.ranges, Limits.TXN_RANGES));
+    breach = first(breach, Limits.tooMany("fences", sum.fences, Limits.TXN_FENCES));
     if (breach == null && sum.bytes > Limits.TXN_BYTES) {
       return Limits.tooLarge(
           "transaction",
@@ -38,19 +42,12 @@ final class WholeLimits {
 
   /** The same for one that runs as a read. */
   static @Nullable Breach check(Query.Txn txn) {
-    boolean writes =
-        txn.root().allSteps().stream()
-            .anyMatch(step -> step instanceof Step.Put || step instanceof Step.Delete);
-    return writes
+    if (txn.root().changesFences()) {
+      return new Breach.Malformed("a transaction that changes a fence cannot run as a read");
+    }
+    return txn.root().changesKeys()
         ? new Breach.Malformed("a transaction with a put or a deletion cannot run as a read")
-        : check(txn.root(), List.of());
-  }
-
-  /** How the range exceeds the limits, or null. */
-  static @Nullable Breach check(RangeQuery range) {
-    return range.limit() < 0
-        ? new Breach.Malformed("limit " + range.limit() + " is negative; give 0 for no limit")
-        : Limits.checkRange(range.keys());
+        : check(new Command.Txn(txn.root(), List.of(), Dialect.WHOLE));
   }
 
   private @Nullable Breach checkChoice(Step.Choice choice, int depth) {
@@ -78,6 +75,7 @@ final class WholeLimits {
       case Condition.Value(var keys, _, var value) ->
           first(checkRange(keys), checkValue(keys.from(), value));
       case Condition.Number number -> checkRange(number.keys());
+      case Condition.Free(var fence) -> checkFence(fence);
       case Condition.Token(var token) -> {
         tokens.add(token);
         yield null;
@@ -94,7 +92,12 @@ final class WholeLimits {
       case Step.Delete delete -> checkRange(delete.range());
       case Step.Get(var key) -> checkKey(key);
       case Step.Range(var range, var at) ->
-          first(checkRange(range.keys()), first(check(range), Limits.checkAt(at)));
+          first(checkRange(range.keys()), first(Limits.checkRangeQuery(range), Limits.checkAt(at)));
+      case Step.TakeFence take ->
+          first(checkFence(take.fence()), Limits.checkHolder(take.holder()));
+      case Step.GetFence(var fence) -> checkFence(fence);
+      case Step.ReleaseFence(var token) ->
+          first(checkFence(token.fence()), Limits.checkGuard(token));
       case Step.Choice choice -> checkChoice(choice, depth + 1);
     };
   }
@@ -106,12 +109,17 @@ final class WholeLimits {
 
   private @Nullable Breach checkValue(byte[] key, byte[] value) {
     bytes += value.length;
-    return Limits.checkValue(key, value, Limits.LARGEST_VALUE_BYTES);
+    return Limits.checkValue(key, value, valueBytes);
   }
 
   private @Nullable Breach checkRange(KeyRange range) {
     bytes += Limits.bytesOf(range);
     ranges += Keys.isSingleKey(range) ? 0 : 1;
     return Limits.checkRange(range);
+  }
+
+  private @Nullable Breach checkFence(String fence) {
+    fences++;
+    return Limits.checkFenceName(fence);
   }
 }

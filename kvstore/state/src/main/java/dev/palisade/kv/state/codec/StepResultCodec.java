@@ -1,13 +1,13 @@
-package dev.palisade.kv.state.command;
+package dev.palisade.kv.state.codec;
 
-import static dev.palisade.kv.state.command.OutcomeCodec.readOptionalPair;
-import static dev.palisade.kv.state.command.OutcomeCodec.readPairs;
-import static dev.palisade.kv.state.command.OutcomeCodec.writeOptionalPair;
-import static dev.palisade.kv.state.command.OutcomeCodec.writePairs;
-
+import dev.palisade.kv.state.command.FieldCodec;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.RangeResult;
+import dev.palisade.kv.state.command.PayloadReader;
+import dev.palisade.kv.state.command.PayloadWriter;
+import dev.palisade.kv.state.command.StepResult;
 
-/** The bytes in which a session keeps the results of a whole transaction. */
+/** The bytes in which a session keeps the results of a transaction. */
 final class StepResultCodec {
   // On disk: never renumber.
   private static final int PUT = 0;
@@ -15,6 +15,7 @@ final class StepResultCodec {
   private static final int GET = 2;
   private static final int RANGE = 3;
   private static final int CHOSEN = 4;
+  private static final int FENCE = 5;
 
   private StepResultCodec() {}
 
@@ -45,23 +46,28 @@ final class StepResultCodec {
     switch (result) {
       case StepResult.Put put -> {
         writer.number8(PUT);
-        writeOptionalPair(writer, put.previous());
+        FieldCodec.writeOptionalPair(writer, put.previous());
       }
       case StepResult.Delete delete -> {
         writer.number8(DELETE);
         writer.varint(delete.deleted());
-        writePairs(writer, delete.previous());
+        FieldCodec.writePairs(writer, delete.previous());
       }
       case StepResult.Get get -> {
         writer.number8(GET);
-        writeOptionalPair(writer, get.found());
+        FieldCodec.writeOptionalPair(writer, get.found());
       }
       case StepResult.Range(RangeResult(var pairs, var count, var more), var readRevision, _) -> {
         writer.number8(RANGE);
-        writePairs(writer, pairs);
+        FieldCodec.writePairs(writer, pairs);
         writer.varint(count);
         writer.bool(more);
         writer.varint(readRevision);
+      }
+      case StepResult.Fence(var token, var holder, _) -> {
+        writer.number8(FENCE);
+        writer.varint(token);
+        writer.text(holder);
       }
       case StepResult.Chosen chosen -> {
         writer.number8(CHOSEN);
@@ -74,14 +80,16 @@ final class StepResultCodec {
   private static StepResult readResult(PayloadReader reader, int depth) {
     int code = reader.number8();
     return switch (code) {
-      case PUT -> new StepResult.Put(readOptionalPair(reader), reader.varint());
-      case DELETE -> new StepResult.Delete(reader.varint(), readPairs(reader), reader.varint());
-      case GET -> new StepResult.Get(readOptionalPair(reader), reader.varint());
+      case PUT -> new StepResult.Put(FieldCodec.readOptionalPair(reader), reader.varint());
+      case DELETE ->
+          new StepResult.Delete(reader.varint(), FieldCodec.readPairs(reader), reader.varint());
+      case GET -> new StepResult.Get(FieldCodec.readOptionalPair(reader), reader.varint());
       case RANGE ->
           new StepResult.Range(
-              new RangeResult(readPairs(reader), reader.varint(), reader.bool()),
+              new RangeResult(FieldCodec.readPairs(reader), reader.varint(), reader.bool()),
               reader.varint(),
               reader.varint());
+      case FENCE -> new StepResult.Fence(reader.varint(), reader.text(), reader.varint());
       case CHOSEN -> readChosen(reader, depth + 1);
       default -> throw reader.malformed("result code " + code);
     };

@@ -1,14 +1,17 @@
-package dev.palisade.kv.state.command;
+package dev.palisade.kv.state.codec;
 
+import dev.palisade.kv.state.command.Codes;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.FieldCodec;
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.FenceState;
 import dev.palisade.kv.state.command.Outcome.Fenced;
-import dev.palisade.kv.state.command.Outcome.KeyValue;
-import dev.palisade.kv.state.command.Outcome.RangeResult;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
+import dev.palisade.kv.state.command.PayloadReader;
+import dev.palisade.kv.state.command.PayloadWriter;
+import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an {@link Outcome} to the bytes that a session keeps, and back; docs/formats-state.md
@@ -19,7 +22,7 @@ public final class OutcomeCodec {
   private static final int VERSION = 1;
   private static final int PUT_DONE = 1;
   private static final int DELETE_DONE = 2;
-  private static final int TXN_DONE = 3;
+  private static final int FLAT_TXN_DONE = 3;
   private static final int COMPACTED = 4;
   private static final int GRANTED = 5;
   private static final int RELEASED = 6;
@@ -57,14 +60,7 @@ public final class OutcomeCodec {
   private static final int WHOLE_TXN_DONE = 70;
   private static final int IMPOSSIBLE = 71;
   private static final int NOT_HOLDER = 72;
-
-  private static final int RESULT_PUT = 0;
-  private static final int RESULT_DELETE = 1;
-  private static final int RESULT_GET = 2;
-  private static final int RESULT_RANGE = 3;
-
-  /** Key and value may be empty: two lengths, four numbers and a timestamp. */
-  private static final int LEAST_PAIR_BYTES = 14;
+  private static final int PAGED_TXN_DONE = 80;
 
   private OutcomeCodec() {}
 
@@ -97,21 +93,19 @@ public final class OutcomeCodec {
     switch (outcome) {
       case Outcome.PutDone(var revision, var hlc, var previous) -> {
         writeStamp(writer, PUT_DONE, revision, hlc);
-        writeOptionalPair(writer, previous);
+        FieldCodec.writeOptionalPair(writer, previous);
       }
       case Outcome.DeleteDone(var revision, var hlc, var deleted, var previous) -> {
         writeStamp(writer, DELETE_DONE, revision, hlc);
         writer.varint(deleted);
-        writePairs(writer, previous);
+        FieldCodec.writePairs(writer, previous);
       }
-      case Outcome.TxnDone(var succeeded, var results, var revision, var hlc) -> {
-        writeStamp(writer, TXN_DONE, revision, hlc);
-        writer.bool(succeeded);
-        writer.varint(results.size());
-        results.forEach(result -> writeResult(writer, result));
+      case Outcome.TxnDone done when done.dialect() == Dialect.FLAT -> {
+        writer.number8(FLAT_TXN_DONE);
+        FlatTxnCodec.write(writer, done);
       }
-      case Outcome.WholeTxnDone(var root, var hlc) -> {
-        writer.number8(WHOLE_TXN_DONE);
+      case Outcome.TxnDone(var root, var hlc, var dialect) -> {
+        writer.number8(dialect == Dialect.WHOLE ? WHOLE_TXN_DONE : PAGED_TXN_DONE);
         StepResultCodec.write(writer, root);
         writer.number64(hlc);
       }
@@ -198,13 +192,16 @@ public final class OutcomeCodec {
     int code = reader.number8();
     return switch (code) {
       case PUT_DONE ->
-          new Outcome.PutDone(reader.varint(), reader.number64(), readOptionalPair(reader));
+          new Outcome.PutDone(
+              reader.varint(), reader.number64(), FieldCodec.readOptionalPair(reader));
       case DELETE_DONE ->
           new Outcome.DeleteDone(
-              reader.varint(), reader.number64(), reader.varint(), readPairs(reader));
-      case TXN_DONE -> readTxnDone(reader);
+              reader.varint(), reader.number64(), reader.varint(), FieldCodec.readPairs(reader));
+      case FLAT_TXN_DONE -> FlatTxnCodec.readOutcome(reader);
       case WHOLE_TXN_DONE ->
-          new Outcome.WholeTxnDone(StepResultCodec.read(reader), reader.number64());
+          new Outcome.TxnDone(StepResultCodec.read(reader), reader.number64(), Dialect.WHOLE);
+      case PAGED_TXN_DONE ->
+          new Outcome.TxnDone(StepResultCodec.read(reader), reader.number64(), Dialect.PAGED);
       case COMPACTED -> new Outcome.Compacted(reader.varint());
       case GRANTED ->
           new Outcome.Granted(
@@ -336,54 +333,6 @@ public final class OutcomeCodec {
     writer.varint(ended.leasesLeft());
   }
 
-  private static Outcome.TxnDone readTxnDone(PayloadReader reader) {
-    long revision = reader.varint();
-    long hlc = reader.number64();
-    boolean succeeded = reader.bool();
-    int count = reader.count(2);
-    List<TxnResult> results = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      results.add(readResult(reader));
-    }
-    return new Outcome.TxnDone(succeeded, List.copyOf(results), revision, hlc);
-  }
-
-  private static void writeResult(PayloadWriter writer, TxnResult result) {
-    switch (result) {
-      case TxnResult.Put(var previous) -> {
-        writer.number8(RESULT_PUT);
-        writeOptionalPair(writer, previous);
-      }
-      case TxnResult.Delete(var deleted, var previous) -> {
-        writer.number8(RESULT_DELETE);
-        writer.varint(deleted);
-        writePairs(writer, previous);
-      }
-      case TxnResult.Get(var found) -> {
-        writer.number8(RESULT_GET);
-        writeOptionalPair(writer, found);
-      }
-      case TxnResult.Range(RangeResult(var pairs, var count, var more)) -> {
-        writer.number8(RESULT_RANGE);
-        writePairs(writer, pairs);
-        writer.varint(count);
-        writer.bool(more);
-      }
-    }
-  }
-
-  private static TxnResult readResult(PayloadReader reader) {
-    int code = reader.number8();
-    return switch (code) {
-      case RESULT_PUT -> new TxnResult.Put(readOptionalPair(reader));
-      case RESULT_DELETE -> new TxnResult.Delete(reader.varint(), readPairs(reader));
-      case RESULT_GET -> new TxnResult.Get(readOptionalPair(reader));
-      case RESULT_RANGE ->
-          new TxnResult.Range(new RangeResult(readPairs(reader), reader.varint(), reader.bool()));
-      default -> throw reader.malformed("result code " + code);
-    };
-  }
-
   private static void writeNumber(PayloadWriter writer, int code, long number) {
     writer.number8(code);
     writer.varint(number);
@@ -392,52 +341,6 @@ public final class OutcomeCodec {
   private static void writeStamp(PayloadWriter writer, int code, long revision, long hlc) {
     writeNumber(writer, code, revision);
     writer.number64(hlc);
-  }
-
-  static void writePairs(PayloadWriter writer, List<KeyValue> pairs) {
-    writer.varint(pairs.size());
-    pairs.forEach(pair -> writePair(writer, pair));
-  }
-
-  static List<KeyValue> readPairs(PayloadReader reader) {
-    int count = reader.count(LEAST_PAIR_BYTES);
-    List<KeyValue> pairs = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      pairs.add(readPair(reader));
-    }
-    return List.copyOf(pairs);
-  }
-
-  static void writeOptionalPair(PayloadWriter writer, @Nullable KeyValue pair) {
-    writer.bool(pair != null);
-    if (pair != null) {
-      writePair(writer, pair);
-    }
-  }
-
-  static @Nullable KeyValue readOptionalPair(PayloadReader reader) {
-    return reader.bool() ? readPair(reader) : null;
-  }
-
-  private static void writePair(PayloadWriter writer, KeyValue pair) {
-    writer.bytes(pair.key());
-    writer.bytes(pair.value());
-    writer.varint(pair.createRevision());
-    writer.varint(pair.modRevision());
-    writer.varint(pair.version());
-    writer.number64(pair.hlc());
-    writer.varint(pair.lease());
-  }
-
-  private static KeyValue readPair(PayloadReader reader) {
-    return new KeyValue(
-        reader.bytes(),
-        reader.bytes(),
-        reader.varint(),
-        reader.varint(),
-        reader.varint(),
-        reader.number64(),
-        reader.varint());
   }
 
   /** A fence's state with its name; also the evidence in a refusal. */

@@ -17,16 +17,18 @@ import dev.palisade.kv.state.lease.LeasedKeys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The puts and deletions of one whole transaction. Not thread-safe. */
-public final class WholeWrites {
+/** The puts and deletions of one transaction. Not thread-safe. */
+public final class KeyWrites {
   private final Keyspace keyspace;
   private final Protections protections;
   private final LeasedKeys leased;
   private final KeyReader reader;
   private final AnswerBudget budget;
+  private final Function<LockKeys, byte[]> holderOf;
 
   /** The holder's key of each lock that was looked at; empty if it has no holder. */
   private final TreeMap<byte[], byte[]> holders = new TreeMap<>(Arrays::compareUnsigned);
@@ -34,8 +36,13 @@ public final class WholeWrites {
   private long deleted;
   private long deletedBytes;
 
-  public WholeWrites(
-      Keyspace keyspace, Protections protections, LeasedKeys leased, KeyReader reader) {
+  public KeyWrites(
+      Keyspace keyspace,
+      Protections protections,
+      LeasedKeys leased,
+      KeyReader reader,
+      Function<LockKeys, byte[]> holderOf) {
+    this.holderOf = holderOf;
     this.keyspace = keyspace;
     this.protections = protections;
     this.leased = leased;
@@ -53,7 +60,7 @@ public final class WholeWrites {
         yield refusal != null ? refusal : refusalOf(put, keyspace.find(put.key()));
       }
       case Step.Delete delete -> protections.missingFor(delete.range(), shown.tokens(), holds);
-      case Step.Get _, Step.Range _, Step.Choice _ -> null;
+      case Step.Get _, Step.Range _, Step.OfFence _, Step.Choice _ -> null;
     };
   }
 
@@ -72,7 +79,10 @@ public final class WholeWrites {
   /** A waiter's compare of its own key holds too, so the key must be the one that came first. */
   private boolean showsHolder(Shown shown, LockKeys lock) {
     for (Condition.OfKeys equality : shown.equalities()) {
-      if (namesOneHolder(equality, lock) && Arrays.equals(equality.keys().from(), holderOf(lock))) {
+      if (namesOneHolder(equality, lock)
+          && Arrays.equals(
+              equality.keys().from(),
+              holders.computeIfAbsent(lock.key(), _ -> holderOf.apply(lock)))) {
         return true;
       }
     }
@@ -92,11 +102,6 @@ public final class WholeWrites {
       case Condition.Value(var keys, _, var value) ->
           value.length > 0 && Arrays.equals(keys.from(), lock.key());
     };
-  }
-
-  private byte[] holderOf(LockKeys lock) {
-    return holders.computeIfAbsent(
-        lock.key(), _ -> requireNonNullElse(reader.holderOf(lock), Version.NO_VALUE));
   }
 
   /** Runs a put and adds its result; returns why it cannot, or null. */

@@ -6,27 +6,31 @@ import dev.palisade.kv.model.NaiveFences.RefusedException;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Command.TxnOp;
 import dev.palisade.kv.state.command.Condition;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Impossible;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
-import dev.palisade.kv.state.command.Outcome.TxnResult;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
+import dev.palisade.raft.FeatureLevel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One whole transaction of {@link NaiveModel}: first its path, then its checks, then its steps. */
-final class NaiveWholeTxn {
+/** One transaction of {@link NaiveModel}: first its path, then its checks, then its steps. */
+final class NaiveTxn {
   private final NaiveKeys keys;
   private final NaiveFences fences;
   private final long before;
+  private final Dialect dialect;
+  private boolean hasLegacyRules;
 
   /** The guards, and the tokens of the choices that succeeded. */
   final List<Guard> carried = new ArrayList<>();
@@ -50,13 +54,14 @@ final class NaiveWholeTxn {
   }
 
   /** Judges the conditions at this revision. */
-  NaiveWholeTxn(
-      Step.Choice choice, List<Guard> guards, NaiveKeys keys, NaiveFences fences, long before) {
+  NaiveTxn(Command.Write write, NaiveKeys keys, NaiveFences fences, long before) {
+    List<Guard> guards = write.guards();
+    dialect = write.dialect();
     this.keys = keys;
     this.fences = fences;
     this.before = before;
     carried.addAll(guards);
-    root = follow(choice, guards.stream().<Condition>map(Condition.Token::new).toList());
+    root = follow(write.root(), guards.stream().<Condition>map(Condition.Token::new).toList());
   }
 
   private Node follow(Step step, List<Condition> held) {
@@ -86,10 +91,12 @@ final class NaiveWholeTxn {
   private boolean holds(Condition condition) {
     return switch (condition) {
       case Condition.Token(var token) -> fences.refusalOf(token) == null;
+      case Condition.Free(var fence) -> !fences.isLive(fence);
       case Condition.Value(var range, var operator, var value) -> {
         List<KeyValue> found = keys.select(range, before);
-        yield !found.isEmpty()
-            && found.stream()
+        yield found.isEmpty()
+            ? dialect != Dialect.WHOLE && operator == Condition.Operator.NOT_EQUAL
+            : found.stream()
                 .allMatch(
                     pair -> NaiveKeys.holds(operator, Arrays.compareUnsigned(pair.value(), value)));
       }
@@ -112,7 +119,8 @@ final class NaiveWholeTxn {
   }
 
   /** Refuses the transaction if the state before it does not allow one of its writes. */
-  void checkWrites(NaiveOwnership ownership) {
+  void checkWrites(NaiveOwnership ownership, int level) {
+    hasLegacyRules = level < FeatureLevel.ONE_TRANSACTION;
     for (Node node : root.all().toList()) {
       if (node.step instanceof Step.Delete delete) {
         fences.checkProtections(delete.range(), tokensIn(node.held), lock -> isHolder(node, lock));
@@ -129,19 +137,36 @@ final class NaiveWholeTxn {
   }
 
   private boolean isHolder(Node node, byte[] lock) {
+    if (hasLegacyRules && dialect != Dialect.WHOLE) {
+      return false;
+    }
     Optional<byte[]> holder =
         keys.select(new KeyRange(lock, null), before).stream()
             .filter(pair -> NaiveFences.isKeyOfLock(pair.key(), lock))
+            .filter(pair -> rankOf(pair, lock) > 0)
             .sorted(Comparator.comparingLong(KeyValue::createRevision))
+            .sorted(Comparator.comparingInt(pair -> rankOf(pair, lock)))
             .map(KeyValue::key)
             .findFirst();
     return holder.isPresent()
         && node.held.stream().anyMatch(each -> identifies(each, holder.get(), lock));
   }
 
+  /** The lowest rank holds the lock; 0 never does. */
+  private int rankOf(KeyValue pair, byte[] lock) {
+    String rest = new String(pair.key(), StandardCharsets.ISO_8859_1).substring(lock.length);
+    if (hasLegacyRules) {
+      return 1;
+    }
+    if (rest.isEmpty()) {
+      return pair.lease() != 0 ? 1 : 3;
+    }
+    return pair.lease() != 0 && rest.lastIndexOf('/') == 0 ? 2 : 0;
+  }
+
   private static boolean identifies(Condition condition, byte[] holder, byte[] lock) {
     if (!(condition instanceof Condition.OfKeys compare)
-        || compare.operator() != Command.Compare.Operator.EQUAL
+        || compare.operator() != Condition.Operator.EQUAL
         || !Arrays.equals(compare.keys().from(), holder)
         || !Arrays.equals(compare.keys().toExclusive(), KeyRange.ofKey(holder).toExclusive())) {
       return false;
@@ -169,9 +194,37 @@ final class NaiveWholeTxn {
     }
   }
 
-  /** Runs the steps; their changes get the next revision and this timestamp. */
+  /**
+   * Runs the steps on keys, and only reads the fences; their changes get the next revision and this
+   * timestamp.
+   */
   StepResult.Chosen run(long hlc) {
     return (StepResult.Chosen) run(root, hlc);
+  }
+
+  List<Step.OfFence> fenceSteps() {
+    return root.all()
+        .map(Node::step)
+        .filter(Step.OfFence.class::isInstance)
+        .map(Step.OfFence.class::cast)
+        .toList();
+  }
+
+  /** Replaces the results of the steps on fences in a choice that began at this revision. */
+  static StepResult.Chosen with(
+      Iterator<StepResult> ofFences, StepResult.Chosen chosen, long revision) {
+    List<StepResult> results = new ArrayList<>();
+    long newest = revision;
+    for (StepResult result : chosen.results()) {
+      results.add(
+          switch (result) {
+            case StepResult.Fence _ -> ofFences.next();
+            case StepResult.Chosen nested -> with(ofFences, nested, newest);
+            default -> result;
+          });
+      newest = Math.max(newest, results.getLast().revision());
+    }
+    return new StepResult.Chosen(chosen.succeeded(), results, newest);
   }
 
   private StepResult run(Node node, long hlc) {
@@ -181,19 +234,20 @@ final class NaiveWholeTxn {
         KeyValue old = keys.get(put.key(), revision());
         byte[] value = put.value() != null ? put.value() : requireNonNull(old).value();
         long lease = put.lease() != null ? put.lease() : requireNonNull(old).lease();
-        keys.run(new TxnOp.Put(put.key(), value, false, lease), before + 1, hlc);
+        keys.put(put.key(), value, lease, before + 1, hlc);
         hasChanged = true;
         yield new StepResult.Put(put.returnPrevious() ? old : null, revision());
       }
       case Step.Delete(var range, var returnPrevious) -> {
-        var done =
-            (TxnResult.Delete) keys.run(new TxnOp.Delete(range, returnPrevious), before + 1, hlc);
-        hasChanged |= done.deleted() > 0;
-        yield new StepResult.Delete(done.deleted(), done.previous(), revision());
+        List<KeyValue> deleted = keys.delete(range, before + 1);
+        hasChanged |= !deleted.isEmpty();
+        yield new StepResult.Delete(
+            deleted.size(), returnPrevious ? deleted : List.of(), revision());
       }
       case Step.Get(var key) -> new StepResult.Get(keys.get(key, revision()), revision());
       case Step.Range(var range, var at) ->
           new StepResult.Range(keys.range(range, revisionOf(at)), revisionOf(at), revision());
+      case Step.OfFence step -> fences.read(step.fence(), revision());
       case Step.Choice _ -> {
         List<StepResult> results = new ArrayList<>();
         node.below.forEach(each -> results.add(run(each, hlc)));
