@@ -13,7 +13,6 @@ class EtcdClientsTest {
   @ParameterizedTest
   @CsvSource({
     "8, applies only a part of",
-    "22, has lost its lock",
     "1, does not prove that it owns of/job/",
     "2, LeaseRevoke of"
   })

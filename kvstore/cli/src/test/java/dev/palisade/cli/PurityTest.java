@@ -37,6 +37,7 @@ class PurityTest {
   /** Here the same seed must give the same trace; campaigns and mutants run these on threads. */
   private static final String[] SIMULATED = {
     "dev.palisade.sim.client",
+    "dev.palisade.sim.etcd",
     "dev.palisade.sim.fault",
     "dev.palisade.sim.life",
     "dev.palisade.sim.oracle",
@@ -48,23 +49,24 @@ class PurityTest {
     "dev.palisade.harness.generator", "dev.palisade.harness.split", "dev.palisade.harness.workload"
   };
 
-  private static final String[] ORDERED = {
-    RAFT,
-    CORE,
-    LOG,
-    CLOCK,
-    DETECT,
-    REPLICA,
-    ACCESS,
-    STATE,
-    MODEL,
-    EDGE,
-    ENGINE,
-    SIMULATED[0],
-    SIMULATED[1],
-    SIMULATED[2],
-    SIMULATED[3]
+  /** What decides behind the etcd port. */
+  private static final String[] ETCD = {
+    "dev.palisade.kv.etcd.call",
+    "dev.palisade.kv.etcd.kv",
+    "dev.palisade.kv.etcd.lease",
+    "dev.palisade.kv.etcd.lock",
+    "dev.palisade.kv.etcd.watch"
   };
+
+  private static final String[] ORDERED =
+      Stream.of(
+              new String[] {
+                RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE
+              },
+              ETCD,
+              SIMULATED)
+          .flatMap(Arrays::stream)
+          .toArray(String[]::new);
 
   private static final String[] PURE =
       Stream.of(ORDERED, JUDGING).flatMap(Arrays::stream).toArray(String[]::new);
@@ -100,6 +102,7 @@ class PurityTest {
                           "java.lang.Thread",
                           "java.util.concurrent.Executor",
                           "java.util.concurrent.ExecutorService",
+                          "java.util.concurrent.ScheduledExecutorService",
                           "java.util.concurrent.locks.LockSupport",
                           "java.nio.file.Files",
                           "java.io.File",

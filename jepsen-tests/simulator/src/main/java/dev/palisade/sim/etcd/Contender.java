@@ -145,6 +145,10 @@ final class Contender {
     private void failed(Status status) {
       isWaiting = false;
 
+      if ("mutex: session is expired".equals(status.getDescription()) && history.hasLease(lease)) {
+        throw new Violation(
+            Oracle.LOCK_KEPT, key() + " is told that its session has expired, but its lease lives");
+      }
       if (lease == session.lease() && rng.chance(0.7)) {
         workload.sometime(
             rng.pick(List.of(0L, 20 * Workload.MILLI)), () -> new Attempt(queue, lease).send());

@@ -26,11 +26,15 @@ import dev.palisade.proto.etcd.ResignRequest;
 import dev.palisade.proto.etcd.UnlockRequest;
 import dev.palisade.raft.NodeId;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,6 +92,42 @@ class EtcdLocksTest {
     long released = unlock("gone/21");
 
     assertThat(staying.next().getHeader().getRevision()).isEqualTo(released);
+  }
+
+  @Test
+  void aWaiterWhoseTokenHasEndedStillLeavesTheQueue() throws Exception {
+    lock("stale", grant(0x51)).next();
+    grant(0x52);
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("palisade-fence", Metadata.ASCII_STRING_MARSHALLER),
+        "shard=" + put("palisade/fences/shard"));
+    channel =
+        ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    var leaving = campaign("stale", 0x52, "b");
+    channel = cluster.channel();
+    awaitKeys("stale", "stale/51", "stale/52");
+    put("palisade/fences/shard");
+
+    leaving.close();
+
+    awaitKeys("stale", "stale/51");
+  }
+
+  @Test
+  void aCallGoesOnWaitingWhenALaterOneWithItsLeaseGivesUp() throws Exception {
+    lock("twice", grant(0x61)).next();
+    var staying = lock("twice", grant(0x62));
+    awaitKeys("twice", "twice/61", "twice/62");
+    long created = keysOf("twice").getLast().getCreateRevision();
+    var leaving = lock("twice", 0x62);
+    awaitLastKey("twice", key -> key.getVersion() == 2);
+
+    leaving.close();
+
+    awaitLastKey("twice", key -> key.getCreateRevision() > created);
+    unlock("twice/61");
+    assertThat(staying.next().getKey().toStringUtf8()).isEqualTo("twice/62");
   }
 
   @Test
@@ -243,6 +283,12 @@ class EtcdLocksTest {
             .setRangeEnd(copyFromUtf8(name + "0"))
             .setSortTarget(RangeRequest.SortTarget.CREATE);
     return KVGrpc.newBlockingStub(channel).range(range.build()).getKvsList();
+  }
+
+  private void awaitLastKey(String name, Predicate<KeyValue> condition) {
+    Awaitility.await("the last key of " + name)
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> keysOf(name).getLast(), condition);
   }
 
   private void awaitKeys(String name, String... keys) {

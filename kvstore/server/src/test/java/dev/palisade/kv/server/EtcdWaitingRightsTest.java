@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthRoleRevokePermissionRequest;
 import dev.palisade.proto.etcd.ElectionGrpc;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.LeaderRequest;
 import dev.palisade.proto.etcd.LeaderResponse;
 import dev.palisade.proto.etcd.LockGrpc;
 import dev.palisade.proto.etcd.LockRequest;
 import dev.palisade.proto.etcd.LockResponse;
 import dev.palisade.proto.etcd.Permission;
+import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
@@ -20,6 +23,9 @@ import dev.palisade.proto.etcd.WatchResponse;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,7 +57,7 @@ class EtcdWaitingRightsTest {
           .returns(DENIED, WatchResponse::getCancelReason);
       assertThat(watches.next().getWatchId()).isZero();
 
-      lock(app, "app/job").next();
+      LockResponse held = lock(app, "app/job").next();
       assertThat(watches.next().getEventsCount()).as("the holder's key").isOne();
       var waiting = lock(app, "app/job");
       assertThat(watches.next().getEventsCount()).as("the waiter's key").isOne();
@@ -73,6 +79,17 @@ class EtcdWaitingRightsTest {
           .returns(DENIED, WatchResponse::getCancelReason);
       assertThat(waiting.end().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
       assertThat(observing.end().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+      var asRoot = KVGrpc.newBlockingStub(EtcdUsers.as("root", cluster.channel()));
+      RangeRequest queue =
+          RangeRequest.newBuilder()
+              .setKey(copyFromUtf8("app/job/"))
+              .setRangeEnd(copyFromUtf8("app/job0"))
+              .build();
+      Awaitility.await("only the holder's key stays")
+          .atMost(Duration.ofSeconds(60))
+          .until(
+              () -> asRoot.range(queue).getKvsList().stream().map(KeyValue::getKey).toList(),
+              List.of(held.getKey())::equals);
     }
   }
 

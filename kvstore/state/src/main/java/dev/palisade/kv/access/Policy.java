@@ -141,7 +141,7 @@ public final class Policy {
   /** The caller that this proof identifies. */
   public Caller callerOf(Proof proof) {
     return switch (proof) {
-      case Proof.Nothing() -> Caller.STRANGER;
+      case Proof.Nothing(), Proof.WaiterKey _ -> Caller.STRANGER;
       case Proof.Within() -> Caller.NODE;
       case Proof.Certificate(var name) ->
           certificates.getOrDefault(

@@ -25,6 +25,12 @@ public sealed interface Proof {
     }
   }
 
+  /**
+   * A node has put this key for a caller that waited for a lock and has gone. It identifies nobody,
+   * and allows only the deletion of the key. No client can show it.
+   */
+  record WaiterKey(byte[] key) implements Proof {}
+
   /** A password that matches this credential of a principal. */
   record Password(String principal, long credential) implements Proof {}
 }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.forward;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.proto.forward.CheckedPassword;
 import dev.palisade.proto.forward.ShownProof;
@@ -13,6 +14,7 @@ final class WireProofs {
     return switch (proof) {
       case Proof.Nothing(), Proof.Within() -> ShownProof.getDefaultInstance();
       case Proof.Certificate(var name) -> shown.setCertificate(name).build();
+      case Proof.WaiterKey(var key) -> shown.setWaiterKey(ByteString.copyFrom(key)).build();
       case Proof.Token(var digest) -> shown.setTokenDigest(digest).build();
       case Proof.Password(var principal, var credential) ->
           shown
@@ -27,6 +29,7 @@ final class WireProofs {
     return switch (shown.getKindCase()) {
       case KIND_NOT_SET -> Proof.NOTHING;
       case CERTIFICATE -> new Proof.Certificate(shown.getCertificate());
+      case WAITER_KEY -> new Proof.WaiterKey(shown.getWaiterKey().toByteArray());
       case TOKEN_DIGEST -> new Proof.Token(shown.getTokenDigest());
       case PASSWORD ->
           new Proof.Password(

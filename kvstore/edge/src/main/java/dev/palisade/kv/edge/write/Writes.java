@@ -64,7 +64,7 @@ public final class Writes {
     Policy policy = state.get().policy();
     Request request =
         policy.knowsPrincipals()
-            ? decoded.by(policy.callerOf(arrival.reply().proof()))
+            ? decoded.by(WriteCaller.of(operation, arrival.reply().proof(), policy))
             : decoded; // Every replica judges the caller again when it applies the entry.
     Limits.Breach breach = Limits.check(request);
     if (breach != null) {

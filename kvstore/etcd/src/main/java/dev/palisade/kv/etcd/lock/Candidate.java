@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * A call of Lock or Campaign. It joins a queue, and waits until its key is the first. It watches
  * only its own key and the one before, so a release wakes one candidate.
  *
+ * <p>Calls with the same lease share one key, also at different nodes. Each call that waits puts
+ * the key, so its mod revision tells a {@link CleanUp} whether another call has joined since.
+ *
  * @param <R> its answer
  */
 final class Candidate<R> {
@@ -36,6 +39,11 @@ final class Candidate<R> {
   private final @Nullable ByteString value;
   private final Function<Victory, R> answerOf;
   private long lease;
+  private boolean hasOwnLease;
+
+  /** Null until it has joined. */
+  private @Nullable Place joined;
+
   private long joinedRevision;
 
   /**
@@ -52,6 +60,7 @@ final class Candidate<R> {
     this.queue = queue;
     this.value = value;
     this.answerOf = answerOf;
+    call.whenAbandoned(this::leave);
   }
 
   /** Joins with this lease, or with a new one for 0. */
@@ -61,6 +70,7 @@ final class Candidate<R> {
     if (refusal != null) {
       call.fail(refusal);
     } else if (lease == 0) {
+      hasOwnLease = true;
       GrantLeaseRequest.Builder grant = GrantLeaseRequest.newBuilder().setTtlMillis(TTL_MILLIS);
       call.run(
           Operation.newBuilder().setGrantLease(grant).build(),
@@ -73,43 +83,35 @@ final class Candidate<R> {
   }
 
   private void joined(TxnResponse txn) {
-    joinedRevision = txn.getRevision();
     if (txn.getSucceeded()) {
-      proceed(new Place(queue.keyOf(lease), joinedRevision), txn);
+      enter(new Place(queue.keyOf(lease), txn.getRevision()), txn);
       return;
     }
-    // An earlier call with this lease has a place. It may lead, so this call must not give it up.
     KeyValue existing = txn.getResults(0).getGet().getKv();
-    Place place = new Place(existing.getKey(), existing.getCreateRevision());
-    if (value == null || value.equals(existing.getValue())) {
-      look(place);
-    } else {
-      call.run(place.proclaim(value, lease), _ -> look(place));
-    }
-  }
-
-  private void look(Place place) {
+    Place place = Place.of(existing);
     call.run(
-        queue.predecessorOf(place),
+        queue.share(place, existing.getValue().equals(value) ? null : value),
         result -> {
-          if (!result.getTxn().getSucceeded()) {
-            call.whenAbandoned(() -> {});
-            call.fail(LockErrors.expired());
-          } else if (!call.isOver()) {
-            proceed(place, result.getTxn());
+          if (result.getTxn().getSucceeded()) {
+            enter(place, result.getTxn());
+          } else {
+            join(lease); // The earlier call has left meanwhile.
           }
         });
+  }
+
+  private void enter(Place place, TxnResponse txn) {
+    joined = place;
+    joinedRevision = txn.getRevision();
+    proceed(place, txn);
   }
 
   /** Wins or waits; the first result of the transaction has the predecessor, if there is one. */
   private void proceed(Place place, TxnResponse txn) {
     RangeResponse before = txn.getResults(0).getRange();
-    if (call.isOver()) {
-      leave(place, place.leave());
-    } else if (before.getKvsCount() == 0) {
+    if (before.getKvsCount() == 0) {
       call.answer(answerOf.apply(new Victory(place, lease, joinedRevision, txn.getRevision())));
     } else {
-      call.whenAbandoned(() -> leave(place, place.leave()));
       call.watch(
           List.of(deletionOf(before.getKvs(0).getKey()), deletionOf(place.key())),
           txn.getRevision(),
@@ -118,18 +120,43 @@ final class Candidate<R> {
     }
   }
 
-  /**
-   * Gives up the place. By the time of a second attempt, another call with the same lease may have
-   * been told that it leads. So from then on a key that is the first stays until its lease ends.
-   */
-  private void leave(Place place, Operation deletion) {
-    call.attempt(
-        deletion,
+  private void look(Place place) {
+    call.run(
+        queue.predecessorOf(place),
         result -> {
-          if (result.hasError() && WaitingCall.isTemporary(result.getError())) {
-            call.afterPause(() -> leave(place, queue.leaveUnlessFirst(place)));
+          if (result.getTxn().getSucceeded()) {
+            proceed(place, result.getTxn());
+          } else {
+            lost(place);
           }
         });
+  }
+
+  /** If another call had joined the key, its clean-up may have deleted it; this one goes on. */
+  private void lost(Place place) {
+    joined = null;
+    call.watch(
+        List.of(WatchStart.newBuilder().setKey(place.key())),
+        joinedRevision,
+        next -> {
+          if (next.getDeleted()) {
+            call.fail(LockErrors.expired());
+          } else {
+            join(lease);
+          }
+        },
+        () -> join(lease));
+  }
+
+  private void leave() {
+    CleanUp cleanUp = new CleanUp(call, queue);
+    if (joined != null && hasOwnLease) {
+      cleanUp.remove(joined, joined.leave()); // No other call knows this lease.
+    } else if (call.isInDoubt() && lease != 0) {
+      cleanUp.findAndRemove(queue.keyOf(lease));
+    } else if (joined != null) {
+      cleanUp.remove(joined, queue.leaveIfWaiting(joined, joinedRevision));
+    }
   }
 
   private static WatchStart.Builder deletionOf(ByteString key) {

@@ -5,6 +5,7 @@ import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;
+import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.TxnDelete;
 import dev.palisade.proto.kv.TxnGet;
@@ -14,11 +15,16 @@ import dev.palisade.proto.kv.TxnRange;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.WatchStart;
 import dev.palisade.proto.kv.WholeRange;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of one lock or election, in the order of their creation, and the operations on them. */
 record KeyQueue(ByteString name) {
   /** A key, as long as it has not been deleted since this revision created it. */
   record Place(ByteString key, long createRevision) {
+    static Place of(KeyValue pair) {
+      return new Place(pair.getKey(), pair.getCreateRevision());
+    }
+
     /** Sets its value if it exists. The key keeps its lease if {@code lease} is 0. */
     Operation proclaim(ByteString value, long lease) {
       TxnPut.Builder put =
@@ -53,7 +59,7 @@ record KeyQueue(ByteString name) {
             .addCompares(created(key, 0))
             .addSuccess(lastUpTo(0))
             .addSuccess(TxnOperation.newBuilder().setPut(put))
-            .addFailure(TxnOperation.newBuilder().setGet(TxnGet.newBuilder().setKey(key))));
+            .addFailure(read(key)));
   }
 
   /** A read that succeeds if the place exists; its result then has the key directly before it. */
@@ -73,15 +79,36 @@ record KeyQueue(ByteString name) {
             .setRead(Consistency.LINEARIZABLE));
   }
 
-  /** Deletes the place if it exists and is not the first. */
-  Operation leaveUnlessFirst(Place place) {
-    Compare.Builder noneIsOlder =
-        created(from(), place.createRevision() - 1)
-            .setRangeEnd(toExclusive())
-            .setOperator(Compare.Operator.GREATER);
-    TxnRequest.Builder unlessFirst =
-        TxnRequest.newBuilder().addCompares(noneIsOlder).addFailure(delete(place.key()));
-    return operationOf(place.ifExists().addSuccess(TxnOperation.newBuilder().setTxn(unlessFirst)));
+  /**
+   * Joins the place of an earlier call, and succeeds if that exists; its first result then has the
+   * key directly before it. The first key of the queue is put only to change its value.
+   *
+   * @param value null keeps it
+   */
+  Operation share(Place place, @Nullable ByteString value) {
+    TxnPut.Builder put = TxnPut.newBuilder().setKey(place.key()).setKeepLease(true);
+    TxnOperation.Builder mark =
+        value == null
+            ? unlessFirst(place, TxnOperation.newBuilder().setPut(put.setKeepValue(true)))
+            : TxnOperation.newBuilder().setPut(put.setValue(value));
+    return operationOf(
+        place.ifExists().addSuccess(lastUpTo(place.createRevision() - 1)).addSuccess(mark));
+  }
+
+  /**
+   * Deletes the place if no call has joined it after this revision, and it is not the first. Any
+   * call with its lease may have been told that the first key holds the lock.
+   */
+  Operation leaveIfWaiting(Place place, long joinedRevision) {
+    Compare.Builder isUnchanged =
+        created(place.key(), joinedRevision).setTarget(Compare.Target.MOD_REVISION);
+    TxnOperation.Builder deletion = unlessFirst(place, delete(place.key()));
+    return operationOf(place.ifExists().addCompares(isUnchanged).addSuccess(deletion));
+  }
+
+  /** Reads a key through the log, and so after the writes that were proposed before. */
+  static Operation get(ByteString key) {
+    return operationOf(TxnRequest.newBuilder().addSuccess(read(key)));
   }
 
   /** Watches the puts of all its keys. */
@@ -104,6 +131,15 @@ record KeyQueue(ByteString name) {
       carrying.getTxnBuilder().addAllGuards(FenceKeys.guardsOf(caller.fences()));
     }
     return carrying;
+  }
+
+  private TxnOperation.Builder unlessFirst(Place place, TxnOperation.Builder step) {
+    Compare.Builder noneIsOlder =
+        created(from(), place.createRevision() - 1)
+            .setRangeEnd(toExclusive())
+            .setOperator(Compare.Operator.GREATER);
+    return TxnOperation.newBuilder()
+        .setTxn(TxnRequest.newBuilder().addCompares(noneIsOlder).addFailure(step));
   }
 
   private TxnOperation.Builder lastUpTo(long createRevision) {
@@ -138,6 +174,10 @@ record KeyQueue(ByteString name) {
         .setTarget(Compare.Target.CREATE_REVISION)
         .setOperator(Compare.Operator.EQUAL)
         .setNumber(revision);
+  }
+
+  private static TxnOperation.Builder read(ByteString key) {
+    return TxnOperation.newBuilder().setGet(TxnGet.newBuilder().setKey(key));
   }
 
   private static TxnOperation.Builder delete(ByteString key) {

@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.lock;
 
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdNode;
@@ -34,6 +35,8 @@ final class WaitingCall<R> {
   private final EtcdCall<R> call;
   private @Nullable KeyWatch watch;
   private Runnable whenAbandoned = () -> {};
+  private boolean isRunning;
+  private boolean isInDoubt;
   private boolean isOver;
 
   /** Create it before the method of the service returns. */
@@ -48,11 +51,12 @@ final class WaitingCall<R> {
     return caller;
   }
 
-  boolean isOver() {
-    return isOver;
+  /** Whether one of its writes had an unknown outcome. */
+  boolean isInDoubt() {
+    return isInDoubt;
   }
 
-  /** Runs this if the call fails or its client goes. It replaces the one before. */
+  /** Runs this if the call fails or its client goes, once its last operation has ended. */
   void whenAbandoned(Runnable action) {
     whenAbandoned = action;
   }
@@ -66,9 +70,16 @@ final class WaitingCall<R> {
     if (isOver) {
       return;
     }
+    isRunning = true;
     attempt(
-        operation,
+        KeyQueue.withTokens(operation, caller).build(),
+        caller.proof(),
         result -> {
+          boolean wasAbandoned = isOver;
+          isRunning = false;
+          isInDoubt |=
+              result.getError().getOutcome() == Error.Outcome.UNKNOWN
+                  && !operation.getTxn().hasRead();
           if (!result.hasError()) {
             then.accept(result);
           } else if (outlasts(result.getError())) {
@@ -76,13 +87,20 @@ final class WaitingCall<R> {
           } else {
             fail(result.getError());
           }
+          if (wasAbandoned) {
+            whenAbandoned.run();
+          }
         });
   }
 
-  /** Runs an operation once, also if the call is over. It begins after the current task. */
-  void attempt(Operation operation, Consumer<Result> then) {
-    Operation.Builder carrying = KeyQueue.withTokens(operation, caller);
-    node.clients().execute(() -> node.runDetached(caller, carrying, then));
+  /**
+   * Runs an operation once, also if the call is over. It begins after the current task. It waits
+   * for room, but not for a quorum: by then its client may have gone, and it would take a lock for
+   * nobody.
+   */
+  void attempt(Operation operation, Proof proof, Consumer<Result> then) {
+    EtcdCaller impatient = new EtcdCaller(caller.connection(), proof, true, List.of(), null);
+    node.clients().execute(() -> node.runDetached(impatient, operation.toBuilder(), then));
   }
 
   /**
@@ -155,7 +173,9 @@ final class WaitingCall<R> {
     if (!isOver) {
       isOver = true;
       stopWatching();
-      whenAbandoned.run();
+      if (!isRunning) {
+        whenAbandoned.run();
+      }
     }
   }
 
@@ -192,6 +212,7 @@ final class WaitingCall<R> {
         readAgain.run();
       } else if (why.getCode() != ErrorCode.OVERLOADED && outlasts(why)) {
         afterPause(readAgain);
+
       } else {
         fail(why);
       }
