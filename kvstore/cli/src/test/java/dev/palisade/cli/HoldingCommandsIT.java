@@ -54,7 +54,7 @@ class HoldingCommandsIT {
     ok("put", "nodes/a", "up", "--lease", lease);
     assertThat(ok("lease", "ttl", lease).out())
         .matches(
-            "LEASE +TTL +REMAINING +KEYS +LOCKS +HEX\n +"
+            " +LEASE +TTL +REMAINING +KEYS +LOCKS +HEX\n"
                 + lease
                 + " +1h +\\S+ +1 +0 +00\\w{14}\n");
     assertThat(ok("lease", "list").out()).contains(lease);

@@ -81,7 +81,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
     this(settings, FeatureLevel.OLDEST);
   }
 
-  private OneNode(EdgeSettings settings, int featureLevel) throws IOException {
+  public OneNode(EdgeSettings settings, int featureLevel) throws IOException {
     leadership =
         new Leadership(
             Map.of(SELF, new MemberAddress("peer:1", "client:1")), 1_000_000_000, nowNanos);

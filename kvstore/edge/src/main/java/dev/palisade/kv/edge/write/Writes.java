@@ -17,12 +17,14 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.auth.Authorizer;
 import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.FeatureLevel;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -100,11 +102,9 @@ public final class Writes {
       return;
     }
     int level = state.get().featureLevel();
-    if (request.command().featureLevel() > level) {
-      calls.refuse(
-          operation,
-          WireErrors.levelTooLow(level, request.command().featureLevel()),
-          arrival.reply());
+    int needed = neededLevel(request.command(), arrival);
+    if (needed > level) {
+      calls.refuse(operation, WireErrors.levelTooLow(level, needed), arrival.reply());
       return;
     }
     Error noRoom = space.refusal(request.command(), operation.getSerializedSize());
@@ -131,6 +131,16 @@ public final class Writes {
       return;
     }
     calls.submit(mutation, arrival);
+  }
+
+  /**
+   * A new cluster begins at the oldest level, whose lease ids repeat those of earlier clusters. So
+   * a caller that waits gets its lease once the level has risen.
+   */
+  private static int neededLevel(Command command, Arrival arrival) {
+    return command instanceof Command.GrantLease && arrival.reply().patience().waits()
+        ? FeatureLevel.ANY_NODE
+        : command.featureLevel();
   }
 
   private static boolean mayAnswerLong(ProposalPlan plan) {

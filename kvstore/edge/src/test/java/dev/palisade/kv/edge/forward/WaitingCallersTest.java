@@ -226,6 +226,20 @@ class WaitingCallersTest {
   }
 
   @Test
+  void theFirstLeaseOfANewClusterWaitsForAnIdThatDoesNotRepeat() throws IOException {
+    OneNode node = new OneNode(SMALL, FeatureLevel.newest());
+    List<Result> results = new ArrayList<>();
+    Operation.Builder grant = Operation.newBuilder();
+    grant.getGrantLeaseBuilder().setTtlMillis(60_000);
+    long startMicros = 1_000 * node.wallMillis();
+    node.edge.call(client, Proof.NOTHING, results::add).runWaiting(grant.build(), 7_000_000_000L);
+
+    node.pass(5_000);
+
+    assertThat(results.getFirst().getGrantLease().getLease()).isGreaterThan(startMicros);
+  }
+
+  @Test
   void aCallWaitsForTheFirstLeaderOfANewCluster() throws IOException {
     OneNode node = new OneNode(SMALL);
     List<Result> results = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.palisade.kv.server.port;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -21,14 +22,16 @@ final class Pbkdf2 {
     try {
       MessageDigest inner = afterPaddedKey(password, 0x36);
       MessageDigest outer = afterPaddedKey(password, 0x5c);
-      byte[] link = ByteBuffer.allocate(salt.length + Integer.BYTES).put(salt).putInt(1).array();
+      byte[] first = ByteBuffer.allocate(salt.length + Integer.BYTES).put(salt).putInt(1).array();
+      byte[] link = new byte[HASH_BYTES];
       byte[] sum = new byte[HASH_BYTES];
       for (int i = 0; i < iterations; i++) {
-        link = finish(outer, finish(inner, link));
+        finish(inner, i == 0 ? first : link, link);
+        finish(outer, link, link);
         xor(sum, link);
       }
       return sum;
-    } catch (NoSuchAlgorithmException | CloneNotSupportedException e) {
+    } catch (GeneralSecurityException | CloneNotSupportedException e) {
       throw new IllegalStateException("this JDK has no SHA-512 whose state can be copied", e);
     }
   }
@@ -44,8 +47,11 @@ final class Pbkdf2 {
     return digest;
   }
 
-  private static byte[] finish(MessageDigest begun, byte[] rest) throws CloneNotSupportedException {
-    return ((MessageDigest) begun.clone()).digest(rest);
+  private static void finish(MessageDigest begun, byte[] rest, byte[] into)
+      throws GeneralSecurityException, CloneNotSupportedException {
+    MessageDigest copy = (MessageDigest) begun.clone();
+    copy.update(rest);
+    copy.digest(into, 0, HASH_BYTES);
   }
 
   private static void xor(byte[] into, byte[] other) {
