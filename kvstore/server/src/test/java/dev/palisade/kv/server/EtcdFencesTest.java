@@ -165,7 +165,7 @@ class EtcdFencesTest {
 
   @Test
   void aStaleHeaderChangesNothingButGetsANewToken() {
-    String stale = "stale=" + take("stale", "a");
+    String stale = "gone=1,stale=" + take("stale", "a");
     long newest = take("stale", "b");
     long lease = grantLease();
     kv.put(put("stale/a", "by b").setLease(lease).build());

@@ -1,8 +1,11 @@
 package dev.palisade.kv.edge.admission;
 
 import dev.palisade.kv.edge.wire.WireTxns;
+import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RangeRequest;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnRequest;
 
 /**
  * Kinds of operations that do not keep each other waiting: each has a reserved share of the {@link
@@ -50,10 +53,7 @@ public enum WorkClass {
           REMOVE_QUOTA,
           REQUEST_NOT_SET ->
           WRITE;
-      case TXN ->
-          !operation.getTxn().hasRead()
-              ? WRITE
-              : WireTxns.readsRanges(operation.getTxn()) ? BULK : READ;
+      case TXN -> of(operation.getTxn());
       case RANGE -> isOfOneKey(operation.getRange()) ? READ : BULK;
       // A read as of a later time waits for that time.
       case GET -> operation.getGet().getAtHlc() == 0 ? READ : BULK;
@@ -69,6 +69,20 @@ public enum WorkClass {
           LIST_QUOTAS ->
           BULK;
     };
+  }
+
+  private static WorkClass of(TxnRequest txn) {
+    if (txn.hasRead()) {
+      return WireTxns.readsRanges(txn) ? BULK : READ;
+    }
+    // This is how a client of etcd releases a fence.
+    boolean onlyReleases =
+        txn.getSuccessCount() == 1
+            && txn.getSuccess(0).hasReleaseFence()
+            && txn.getComparesList().stream()
+                .allMatch(each -> each.getTarget() == Compare.Target.TOKEN)
+            && txn.getFailureList().stream().allMatch(TxnOperation::hasGetFence);
+    return onlyReleases ? RENEW : WRITE;
   }
 
   private static boolean isOfOneKey(RangeRequest range) {

@@ -111,9 +111,11 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
   /** A transaction without a write is a read. */
   Operation.Builder txn(TxnRequest request) {
     var txn = lists(request, List.of()).setWhole(true);
-    // A client whose header has a token that has ended must be able to get the next one.
+    // A client whose header has tokens that have ended must be able to get the next ones.
     String taken = onlyTakesFence(txn) ? txn.getSuccess(0).getTakeFence().getFence() : "";
-    guards.stream().filter(guard -> !guard.getFence().equals(taken)).forEach(txn::addGuards);
+    if (guards.stream().noneMatch(guard -> guard.getFence().equals(taken))) {
+      txn.addAllGuards(guards);
+    }
     if (!writes(request.getSuccessList()) && !writes(request.getFailureList())) {
       txn.setRead(isSerializable(request) ? Consistency.STALE : Consistency.LINEARIZABLE);
     }

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.proto.kv.Compare.Target;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.FenceState;
@@ -30,7 +31,8 @@ import java.util.function.Consumer;
 record LegacyFences(EtcdNode node, EtcdCall<?> call, Consumer<Result> then) {
   void run(Operation.Builder operation) {
     TxnRequest txn = operation.getTxn();
-    if (hasOneTransaction() || !(operation.hasFencedRevoke() || canSplit(txn))) {
+    if (hasOneTransaction()
+        || !(operation.hasFencedRevoke() || (!txn.hasRead() && usesFences(txn)))) {
       call.run(operation, then);
       return;
     }
@@ -45,13 +47,20 @@ record LegacyFences(EtcdNode node, EtcdCall<?> call, Consumer<Result> then) {
     return node.state().get().featureLevel() >= FeatureLevel.ONE_TRANSACTION;
   }
 
-  /** The leader refuses any other transaction that its level does not have. */
+  private static boolean usesFences(TxnRequest txn) {
+    return asksIfFree(txn)
+        || WireTxns.operationsOf(txn).stream()
+            .anyMatch(each -> WireTxns.isOfFence(each) || usesFences(each.getTxn()));
+  }
+
   private static boolean canSplit(TxnRequest txn) {
-    List<TxnOperation> all = WireTxns.operationsOf(txn);
-    if (all.stream().anyMatch(TxnOperation::hasTakeFence)) {
-      return KvOperations.onlyTakesFence(txn);
-    }
-    return !txn.hasRead() && all.stream().anyMatch(WireTxns::isOfFence);
+    return !asksIfFree(txn)
+        && WireTxns.operationsOf(txn).stream()
+            .noneMatch(each -> each.hasTakeFence() || usesFences(each.getTxn()));
+  }
+
+  private static boolean asksIfFree(TxnRequest txn) {
+    return txn.getComparesList().stream().anyMatch(each -> each.getTarget() == Target.FREE);
   }
 
   private void split(Operation.Builder operation) {
@@ -64,6 +73,11 @@ record LegacyFences(EtcdNode node, EtcdCall<?> call, Consumer<Result> then) {
       call.run(first, then);
     } else if (KvOperations.onlyTakesFence(txn)) {
       take(txn);
+    } else if (!canSplit(txn)) {
+      call.fail(
+          EtcdErrors.own(
+              Status.FAILED_PRECONDITION,
+              "this use of a fence in a transaction needs feature level 5; upgrade all members"));
     } else {
       TxnRequest.Builder onKeys = txn.toBuilder().clearSuccess().clearFailure();
       txn.getSuccessList().stream().filter(not(WireTxns::isOfFence)).forEach(onKeys::addSuccess);

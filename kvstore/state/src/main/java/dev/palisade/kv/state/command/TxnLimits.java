@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks a transaction against the {@link Limits}. Not thread-safe. */
 final class TxnLimits {
   private final List<Guard> tokens;
-  private final int valueBytes;
+  private final boolean isWhole;
   private int parts;
   private int fences;
   private int ranges;
@@ -20,7 +20,7 @@ final class TxnLimits {
 
   private TxnLimits(Command.Txn txn) {
     tokens = new ArrayList<>(txn.guards());
-    valueBytes = txn.dialect() == Dialect.WHOLE ? Limits.LARGEST_VALUE_BYTES : Limits.VALUE_BYTES;
+    isWhole = txn.dialect() == Dialect.WHOLE;
   }
 
   /** How the transaction exceeds the limits, or null. */
@@ -73,8 +73,8 @@ final class TxnLimits {
   private @Nullable Breach checkCondition(Condition condition) {
     return switch (condition) {
       case Condition.Value(var keys, _, var value) ->
-          first(checkRange(keys), checkValue(keys.from(), value));
-      case Condition.Number number -> checkRange(number.keys());
+          first(checkCompared(keys), checkValue(keys.from(), value));
+      case Condition.Number number -> checkCompared(number.keys());
       case Condition.Free(var fence) -> checkFence(fence);
       case Condition.Token(var token) -> {
         tokens.add(token);
@@ -102,6 +102,11 @@ final class TxnLimits {
     };
   }
 
+  /** Only a whole transaction compares ranges, whose bounds may be empty, and count both. */
+  private @Nullable Breach checkCompared(KeyRange keys) {
+    return isWhole ? checkRange(keys) : checkKey(keys.from());
+  }
+
   private @Nullable Breach checkKey(byte[] key) {
     bytes += key.length;
     return Limits.checkKey(key);
@@ -109,7 +114,7 @@ final class TxnLimits {
 
   private @Nullable Breach checkValue(byte[] key, byte[] value) {
     bytes += value.length;
-    return Limits.checkValue(key, value, valueBytes);
+    return Limits.checkValue(key, value, isWhole ? Limits.LARGEST_VALUE_BYTES : Limits.VALUE_BYTES);
   }
 
   private @Nullable Breach checkRange(KeyRange range) {
