@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.palisade.client.BranchResult;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.DeleteResult;
+import dev.palisade.client.FenceResult;
 import dev.palisade.client.FenceToken;
+import dev.palisade.client.FencedException;
 import dev.palisade.client.GetResult;
 import dev.palisade.client.InvalidRequestException;
 import dev.palisade.client.KeyRange;
@@ -18,6 +20,7 @@ import dev.palisade.client.RangeResult;
 import dev.palisade.client.Txn;
 import dev.palisade.client.TxnResult;
 import dev.palisade.client.TxnStep;
+import dev.palisade.client.UnguardedException;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.compatibility.libraries.Node;
 import java.util.List;
@@ -127,6 +130,75 @@ public class Transactions {
       TxnResult late =
           client.txn().ifLive(stale).thenPut("compared/k", "a").orElseGet("compared/k").commit();
       assertThat(late.results()).map(Transactions::describe).containsExactly("b");
+    }
+  }
+
+  public static void aJobIsWrittenAndReleasedOnce(Node node) {
+    try (PalisadeClient client = clientOf(node)) {
+      Txn take = client.txn().ifFree("invoice").then(TxnStep.grantFence("invoice", "worker-1"));
+      FenceToken token = ((FenceResult) take.commitSteps().results().get(0)).token().orElseThrow();
+
+      TxnResult finished =
+          client
+              .txn()
+              .ifLive(token)
+              .thenPut("invoice/state", "sent")
+              .then(TxnStep.releaseFence(token))
+              .commit();
+
+      assertThat(finished.succeeded()).isTrue();
+      assertThat(token.cluster()).isEqualTo(client.cluster());
+      Txn again = client.txn().thenPut("invoice/state", "twice").then(TxnStep.releaseFence(token));
+      assertThatThrownBy(again::commit).isInstanceOf(FencedException.class);
+      assertThat(client.get("invoice/state").text()).contains("sent");
+      BranchResult checked = client.txn().then(TxnStep.checkFence("invoice")).commitSteps();
+      assertThat(((FenceResult) checked.results().get(0)).token()).isEmpty();
+    }
+  }
+
+  public static void aTokenOfAnotherClusterDoesNothing(Node node) {
+    try (PalisadeClient client = clientOf(node);
+        Lease lease = client.leases().grant(Node.PATIENCE)) {
+      FenceToken own = client.fences().grant("foreign", "a");
+      FenceToken foreign = new FenceToken("foreign", own.token(), own.cluster() + 1);
+
+      assertThatThrownBy(client.txn().ifLive(own).ifLive(foreign)::commit)
+          .isInstanceOf(FencedException.class);
+      assertThatThrownBy(client.txn().then(TxnStep.releaseFence(foreign))::commit)
+          .isInstanceOf(FencedException.class);
+      assertThatThrownBy(() -> client.leases().revokeFenced(lease.id(), List.of(foreign)))
+          .isInstanceOf(FencedException.class);
+    }
+  }
+
+  public static void aStaleTokenRevokesNoLease(Node node) {
+    try (PalisadeClient client = clientOf(node)) {
+      long lease = client.leases().grantUnrenewed(Node.PATIENCE);
+      FenceToken stale = client.fences().grant("revoker", "a");
+      FenceToken live = client.fences().grant("revoker", "b");
+
+      assertThatThrownBy(() -> client.leases().revokeFenced(lease, List.of(stale)))
+          .isInstanceOf(FencedException.class);
+      assertThat(client.leases().revokeFenced(lease, List.of(live))).isTrue();
+    }
+  }
+
+  public static void theHolderOfALockKeyWritesBelowItsPrefix(Node node) {
+    try (PalisadeClient client = clientOf(node);
+        Lease lease = client.leases().grant(Node.PATIENCE)) {
+      client.fences().protectByLock("stock/", "stock-lock");
+      WriteOptions leased = WriteOptions.none().attachedTo(lease);
+      String myKey = "stock-lock/1";
+      long created = client.put(myKey, "", leased).revision();
+      long waiting = client.put("stock-lock/2", "", leased).revision();
+
+      TxnResult written =
+          client.txn().ifCreateRevisionEquals(myKey, created).thenPut("stock/pens", "7").commit();
+
+      assertThat(written.succeeded()).isTrue();
+      Txn ofWaiter = client.txn().ifCreateRevisionEquals("stock-lock/2", waiting);
+      assertThatThrownBy(ofWaiter.thenPut("stock/pens", "0")::commit)
+          .isInstanceOf(UnguardedException.class);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +49,8 @@ final class Anomalies {
   private final List<String> found = new ArrayList<>();
   private final Map<ByteString, TreeMap<Long, Version>> versions = new HashMap<>();
 
-  /** Deletes of several keys, by revision. */
-  private final TreeMap<Long, ObservedCall> deletes = new TreeMap<>();
+  /** The revisions that deleted several keys. */
+  private final TreeSet<Long> deletes = new TreeSet<>();
 
   private Anomalies(List<ObservedCall> calls, boolean alone) {
     this.calls = calls.stream().filter(call -> call.revision() > 0).toList();
@@ -108,13 +109,13 @@ final class Anomalies {
       switch (call.request().getRequestCase()) {
         case PUT ->
             note(
-                call,
+                call.revision(),
                 call.request().getPut().getKey(),
                 new Version(
                     call.request().getPut().getValue(), call.request().getPut().getLease() != 0));
         case DELETE ->
             noteDelete(
-                call,
+                call.revision(),
                 call.request().getDelete().getKey(),
                 call.request().getDelete().getRangeEnd());
         case TXN -> noteTransaction(call);
@@ -125,28 +126,35 @@ final class Anomalies {
     }
   }
 
+  /** A step on a fence takes a further revision, so each write says its own. */
   private void noteTransaction(ObservedCall call) {
     for (ObservedCall.Step step : call.steps()) {
       TxnOperation each = step.operation();
       if (each.hasPut()) {
         TxnPut put = each.getPut();
         boolean leased = put.getLease() != 0 || put.getKeepLease();
-        note(call, put.getKey(), new Version(put.getValue(), leased, put.getKeepValue()));
-      } else if (each.hasDelete()) {
-        noteDelete(call, each.getDelete().getKey(), each.getDelete().getRangeEnd());
+        note(
+            step.result().getPut().getRevision(),
+            put.getKey(),
+            new Version(put.getValue(), leased, put.getKeepValue()));
+      } else if (step.result().getDelete().getDeleted() > 0) {
+        noteDelete(
+            step.result().getDelete().getRevision(),
+            each.getDelete().getKey(),
+            each.getDelete().getRangeEnd());
       }
     }
   }
 
-  private void note(ObservedCall call, ByteString key, Version version) {
-    versions.computeIfAbsent(key, any -> new TreeMap<>()).put(call.revision(), version);
+  private void note(long revision, ByteString key, Version version) {
+    versions.computeIfAbsent(key, any -> new TreeMap<>()).put(revision, version);
   }
 
-  private void noteDelete(ObservedCall call, ByteString key, ByteString end) {
+  private void noteDelete(long revision, ByteString key, ByteString end) {
     if (end.isEmpty()) {
-      note(call, key, new Version(null, false));
+      note(revision, key, new Version(null, false));
     } else {
-      deletes.put(call.revision(), call);
+      deletes.add(revision);
     }
   }
 
@@ -190,7 +198,7 @@ final class Anomalies {
     if (newest == null || newest.getValue().value() == null || newest.getValue().leased()) {
       return;
     }
-    if (deletes.subMap(newest.getKey(), true, call.revision(), true).isEmpty()) {
+    if (deletes.subSet(newest.getKey(), true, call.revision(), true).isEmpty()) {
       report(
           "%s at revision %d finds nothing, although revision %d wrote the key"
               .formatted(call, call.revision(), newest.getKey()));

@@ -78,11 +78,11 @@ class AnomaliesTest {
   @Test
   void keptValuesNestedStepsAndStaleTransactionsAreUnderstood() throws IOException {
     put("a", "1", 1);
-    txn("failure {put {key: 'a' keep_value: true}}", "revision: 2 results {put {}}");
+    txn("failure {put {key: 'a' keep_value: true}}", "revision: 2 results {put {revision: 2}}");
     get("a", "1", 2, 2);
     txn(
         "failure {txn {failure {delete {key: 'a'}}}}",
-        "revision: 3 results {txn {results {delete {deleted: 1}}}}");
+        "revision: 3 results {txn {results {delete {deleted: 1 revision: 3}}}}");
     get("a", "", 0, 3);
     txn("read: STALE", "revision: 1");
     assertThat(Anomalies.in(calls, true)).isEmpty();

@@ -201,6 +201,8 @@ class KeyCommandsIT {
     for (int i = 0; i < 5; i++) {
       ok("put", "pages/" + i, "v".repeat(900_000));
     }
+    assertThat(out("get pages/ --prefix --print-value-only --min-mod-rev 2").lines().count())
+        .isEqualTo(5);
     assertThat(out("get pages/ --prefix --print-value-only").lines().count()).isEqualTo(5);
     assertThat(out("get pages/ --prefix --print-value-only --limit 2").lines().count())
         .isEqualTo(2);
@@ -251,6 +253,27 @@ class KeyCommandsIT {
     assertThat(run("txn", differs, "--if=lease(absent) = 0").err()).contains("--whole");
     assertThat(run("txn", differs, "--if=lease(absent) = 0", "--whole").exitCode())
         .isEqualTo(ExitCode.NOT_FOUND);
+  }
+
+  @Test
+  void aTransactionGrantsChecksAndReleasesAFence() {
+    String[] take = {"txn", "--if=free(f5)", "--then=grant f5 --holder 'a b'", "--else=check f5"};
+    String token = ok(take).out().replaceAll("(?s).*grant: token (\\d+).*", "$1");
+    assertThat(run(take).out()).endsWith("check: token " + token + ", held by a b\n");
+    String lease = out("lease grant 10m").strip();
+
+    String[] finish = {
+      "txn", "--if=live(f5:" + token + ")", "--then=put f5/k v; release f5:" + token, "-o=json"
+    };
+    assertThat(ok(finish).out()).contains("\"release\", \"fence\": \"f5\", \"token\": " + token);
+    assertThat(run(finish).exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+
+    assertThat(run("lease", "revoke", lease, "--fence", "f5:" + token).exitCode())
+        .isEqualTo(ExitCode.FENCED);
+    ok("txn", "--then", "grant f5 --lease " + lease);
+    ok("lease", "revoke", lease);
+    assertThat(ok("txn", "--stale", "--then", "check f5").out())
+        .endsWith("stale\ncheck: no live token\n");
   }
 
   @Test
@@ -337,7 +360,13 @@ class KeyCommandsIT {
       Txn write = client.txn().whole().thenPut("held/1", "y");
       write.ifNumber(Bytes.of("mutex/7"), Txn.Field.CREATE_REVISION, Txn.Operator.EQUAL, created);
       assertThat(write.commit().succeeded()).isTrue();
+      String holds = "--if=create(mutex/7) = " + created;
+      ok("txn", holds, "--then", "put held/1 plain");
+      ok("txn", "--whole", holds, "--then", "put held/1 advised");
       assertThat(client.leases().revoke(-7)).isTrue();
+      assertThat(run("txn", holds, "--then", "put held/1 late").exitCode())
+          .isEqualTo(ExitCode.NOT_FOUND);
+      assertThat(out("get held/1")).isEqualTo("advised");
     }
 
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FENCED);

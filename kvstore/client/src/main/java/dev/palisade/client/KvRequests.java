@@ -17,6 +17,9 @@ import java.util.Optional;
 
 /** The requests about keys and values. */
 final class KvRequests {
+  /** A filtered range gets pages of the same size as a plain one. */
+  private static final int PAGE_BYTES = 1 << 20;
+
   private KvRequests() {}
 
   static Guard guard(FenceToken token) {
@@ -134,7 +137,12 @@ final class KvRequests {
             .setAtHlc(options.hlcBitsOrZero())
             .addAllGuards(guards(options.tokens()));
     options.asOf().ifPresent(token -> builder.setAsOfToken(guard(token)));
-    query.selection().ifPresent(builder::setWhole);
+    query
+        .selection()
+        .ifPresent(
+            selection ->
+                builder.setWhole(
+                    selection.toBuilder().setMaxBytes(query.isInKeyOrder() ? PAGE_BYTES : 0)));
     RangeRequest range = builder.build();
     return new Request<>(Result.OutcomeCase.RANGE, kindOf(options), options.timeout(), range) {
       @Override

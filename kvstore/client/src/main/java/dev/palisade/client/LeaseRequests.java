@@ -4,6 +4,7 @@ import dev.palisade.client.engine.Call;
 import dev.palisade.client.engine.ClockReading;
 import dev.palisade.client.engine.LeaseWindow;
 import dev.palisade.client.engine.Platform;
+import dev.palisade.proto.kv.FencedRevokeRequest;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
 import dev.palisade.proto.kv.ListLeasesRequest;
@@ -13,6 +14,7 @@ import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.RevokeLeaseRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +138,29 @@ final class LeaseRequests {
       @Override
       void fill(Operation.Builder operation) {
         operation.setRevokeLease(revoke);
+      }
+
+      @Override
+      Boolean read(Result result) {
+        return result.getRevokeLease().getExisted();
+      }
+    };
+  }
+
+  static Request<Boolean> revokeFenced(long lease, List<FenceToken> tokens) {
+    if (tokens.isEmpty()) {
+      return revoke(lease, Call.Kind.MUTATION);
+    }
+    FencedRevokeRequest revoke =
+        FencedRevokeRequest.newBuilder()
+            .setLease(lease)
+            .addAllGuards(KvRequests.guards(tokens))
+            .build();
+    return new Request<>(
+        Result.OutcomeCase.REVOKE_LEASE, Call.Kind.MUTATION, Optional.empty(), revoke) {
+      @Override
+      void fill(Operation.Builder operation) {
+        operation.setFencedRevoke(revoke);
       }
 
       @Override

@@ -95,6 +95,20 @@ public final class Leases {
   }
 
   /**
+   * As {@link #revoke}, but only if all tokens are live. So a holder that was replaced cannot
+   * delete the keys that its successor has attached to the lease. Tokens need feature level 5.
+   *
+   * @throws FencedException if a token is not live
+   */
+  public boolean revokeFenced(long lease, List<FenceToken> tokens) {
+    return calls.await(LeaseRequests.revokeFenced(lease, tokens));
+  }
+
+  public CompletableFuture<Boolean> revokeFencedAsync(long lease, List<FenceToken> tokens) {
+    return calls.start(LeaseRequests.revokeFenced(lease, tokens));
+  }
+
+  /**
    * All leases, by id, the negative ones last. Reads them in pages, so it may miss changes that
    * happen meanwhile.
    */

@@ -182,7 +182,7 @@ public final class PalisadeClient implements AutoCloseable {
    * revision before it ends.
    *
    * @param query its limit is the size of a page; it must not only count, or be sorted by anything
-   *     but keys. With a filter, give a limit that keeps a page below 4 MiB
+   *     but keys
    */
   public Iterable<KeyValue> rangePages(RangeQuery query, ReadOptions options) {
     if (query.shape() == RangeQuery.Shape.COUNT) {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Which pairs of a range to read, and how much of each. Immutable: every method returns another
  * query.
  *
- * <p>Only its limit shortens the answer to a query that is sorted, filtered or {@linkplain
- * #withCount counted}: the store refuses one of more than 4 MiB. Such a query needs servers of
- * version 0.2.0 or later.
+ * <p>Only its limit shortens the answer to a query that is sorted by anything but keys: the store
+ * refuses one of more than 4 MiB. A server of version 0.2.0 does the same with filters and {@link
+ * #withCount}; with one of 0.1.0, all three are refused.
  */
 public final class RangeQuery {
   /** What the pairs are sorted by. */

@@ -161,6 +161,12 @@ public final class Txn {
     return this;
   }
 
+  /** Requires that no token of a fence is live. Needs feature level 5. */
+  public Txn ifFree(String fence) {
+    request.addCompares(compare(KeyRange.key(fence), Compare.Target.FREE, Operator.EQUAL));
+    return this;
+  }
+
   /** If the conditions are true, runs these steps after those that were added before. */
   public Txn then(TxnStep... steps) {
     for (TxnStep step : steps) {
@@ -286,7 +292,7 @@ public final class Txn {
    * absent key is true.
    *
    * <p>A transaction is whole by itself if it nests, runs as a read, has a step on a fence,
-   * compares a range, a lease or a token, keeps a value or a lease, or has a range that is sorted,
+   * compares a range, a lease or a fence, keeps a value or a lease, or has a range that is sorted,
    * filtered, counted with its pairs, or of the past. If it also compares the value of one key as
    * NOT_EQUAL, it needs this call: otherwise committing it throws an {@link
    * IllegalArgumentException}.

@@ -35,7 +35,7 @@ final class TxnRequests {
     TxnRequest sent =
         (isWrapped ? wrap(txn) : txn.toBuilder())
             .setWhole(needsWhole || txn.getWhole())
-            .addAllGuards(KvRequests.guards(settings.guards()))
+            .addAllGuards(KvRequests.guards(settings.guardsToSend()))
             .build();
     Request<T> request =
         new Request<>(Result.OutcomeCase.TXN, kindOf(txn), settings.timeout(), sent) {
@@ -46,7 +46,7 @@ final class TxnRequests {
 
           @Override
           T read(Result result) {
-            BranchResult root = WireResults.txn(result.getTxn());
+            BranchResult root = WireResults.txn(sent, result.getTxn(), result.getCluster());
             return convert.apply(isWrapped ? (BranchResult) root.results().get(0) : root);
           }
         };
@@ -81,7 +81,8 @@ final class TxnRequests {
   private static boolean needsWhole(Compare compare) {
     return !compare.getRangeEnd().isEmpty()
         || compare.getTarget() == Compare.Target.LEASE
-        || compare.getTarget() == Compare.Target.TOKEN;
+        || compare.getTarget() == Compare.Target.TOKEN
+        || compare.getTarget() == Compare.Target.FREE;
   }
 
   private static boolean needsWhole(TxnOperation operation) {

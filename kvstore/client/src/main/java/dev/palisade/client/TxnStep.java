@@ -5,10 +5,14 @@ import dev.palisade.proto.kv.TxnGet;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRange;
+import dev.palisade.proto.kv.TxnTakeFence;
 
 /**
  * One step of a transaction, for {@link Txn#then} and {@link Txn#orElse}. Tokens and a timeout
  * among its options apply to the whole transaction, whichever branch runs. Immutable.
+ *
+ * <p>The steps on fences need feature level 5. They run after all steps on keys, in the same atomic
+ * change, and each grant or release has a revision of its own.
  */
 public final class TxnStep {
   private final TxnOperation operation;
@@ -95,6 +99,52 @@ public final class TxnStep {
    */
   public static TxnStep nested(Txn txn) {
     return txn.asStep();
+  }
+
+  /**
+   * Grants a token, as {@link Fences#grant} does; {@link Txn#ifFree} spares a holder. The writes of
+   * this transaction do not carry the new token. A transaction may grant one token, of a fence that
+   * it does not release. Gives a {@link FenceResult}.
+   */
+  public static TxnStep grantFence(String fence, String holder) {
+    return grant(fence, holder, WriteOptions.none());
+  }
+
+  /**
+   * Grants a token that ends with a lease. While another token is live, the store refuses the
+   * transaction with a {@link FencedException}. Gives a {@link FenceResult}.
+   */
+  public static TxnStep grantFence(String fence, String holder, Lease lease) {
+    return grant(fence, holder, WriteOptions.none().attachedTo(lease));
+  }
+
+  /** As {@link #grantFence(String, String, Lease)}, with the id of the lease; 0 for none. */
+  public static TxnStep grantFence(String fence, String holder, long lease) {
+    return grant(fence, holder, WriteOptions.none().attachedTo(lease));
+  }
+
+  /** Reads the live token of a fence, and its holder. Gives a {@link FenceResult}. */
+  public static TxnStep checkFence(String fence) {
+    return new TxnStep(
+        TxnOperation.newBuilder().setGetFence(Utf8.checked("fence name", fence)), TxnSettings.NONE);
+  }
+
+  /**
+   * Releases a token. If it is not live, the store refuses the transaction with a {@link
+   * FencedException}. Gives a {@link FenceResult}.
+   */
+  public static TxnStep releaseFence(FenceToken token) {
+    return new TxnStep(
+        TxnOperation.newBuilder().setReleaseFence(KvRequests.guard(token)), TxnSettings.NONE);
+  }
+
+  private static TxnStep grant(String fence, String holder, WriteOptions attachment) {
+    TxnTakeFence.Builder take =
+        TxnTakeFence.newBuilder()
+            .setFence(Utf8.checked("fence name", fence))
+            .setHolder(Utf8.checked("holder", holder))
+            .setLease(attachment.lease());
+    return new TxnStep(TxnOperation.newBuilder().setTakeFence(take), TxnSettings.of(attachment));
   }
 
   private static TxnStep read(RangeQuery query, long atRevisionOrZero) {

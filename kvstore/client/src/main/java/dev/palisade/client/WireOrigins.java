@@ -95,19 +95,20 @@ final class WireOrigins {
 
   private void note(Supplier<Operation> request, TxnResponse answer) {
     origins.showed(answer.getRevision());
-    if (origins.hasChanged()) {
+    if (origins.hasChanged()
+        || answer.getResultsList().stream().anyMatch(each -> each.hasFence() || each.hasTxn())) {
       noteSteps(request.get().getTxn(), answer);
     }
   }
 
   private void noteSteps(TxnRequest txn, TxnResponse answer) {
     List<TxnOperation> ran = answer.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
-    for (int i = 0; i < ran.size(); i++) {
-      TxnResult result =
-          i < answer.getResultsCount() ? answer.getResults(i) : TxnResult.getDefaultInstance();
+    for (int i = 0; i < Math.min(ran.size(), answer.getResultsCount()); i++) {
+      TxnResult result = answer.getResults(i);
       TxnOperation step = ran.get(i);
       switch (step.getOperationCase()) {
-        case PUT -> origins.showed(step.getPut().getKey(), answer.getRevision());
+        case PUT -> origins.showed(step.getPut().getKey(), result.getPut().getRevision());
+        case TAKE_FENCE -> noteToken(step.getTakeFence().getFence(), result.getFence().getToken());
         case GET -> note(result.getGet().getKv());
         case RANGE -> result.getRange().getKvsList().forEach(this::note);
         case TXN -> noteSteps(step.getTxn(), result.getTxn());
@@ -186,13 +187,37 @@ final class WireOrigins {
     }
     switch (operation.getRequestCase()) {
       case DELETE -> tokens.addAll(operation.getDeleteBuilder().getGuardsBuilderList());
-      case TXN -> tokens.addAll(operation.getTxnBuilder().getGuardsBuilderList());
+      case TXN -> addTokens(operation.getTxnBuilder(), tokens);
+      case FENCED_REVOKE ->
+          tokens.addAll(operation.getFencedRevokeBuilder().getGuardsBuilderList());
       case UNPROTECT -> tokens.addAll(operation.getUnprotectBuilder().getGuardsBuilderList());
       case RELEASE -> tokens.add(operation.getReleaseBuilder().getGuardBuilder());
       case PROCLAIM -> tokens.add(operation.getProclaimBuilder().getGuardBuilder());
       default -> {}
     }
     return tokens;
+  }
+
+  private static void addTokens(TxnRequest.Builder txn, List<Guard.Builder> tokens) {
+    tokens.addAll(txn.getGuardsBuilderList());
+    if (txn.getSuccessList().stream().anyMatch(WireOrigins::mayHaveToken)) {
+      txn.getSuccessBuilderList().forEach(step -> addTokens(step, tokens));
+    }
+    if (txn.getFailureList().stream().anyMatch(WireOrigins::mayHaveToken)) {
+      txn.getFailureBuilderList().forEach(step -> addTokens(step, tokens));
+    }
+  }
+
+  private static boolean mayHaveToken(TxnOperation step) {
+    return step.hasTxn() || step.hasReleaseFence();
+  }
+
+  private static void addTokens(TxnOperation.Builder step, List<Guard.Builder> tokens) {
+    if (step.hasReleaseFence()) {
+      tokens.add(step.getReleaseFenceBuilder());
+    } else if (step.hasTxn()) {
+      addTokens(step.getTxnBuilder(), tokens);
+    }
   }
 
   private long originOfAttached(Operation.Builder operation) {
@@ -203,7 +228,9 @@ final class WireOrigins {
         operation.getTxn(),
         compare ->
             originOfLease(compare.getTarget() == Compare.Target.LEASE ? compare.getNumber() : 0),
-        step -> originOfLease(step.getPut().getLease()));
+        step ->
+            originOfLease(
+                step.hasPut() ? step.getPut().getLease() : step.getTakeFence().getLease()));
   }
 
   /** The most doubtful origin among the compares and steps of all levels. */
@@ -236,6 +263,7 @@ final class WireOrigins {
       case ACQUIRE -> originOfLease(operation.getAcquire().getLease());
       case RENEW_LEASES -> originOfLease(operation.getRenewLeases().getLeases(0));
       case LEASE_TIME_TO_LIVE -> originOfLease(operation.getLeaseTimeToLive().getLease());
+      case FENCED_REVOKE -> originOfLease(operation.getFencedRevoke().getLease());
       case REVOKE_LEASE -> originOfLease(operation.getRevokeLease().getLease());
       default -> Origins.UNKNOWN;
     };

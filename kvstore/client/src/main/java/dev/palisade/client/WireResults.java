@@ -10,7 +10,11 @@ import dev.palisade.proto.kv.ListFencesResponse;
 import dev.palisade.proto.kv.PastToken;
 import dev.palisade.proto.kv.PutResponse;
 import dev.palisade.proto.kv.RangeResponse;
+import dev.palisade.proto.kv.TxnFenceResult;
+import dev.palisade.proto.kv.TxnOperation;
+import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.TxnResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,26 +66,51 @@ final class WireResults {
         response.getStale());
   }
 
-  static BranchResult txn(TxnResponse response) {
+  /**
+   * @param cluster the identity of the cluster that answered
+   */
+  static BranchResult txn(TxnRequest request, TxnResponse response, long cluster) {
+    List<TxnOperation> ran =
+        response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
+    if (response.getResultsCount() > ran.size()) {
+      throw new IllegalStateException("the server answered more steps than the transaction has");
+    }
+    List<StepResult> results = new ArrayList<>(ran.size());
+    for (int i = 0; i < response.getResultsCount(); i++) {
+      results.add(step(ran.get(i), response.getResults(i), cluster));
+    }
     return new BranchResult(
-        response.getSucceeded(),
-        response.getResultsList().stream().map(WireResults::step).toList(),
-        response.getRevision(),
-        new Hlc(response.getHlc()));
+        response.getSucceeded(), results, response.getRevision(), new Hlc(response.getHlc()));
   }
 
-  private static StepResult step(dev.palisade.proto.kv.TxnResult result) {
+  private static StepResult step(
+      TxnOperation step, dev.palisade.proto.kv.TxnResult result, long cluster) {
     return switch (result.getResultCase()) {
       case PUT -> put(result.getPut());
       case DELETE -> delete(result.getDelete());
       case GET -> get(result.getGet());
       case RANGE -> range(result.getRange());
-      case TXN -> txn(result.getTxn());
-      case FENCE, RESULT_NOT_SET ->
+      case TXN -> txn(step.getTxn(), result.getTxn(), cluster);
+      case FENCE -> fence(step, result.getFence(), cluster);
+      case RESULT_NOT_SET ->
           throw new IllegalStateException(
               "the server answered an operation of a transaction with a result that this client"
                   + " does not know; use a client of the server's version");
     };
+  }
+
+  private static FenceResult fence(TxnOperation step, TxnFenceResult result, long cluster) {
+    String fence =
+        switch (step.getOperationCase()) {
+          case TAKE_FENCE -> step.getTakeFence().getFence();
+          case RELEASE_FENCE -> step.getReleaseFence().getFence();
+          default -> step.getGetFence();
+        };
+    Optional<FenceToken> token =
+        result.getToken() == 0
+            ? Optional.empty()
+            : Optional.of(new FenceToken(fence, result.getToken(), cluster));
+    return new FenceResult(token, result.getHolder(), result.getRevision());
   }
 
   static FenceState fenceState(dev.palisade.proto.kv.FenceState state) {

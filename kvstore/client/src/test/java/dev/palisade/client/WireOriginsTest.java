@@ -56,7 +56,9 @@ class WireOriginsTest {
     assertThat(labelled("txn {" + own + other + "}").getCluster()).isEqualTo(1);
     assertThat(labelled("txn {" + other + own + "}").getCluster()).isEqualTo(1);
 
-    answer("txn {success {put {key: 'k'}}}", "cluster: 2 txn {succeeded: true revision: 7}");
+    answer(
+        "txn {success {put {key: 'k'}}}",
+        "cluster: 2 txn {succeeded: true revision: 7 results {put {revision: 7}}}");
     assertThat(labelled("txn {" + own + other + "}").getCluster()).isEqualTo(2);
   }
 
@@ -111,6 +113,18 @@ class WireOriginsTest {
       assertThat(labelled(nested.formatted(part)).getLeaseCluster()).as(part).isEqualTo(1);
     }
     assertThat(labelled("range {whole {min_mod_revision: 3}}").getCluster()).isEqualTo(2);
+  }
+
+  @Test
+  void aTokenFromATransactionNamesItsClusterInAnother() throws IOException {
+    answer(
+        "txn {failure {take_fence {fence: 'f'}}}", "cluster: 1 txn {results {fence {token: 5}}}");
+    answer("get {}", "cluster: 2 get {revision: 5}");
+
+    Operation release =
+        labelled("txn {success {txn {failure {release_fence {fence: 'f' token: 5}}}}}");
+    assertThat(release.getTxn().getSuccess(0).getTxn().getFailure(0).getReleaseFence().getCluster())
+        .isEqualTo(1);
   }
 
   @Test

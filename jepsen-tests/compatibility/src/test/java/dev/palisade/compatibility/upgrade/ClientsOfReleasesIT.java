@@ -17,6 +17,7 @@ import dev.palisade.harness.net.ReplyLosingRelay;
 import dev.palisade.processes.JavaProgram;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +73,14 @@ class ClientsOfReleasesIT {
           () -> client.txn().ifLease(keys, Txn.Operator.EQUAL, 0).commit().succeeded(),
           () -> client.txn().thenRange(byValue).asRead().commit().succeeded(),
           () -> client.txn().ifLive(token).then(TxnStep.nested(client.txn())).commit().succeeded());
+      long lease = client.leases().grantUnrenewed(PATIENCE);
+      holdOrAreRefused(
+          level >= 5,
+          () -> client.leases().revokeFenced(lease, List.of(token)),
+          () -> client.txn().ifFree("other").commit().succeeded(),
+          () -> client.txn().then(TxnStep.checkFence("f")).commit().succeeded(),
+          () -> client.txn().then(TxnStep.releaseFence(token)).commit().succeeded(),
+          () -> client.txn().then(TxnStep.grantFence("f", "next")).commit().succeeded());
 
       assertThat(client.get("k/b").text()).contains("first");
     }

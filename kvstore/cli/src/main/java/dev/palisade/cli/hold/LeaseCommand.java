@@ -6,6 +6,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.LeaseId;
 import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.kv.FenceOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.LeaseState;
@@ -13,6 +14,7 @@ import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -114,10 +116,11 @@ public final class LeaseCommand implements Runnable {
               paramLabel = "LEASE",
               converter = LeaseId.Converter.class,
               description = LeaseId.HELP)
-          LeaseId id) {
+          LeaseId id,
+      @Mixin FenceOptions fences) {
     long lease = id.number();
     try (PalisadeClient client = Connection.open(options)) {
-      if (!client.leases().revoke(id.resolve(client))) {
+      if (!client.leases().revokeFenced(id.resolve(client), fences.tokens())) {
         throw ended(lease);
       }
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "One answer holds at most 10,000 pairs and 1 MiB. When there are more, a note on standard"
           + " error says so (with -o json, the field more); --after with the last key of the answer"
           + " reads the next page, and --at-revision with the answer's revision reads all pages as"
-          + " of one moment. Only --limit shortens an answer that is filtered, or sorted by anything"
+          + " of one moment. Only --limit shortens an answer that is sorted by anything"
           + " but keys; it may have 4 MiB.",
       "",
       "Keys and values with unprintable bytes are shown in $'…' with escapes; on a terminal, long"

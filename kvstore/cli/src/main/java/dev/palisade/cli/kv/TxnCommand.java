@@ -32,12 +32,15 @@ import picocli.CommandLine.TypeConversionException;
       "Conditions: value(KEY), version(KEY), create(KEY), mod(KEY) or lease(KEY), then =, !=, > or <,"
           + " then a word or number. A version of 0 means that there is no such key. With --prefix,"
           + " --from-key or --to KEY in the parentheses, it must hold for every key of that range."
-          + " live(NAME:TOKEN) holds if that token is live; the writes of --then carry it.",
+          + " live(NAME:TOKEN) holds if that token is live; the writes of --then carry it."
+          + " free(FENCE) holds if no token of that fence is live.",
       "",
       "Operations, separated by ;",
       "  put KEY VALUE [LEASE]",
       "  get KEY, range FROM TO",
       "  del KEY, del-range FROM TO",
+      "  grant FENCE [--holder TEXT] [--lease LEASE]",
+      "  check FENCE, release NAME:TOKEN",
       "  if CONDITION; [and CONDITION;] then OPERATIONS; [else OPERATIONS;] end",
       "",
       "After its arguments, an operation takes flags of its command: put takes --lease, --prev-kv,"
@@ -145,6 +148,7 @@ public final class TxnCommand implements Callable<Integer> {
         case Condition.Lease(var keys, var relation, var lease) ->
             txn.ifLease(keys, relation, lease.resolve(client));
         case Condition.Live(var token) -> txn.ifLive(token);
+        case Condition.Free(var fence) -> txn.ifFree(fence);
       }
     }
     source.then().forEach(operation -> txn.then(step(client, operation)));
@@ -165,6 +169,10 @@ public final class TxnCommand implements Callable<Integer> {
           revision == null
               ? TxnStep.range(flags.query(keys))
               : TxnStep.range(flags.query(keys), revision);
+      case Operation.Grant(var fence, var holder, var lease) ->
+          TxnStep.grantFence(fence, holder, lease.resolve(client));
+      case Operation.Check(var fence) -> TxnStep.checkFence(fence);
+      case Operation.Release(var token) -> TxnStep.releaseFence(token);
       case Operation.If nested -> TxnStep.nested(build(client, nested));
     };
   }

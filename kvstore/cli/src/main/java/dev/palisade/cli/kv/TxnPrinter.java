@@ -7,6 +7,8 @@ import dev.palisade.cli.txn.Operation;
 import dev.palisade.cli.txn.RangeFlags;
 import dev.palisade.client.BranchResult;
 import dev.palisade.client.DeleteResult;
+import dev.palisade.client.FenceResult;
+import dev.palisade.client.FenceToken;
 import dev.palisade.client.GetResult;
 import dev.palisade.client.PutResult;
 import dev.palisade.client.RangeResult;
@@ -61,6 +63,9 @@ final class TxnPrinter {
       case Operation.Delete delete -> delete.verb() + ": " + deleteText((DeleteResult) result);
       case Operation.Range range ->
           range.verb() + ": " + rangeText((RangeResult) result, range.flags());
+      case Operation.Grant _ -> "grant: " + fenceText((FenceResult) result);
+      case Operation.Check _ -> "check: " + fenceText((FenceResult) result);
+      case Operation.Release _ -> "release: " + fenceText((FenceResult) result);
       case Operation.If nested -> {
         BranchResult branch = (BranchResult) result;
         yield "if: " + verdict(branch) + below(branchText(nested, branch).indent(2));
@@ -83,6 +88,12 @@ final class TxnPrinter {
         + (range.kvs().isEmpty() ? "" : below(pairs.text(range, flags)));
   }
 
+  private static String fenceText(FenceResult fence) {
+    String holder =
+        fence.holder().isEmpty() ? "" : ", held by " + FencePrinter.shown(fence.holder());
+    return fence.token().map(token -> "token " + token.token() + holder).orElse("no live token");
+  }
+
   private static String below(String lines) {
     return ("\n" + lines).stripTrailing();
   }
@@ -95,7 +106,7 @@ final class TxnPrinter {
   private Json stepJson(Operation operation, StepResult result) {
     return switch (operation) {
       case Operation.Put _ -> {
-        Json json = op("put");
+        Json json = op("put").put("revision", ((PutResult) result).revision());
         ((PutResult) result).previous().ifPresent(old -> json.put("previous", pairs.json(old)));
         yield json;
       }
@@ -107,8 +118,19 @@ final class TxnPrinter {
         yield delete.previous() ? json.put("previous", pairs.json(deleted.previous())) : json;
       }
       case Operation.Range range -> pairs.addTo(op("range"), (RangeResult) result, range.flags());
+      case Operation.Grant grant -> fenceJson("grant", grant.fence(), (FenceResult) result);
+      case Operation.Check(var fence) -> fenceJson("check", fence, (FenceResult) result);
+      case Operation.Release(var token) ->
+          fenceJson("release", token.fence(), (FenceResult) result);
       case Operation.If nested -> addBranch(op("if"), nested, (BranchResult) result);
     };
+  }
+
+  private static Json fenceJson(String verb, String fence, FenceResult result) {
+    return op(verb)
+        .put("fence", fence)
+        .put("token", result.token().map(FenceToken::token).orElse(null))
+        .put("holder", result.holder());
   }
 
   private static Json op(String name) {

@@ -20,4 +20,7 @@ public sealed interface Condition {
 
   /** {@code live(NAME:TOKEN)}. */
   record Live(FenceToken token) implements Condition {}
+
+  /** {@code free(FENCE)}. */
+  record Free(String fence) implements Condition {}
 }

@@ -1,6 +1,8 @@
 package dev.palisade.cli.txn;
 
+import dev.palisade.cli.base.LeaseId;
 import dev.palisade.client.Bytes;
+import dev.palisade.client.FenceToken;
 import dev.palisade.client.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,15 @@ public sealed interface Operation {
   /** {@code range}, or {@code get} with more than a key. */
   record Range(String verb, KeyRange keys, RangeFlags flags, @Nullable Long atRevision)
       implements Operation {}
+
+  /** {@code grant FENCE}. */
+  record Grant(String fence, String holder, LeaseId lease) implements Operation {}
+
+  /** {@code check FENCE}. */
+  record Check(String fence) implements Operation {}
+
+  /** {@code release NAME:TOKEN}. */
+  record Release(FenceToken token) implements Operation {}
 
   /** A transaction: the outermost, or {@code if …; then …; else …; end}. */
   record If(List<Condition> conditions, List<Operation> then, List<Operation> otherwise)

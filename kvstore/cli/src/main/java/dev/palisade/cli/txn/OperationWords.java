@@ -57,6 +57,13 @@ final class OperationWords {
     return keys.range(key.bytes(form), null, form);
   }
 
+  /** Takes an argument that is never hexadecimal, and the flags of the targets. */
+  String name(String label, Object... targets) {
+    String name = required(label).argument();
+    flags(targets);
+    return name;
+  }
+
   /** Takes {@code FROM TO} and the flags of the targets. */
   KeyRange between(Object... targets) {
     Bytes from = required("FROM").bytes(form);

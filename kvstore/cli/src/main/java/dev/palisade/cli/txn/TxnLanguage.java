@@ -18,12 +18,13 @@ import picocli.CommandLine.TypeConversionException;
  * Reads conditions and operations.
  *
  * <pre>
- * condition  = field "(" word flags ")" relation word | "live(" token ")"
+ * condition  = field "(" word flags ")" relation word | "live(" token ")" | "free(" word ")"
  * field      = "value" | "version" | "create" | "mod" | "lease"
  * relation   = "=" | "!=" | "&gt;" | "&lt;"
  * operations = operation { ";" operation }
  * operation  = "put" word word [lease] flags | "get" word flags | "del" word flags
  *            | "del-range" word word flags | "range" word word flags
+ *            | "grant" word flags | "check" word | "release" token
  *            | "if" condition { "; and" condition } "; then" operations
  *              [ "; else" operations ] "; end"
  * </pre>
@@ -43,11 +44,20 @@ public record TxnLanguage(
       Pattern.compile(
           "\\s*(value|version|create|mod|lease)" + PARENTHESES + "(=|!=|>|<)\\s*(\\S.*?)\\s*",
           Pattern.DOTALL);
-  private static final Pattern LIVE = Pattern.compile("\\s*live" + PARENTHESES, Pattern.DOTALL);
+  private static final Pattern OF_FENCE =
+      Pattern.compile("\\s*(live|free)" + PARENTHESES, Pattern.DOTALL);
 
   private static final class DeleteFlags {
     @Option(names = {"--previous", "--prev-kv"})
     private boolean previous;
+  }
+
+  private static final class GrantFlags {
+    @Option(names = "--holder")
+    private String holder = "";
+
+    @Option(names = "--lease", converter = LeaseId.Converter.class)
+    private LeaseId lease = LeaseId.NONE;
   }
 
   private static final class RevisionFlag {
@@ -61,9 +71,12 @@ public record TxnLanguage(
    * @throws IllegalArgumentException if it is invalid
    */
   public Condition condition(String source) {
-    Matcher live = LIVE.matcher(source);
-    if (live.matches()) {
-      return new Condition.Live(tokens.apply(one(live.group(1), source).argument()));
+    Matcher ofFence = OF_FENCE.matcher(source);
+    if (ofFence.matches()) {
+      String name = one(ofFence.group(2), source).argument();
+      return ofFence.group(1).equals("live")
+          ? new Condition.Live(tokens.apply(name))
+          : new Condition.Free(name);
     }
     Matcher matcher = COMPARE.matcher(source);
     if (!matcher.matches()) {
@@ -71,7 +84,7 @@ public record TxnLanguage(
           "invalid condition '"
               + source
               + "'; expected value(KEY) = WORD, or version(KEY), create(KEY), mod(KEY) or"
-              + " lease(KEY) = NUMBER, with =, !=, > or <; or live(NAME:TOKEN)");
+              + " lease(KEY) = NUMBER, with =, !=, > or <; or live(NAME:TOKEN) or free(FENCE)");
     }
     KeyRange keys = new OperationWords(Words.of(matcher.group(2)), form, source).keys();
     Txn.Operator relation =
@@ -136,11 +149,14 @@ public record TxnLanguage(
               : range(verb, words);
       case "range" -> range(verb, words);
       case "del", "del-range" -> delete(verb, words);
+      case "grant" -> grant(words);
+      case "check" -> new Operation.Check(words.name("FENCE"));
+      case "release" -> new Operation.Release(tokens.apply(words.name("NAME:TOKEN")));
       default ->
           throw new IllegalArgumentException(
               "invalid operation '"
                   + source
-                  + "'; expected put, get, del, del-range, range or if, separated by ;");
+                  + "'; expected put, get, del, del-range, range, grant, check, release or if, separated by ;");
     };
   }
 
@@ -182,6 +198,12 @@ public record TxnLanguage(
     DeleteFlags flags = new DeleteFlags();
     KeyRange keys = verb.equals("del") ? words.keys(flags) : words.between(flags);
     return new Operation.Delete(verb, keys, flags.previous);
+  }
+
+  private static Operation grant(OperationWords words) {
+    GrantFlags flags = new GrantFlags();
+    String fence = words.name("FENCE", flags);
+    return new Operation.Grant(fence, flags.holder, flags.lease);
   }
 
   private static LeaseId lease(Words.Word word) {

@@ -58,7 +58,9 @@ public final class Failures {
   private static CommandFailed notHolder(UnguardedException refusal) {
     return new CommandFailed(
         ExitCode.FENCED,
-        "refused: " + refusal.getMessage(),
+        "refused: "
+            + refusal.getMessage()
+            + ": palisade txn --whole --if 'create(YOUR_KEY) = REVISION' --then 'put KEY VALUE'",
         Optional.of(
             Json.object()
                 .put("reason", "unguarded")
