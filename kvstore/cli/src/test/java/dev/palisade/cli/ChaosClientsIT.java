@@ -28,8 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the clients of all workloads that {@link ChaosIT} does not run, and those of etcd, on real
  * servers. Their operations succeed, and the run is verified.
  */
-@Timeout(300)
+@Timeout(900)
 class ChaosClientsIT {
+  private static final int MOST_SECONDS = 135;
   private static final Set<String> REGISTER = Set.of("read", "write", "cas");
   private static final Set<String> LOCK = Set.of("acquire", "release");
   private static final Map<String, Set<String>> OF_ETCD_CLIENTS =
@@ -42,6 +43,13 @@ class ChaosClientsIT {
           Set.of("grant", "write", "read"),
           "watches",
           Set.of("write", "poll", "catch-up"));
+
+  /** Without the functions that are too rare for a short run. */
+  private static final Map<String, Set<String>> OVER_GRPC =
+      Map.of(
+          "kubernetes", Set.of("put", "delete", "get", "list", "watch", "compact", "grant"),
+          "etcd-locks", Set.of("lock", "write", "unlock", "renew"),
+          "etcd-elections", Set.of("campaign", "proclaim", "resign", "leader", "observe"));
 
   @TempDir private Path folder = Path.of("");
 
@@ -57,7 +65,7 @@ class ChaosClientsIT {
     functions.put("revisions", Set.of("put", "txn", "get", "get-at", "stale-get-at"));
     functions.put("stale-reads", Set.of("read", "write", "stale-read"));
     functions.put("membership", Set.of("read", "write", "members"));
-    assertAllSucceed("palisade", functions);
+    assertAllSucceed("palisade", functions, 8);
   }
 
   @Test
@@ -66,27 +74,31 @@ class ChaosClientsIT {
     try (EtcdSystem etcd = new EtcdSystem()) {
       assumeTrue(etcd.unavailableReason().isEmpty(), () -> etcd.unavailableReason().orElseThrow());
     }
-    assertAllSucceed("etcd", OF_ETCD_CLIENTS);
+    assertAllSucceed("etcd", OF_ETCD_CLIENTS, 8);
   }
 
   @Test
   void eachFunctionOfEachWorkloadSucceedsOnTheEtcdPort() throws Exception {
-    assertAllSucceed("palisade-etcd", OF_ETCD_CLIENTS);
+    Map<String, Set<String>> functions = new TreeMap<>(OF_ETCD_CLIENTS);
+    functions.putAll(OVER_GRPC);
+    assertAllSucceed("palisade-etcd", functions, 15);
   }
 
-  /** On a busy machine, a short run has too few operations; a longer one follows then. */
-  private void assertAllSucceed(String system, Map<String, Set<String>> functions)
+  /** On a busy machine, a short run has too few operations; longer ones follow then. */
+  private void assertAllSucceed(String system, Map<String, Set<String>> functions, int firstSeconds)
       throws IOException {
-    Map<String, Set<String>> succeeded = succeeded(system, functions.keySet(), 8);
-    if (!succeeded.equals(functions)) {
-      succeeded = succeeded(system, functions.keySet(), 45);
+    Map<String, Set<String>> succeeded = Map.of();
+    for (int seconds = firstSeconds;
+        seconds <= MOST_SECONDS && !succeeded.equals(functions);
+        seconds *= 3) {
+      succeeded = succeeded(system, functions, seconds);
     }
     assertThat(succeeded).isEqualTo(functions);
   }
 
-  /** What succeeded at least once in a verified run, by workload; nothing in an undecided one. */
-  private Map<String, Set<String>> succeeded(String system, Set<String> workloads, int seconds)
-      throws IOException {
+  /** Which functions succeeded in a verified run, by workload; none in an undecided one. */
+  private Map<String, Set<String>> succeeded(
+      String system, Map<String, Set<String>> functions, int seconds) throws IOException {
     Path place = Files.createDirectory(folder.resolve(seconds + "s"));
     Run run =
         Run.in(place)
@@ -96,7 +108,7 @@ class ChaosClientsIT {
                 "--system",
                 system,
                 "--workload",
-                String.join(",", workloads),
+                String.join(",", functions.keySet()),
                 "--nemesis",
                 "pause",
                 "--seconds",
@@ -120,6 +132,7 @@ class ChaosClientsIT {
         succeeded.computeIfAbsent(workload, unseen -> new TreeSet<>()).add(call.f());
       }
     }
+    succeeded.forEach((workload, own) -> own.retainAll(functions.getOrDefault(workload, Set.of())));
     return succeeded;
   }
 
