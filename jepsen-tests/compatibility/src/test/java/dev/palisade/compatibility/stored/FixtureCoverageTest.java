@@ -64,7 +64,10 @@ class FixtureCoverageTest {
     if (expected.contains("command 60")) {
       expected.addAll(ROWS_OF_LEVEL_3);
     }
-    expected.removeAll(NOT_IN_A_REAL_RUN);
+    if (expected.contains("command 80")) {
+      expected.add("meta row 6"); // Feature level 5 also has the last id of a lease.
+    }
+    expected.removeAll(notInARealRunOf(newest));
     if (expected.contains("command 70")) {
       expected.add("outcome 16"); // A whole transaction can name a compacted revision.
     }
@@ -87,10 +90,11 @@ class FixtureCoverageTest {
         .filter(step -> step.entry().index() > flushedIndex)
         .forEach(step -> found.addAll(Coverage.of(step)));
 
+    Set<String> absent = notInARealRunOf(newest);
     assertThat(found)
         .containsAll(
             newest.read(Fixture.KINDS).stream()
-                .filter(kind -> kind.startsWith("command") && !NOT_IN_A_REAL_RUN.contains(kind))
+                .filter(kind -> kind.startsWith("command") && !absent.contains(kind))
                 .toList());
   }
 
@@ -161,5 +165,16 @@ class FixtureCoverageTest {
     for (Fixture release : Fixture.all()) {
       assertThat(Internals.kinds()).containsAll(release.read(Fixture.KINDS));
     }
+  }
+
+  /**
+   * From feature level 5 on, command 80 replaces command 3, which the older releases' logs have.
+   */
+  private static Set<String> notInARealRunOf(Fixture release) throws IOException {
+    Set<String> kinds = new TreeSet<>(NOT_IN_A_REAL_RUN);
+    if (release.read(Fixture.KINDS).contains("command 80")) {
+      kinds.addAll(List.of("command 3", "outcome 3"));
+    }
+    return kinds;
   }
 }

@@ -116,6 +116,8 @@ final class GeneratedLog {
         byte[] text = textOf(field, entry, item).getBytes(StandardCharsets.UTF_8);
         writeVarint(out, text.length);
         out.writeBytes(text);
+      } else if (field.startsWith("$")) { // The time of that entry in microseconds.
+        writeVarint(out, 1_000 * ((FIRST_HLC >> 16) + sumOf(field.substring(1), entry, item)));
       } else if (field.startsWith("0x")) {
         out.writeBytes(HexFormat.of().parseHex(field.substring(2)));
       } else {

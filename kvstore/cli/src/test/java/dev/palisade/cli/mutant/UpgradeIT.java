@@ -14,6 +14,7 @@ import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.Role;
 import dev.palisade.client.Roles;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.mutant.Mutant;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,9 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(400)
 class UpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int NEWEST = FeatureLevel.newest();
 
   private static final String REFUSAL =
-      "the cluster runs at feature level 4, but this program knows only levels up to 1: run the"
+      "the cluster runs at feature level "
+          + NEWEST
+          + ", but this program knows only levels up to 1: run the"
           + " version that this node ran before, or a newer one";
 
   /** This program, if it knew only the oldest level. */
@@ -56,7 +60,7 @@ class UpgradeIT {
           List.of(
               new Mutant.Edit(
                   "dev/palisade/raft/FeatureLevel.java",
-                  "  private static final int NEWEST = 4;",
+                  "  private static final int NEWEST = " + NEWEST + ";",
                   "  private static final int NEWEST = 1;")));
 
   @TempDir private Path folder = Path.of("");
@@ -93,7 +97,7 @@ class UpgradeIT {
         }
         await("the level rises")
             .atMost(PATIENCE)
-            .until(() -> levels(client, cluster).equals(List.of(4, 4, 4)));
+            .until(() -> levels(client, cluster).equals(List.of(NEWEST, NEWEST, NEWEST)));
         await("states are compared")
             .atMost(PATIENCE)
             .until(
