@@ -37,7 +37,8 @@ class CleanSeedsTest {
     assertThat(campaign.totals().faults()).containsOnlyKeys(Fault.Kind.values());
     assertThat(campaign.totals().operationKinds())
         .containsKeys("unprotect", "delete range", "read as of", "stale read", "transaction")
-        .containsKeys("open session", "keep alive", "close session");
+        .containsKeys("open session", "keep alive", "close session")
+        .containsKey("etcd Lock");
   }
 
   /** The excluded profiles have tests of their own. */

@@ -3,25 +3,36 @@ package dev.palisade.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.fault.Profile;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 /** Clients of etcd's API, beside native ones. */
 class EtcdClientsTest {
-  /** Expected failures: each is a fault of the store, and becomes a mutant once it is fixed. */
-  @ParameterizedTest
-  @CsvSource({
-    "8, applies only a part of",
-    "1, does not prove that it owns of/job/",
-    "2, LeaseRevoke of"
-  })
-  void randomWorkFindsAKnownFault(long firstSeed, String finding) {
-    boolean isFound =
-        LongStream.range(firstSeed, firstSeed + 100)
-            .mapToObj(seed -> Simulation.run(seed, Profile.ETCD, null).violation())
-            .anyMatch(failure -> failure != null && failure.message().contains(finding));
+  private static final int SEEDS = Math.max(3, Integer.getInteger("sim.seeds", 60) / 20);
 
-    assertThat(isFound).isTrue();
+  @Test
+  void nothingBreaksWhileBothApisShareKeysAndFences() throws InterruptedException {
+    assertThat(callsOfCleanRuns(Profile.ETCD))
+        .containsKeys("etcd Lock", "etcd Campaign", "etcd Observe", "etcd Txn", "etcd Watch")
+        .containsKeys("etcd LeaseKeepAlive", "etcd LeaseRevoke", "put", "txn", "grant");
+  }
+
+  @Test
+  void nothingBreaksWithRolesRestoresAndAnUpgrade() throws InterruptedException {
+    assertThat(callsOfCleanRuns(Profile.ETCD_OPERATIONS))
+        .containsKeys("etcd Lock", "change access", "restore", "upgrade");
+  }
+
+  @Test
+  void aSeedGivesTheSameRunWithAndWithoutATrace() {
+    assertThat(Simulation.run(2, Profile.ETCD_OPERATIONS, _ -> {}))
+        .isEqualTo(Simulation.run(2, Profile.ETCD_OPERATIONS, null));
+  }
+
+  private static Map<String, Long> callsOfCleanRuns(Profile profile) throws InterruptedException {
+    Campaign campaign = new Campaign(profile);
+    campaign.run(1, 1 + SEEDS, Runtime.getRuntime().availableProcessors(), () -> false);
+    Runs.assertClean(campaign);
+    return campaign.totals().operationKinds();
   }
 }

@@ -27,6 +27,8 @@ final class SimOptions {
               + " transactions (they nest transactions, sort ranges and choose lease ids),"
               + " applications (they use the Java client's locks and elections on such machines),"
               + " ordinary-life (they come, idle and vanish, and pass small limits many times),"
+              + " etcd (they use etcd's API beside the native one), etcd-operations (the same with"
+              + " roles, restores and an upgrade),"
               + " forwarding (they stay on one node, whichever leads) or"
               + " endurance (they keep thousands of leases for about an hour) (default:"
               + " ${DEFAULT-VALUE}).")

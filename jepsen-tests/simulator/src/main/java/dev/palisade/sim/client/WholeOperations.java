@@ -33,7 +33,8 @@ final class WholeOperations {
   WholeOperations(Rng rng, String name, OperationGenerator parts) {
     this.rng = rng;
     this.parts = parts;
-    lockKey = LOCK + "/" + name;
+    // These keys have no lease, so from feature level 5 on only the lock's own key can hold it.
+    lockKey = name.equals("c1") ? LOCK : LOCK + "/" + name;
   }
 
   ClientOperation next() {

@@ -89,6 +89,7 @@ public final class Administrator {
           () -> {
             if (node.upgrade()) {
               node.start();
+              workload.count("upgrade");
             }
           });
     }

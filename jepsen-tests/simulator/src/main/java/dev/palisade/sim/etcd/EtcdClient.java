@@ -77,8 +77,7 @@ final class EtcdClient {
       long timeoutNanos,
       Consumer<R> answered,
       Consumer<Status> failed) {
-    boolean isStale =
-        hasOneTransaction() && !tokens.stream().allMatch(workload.history().ownership()::isLive);
+    boolean isStale = !tokens.stream().allMatch(workload.history().ownership()::isLive);
     List<R> answers = new ArrayList<>(1);
     Consumer<Status> ended =
         status -> {

@@ -8,6 +8,7 @@ import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.TxnRequest;
+import dev.palisade.proto.etcd.TxnResponse;
 import dev.palisade.sim.oracle.AtomicCalls;
 import dev.palisade.sim.oracle.KeyState.Pair;
 import dev.palisade.sim.oracle.Oracle;
@@ -212,16 +213,23 @@ final class KeyUser {
       txn.clear().addSuccess(RequestOp.newBuilder().setRequestTxn(nested));
     }
     txn.addCompare(evidence);
+    RequestOp get = Messages.get(evidence.getKey().toStringUtf8());
+    boolean getsFence = FenceKeys.isFence(evidence.getKey()) && rng.chance(0.5);
+    if (getsFence) {
+      txn.addSuccess(0, get).addFailure(get);
+    }
+    boolean isOneStep = client.hasOneTransaction();
     releases.forEach(token -> txn.addSuccess(Messages.delete(FenceKeys.PREFIX + token.fence())));
     AtomicCalls calls = workload.history().calls();
-    calls.sent(
-        new AtomicCalls.Intent(
-            value, puts, deletions, client.hasOneTransaction() ? releases : List.of()));
+    calls.sent(new AtomicCalls.Intent(value, puts, deletions, isOneStep ? releases : List.of()));
     client.call(
         KVGrpc.getTxnMethod(),
         txn.build(),
         client.anyTokens(),
         answer -> {
+          if (getsFence && isOneStep) {
+            requireOneMoment(evidence, answer);
+          }
           if (answer.getSucceeded()) {
             calls.succeeded(value, answer.getHeader().getRevision());
           } else {
@@ -234,6 +242,19 @@ final class KeyUser {
             workload.sometime(Workload.MILLI, () -> write(owner, evidence, releases));
           }
         });
+  }
+
+  /** The first answer is that of a get of the fence, which must agree with the compare. */
+  private static void requireOneMoment(Compare isLive, TxnResponse answer) {
+    boolean showsToken =
+        answer.getResponses(0).getResponseRange().getKvsList().stream()
+            .anyMatch(fence -> fence.getModRevision() == isLive.getModRevision());
+    if (showsToken != answer.getSucceeded()) {
+      throw new Violation(
+          Oracle.ONE_STEP,
+          "the compare and the get of one transaction disagree on token "
+              + isLive.getModRevision());
+    }
   }
 
   private void failed(String value, Status status) {

@@ -42,6 +42,11 @@ final class NativeUser {
     List<Guard> guards = rng.chance(0.8) ? List.of(token) : List.of();
     ByteString key = Messages.bytes(workload.keyFor(fence));
     ByteString value = Messages.bytes(workload.newValue());
+    KeyState.Pair stored = workload.history().newest().get(key.toStringUtf8());
+    if (stored != null && stored.lease() != 0 && rng.chance(0.2)) {
+      operation.getFencedRevokeBuilder().setLease(stored.lease()).addGuards(token);
+      return;
+    }
     switch (rng.below(10)) {
       case 0, 1 -> operation.getGrantBuilder().setFence(fence).setHolderBytes(value);
       case 2 -> operation.getReleaseBuilder().setGuard(token);

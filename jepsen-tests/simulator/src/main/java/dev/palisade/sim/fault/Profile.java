@@ -54,7 +54,7 @@ public enum Profile {
   ETCD_OPERATIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
   FORWARDING(EnumSet.allOf(Family.class)),
-  /** All faults, in a mix that differs from seed to seed. */
+  /** All faults, in a mix that differs from seed to seed. One seed in ten has etcd's clients. */
   EVERYTHING(EnumSet.allOf(Family.class));
 
   private final EnumSet<Family> families;
@@ -65,6 +65,13 @@ public enum Profile {
 
   /** The profile whose faults and clients this seed runs: this one, unless it is a variation. */
   public Profile baseOf(long seed) {
+    if (this == EVERYTHING) {
+      return switch (Math.floorMod(seed, 20)) {
+        case 10 -> ETCD;
+        case 19 -> ETCD_OPERATIONS;
+        default -> this;
+      };
+    }
     if (this != FORWARDING) {
       return this;
     }

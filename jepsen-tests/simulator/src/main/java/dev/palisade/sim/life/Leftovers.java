@@ -56,6 +56,8 @@ public final class Leftovers {
       case EPOCHS -> life.tally().reached().getOrDefault(Tally.Limit.END_OF_CLUSTER.toString(), 0L);
       // The operator's session may not have ended when the rows were counted.
       case SESSIONS -> 0;
+      // The first lease adds the row of the last id.
+      case META -> before.getOrDefault(table, 0L) + 1;
       // A compaction keeps its own revision, in which the operator deleted one key.
       case CHANGES, VERSIONS_OF_KEYS -> 1;
       default -> before.getOrDefault(table, 0L);
