@@ -179,7 +179,7 @@ public record TxnLanguage(
       // A short word such as 'bad' is the rest of a value without quotes, and no hexadecimal id.
       if (lease.number().matches("[a-zA-Z]+")) {
         throw new IllegalArgumentException(
-            "invalid lease '%s' in '%s'; put quotes around a value with spaces"
+            "invalid lease '%s' in '%s'; put quotes around a value with spaces, and ; after each operation"
                 .formatted(lease.text(), source));
       }
       flags.attachTo(lease(lease));

@@ -40,6 +40,11 @@ public record LeaseId(long number, long inHexadecimal) {
     }
   }
 
+  @Override
+  public String toString() {
+    return Long.toString(number);
+  }
+
   /** As etcdctl prints it. */
   public static String hexadecimal(long lease) {
     return "%016x".formatted(BigInteger.valueOf(lease));
