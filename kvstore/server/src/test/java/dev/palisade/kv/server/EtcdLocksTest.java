@@ -130,6 +130,22 @@ class EtcdLocksTest {
     assertThat(staying.next().getKey().toStringUtf8()).isEqualTo("twice/62");
   }
 
+  /** A node that hung sees both unlocks at once: the first holder's, and that of its own client. */
+  @Test
+  void aCallDoesNotTakeTheLockAgainThatItsRepetitionHasUnlocked() throws Exception {
+    lock("over", grant(0x161)).next();
+    var first = lock("over", grant(0x162));
+    awaitKeys("over", "over/161", "over/162");
+    lock("over", 0x162);
+    awaitLastKey("over", key -> key.getVersion() == 2);
+
+    KVGrpc.newBlockingStub(channel)
+        .deleteRange(EtcdRequests.delete("over/").setRangeEnd(copyFromUtf8("over0")).build());
+
+    assertThat(show(first.end())).isEqualTo("UNKNOWN mutex: session is expired");
+    assertThat(keysOf("over")).isEmpty();
+  }
+
   @Test
   void aCallerWhoseLeaseHasEndedNeverGetsTheLock() throws Exception {
     lock("ended", grant(0x31)).next();

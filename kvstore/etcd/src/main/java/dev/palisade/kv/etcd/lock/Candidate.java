@@ -142,20 +142,38 @@ final class Candidate<R> {
           if (next.getDeleted()) {
             call.fail(LockErrors.expired());
           } else {
-            join(lease);
+            joinAgain(place);
           }
         },
-        () -> join(lease));
+        () -> call.fail(LockErrors.expired()));
+  }
+
+  /** Unless an older key is still there, the other call may have held the lock and unlocked it. */
+  private void joinAgain(Place lost) {
+    call.run(
+        queue.olderThan(lost),
+        result -> {
+          if (result.getTxn().getResults(0).getRange().getKvsCount() > 0) {
+            join(lease);
+          } else {
+            call.fail(LockErrors.expired());
+          }
+        });
   }
 
   private void leave() {
     CleanUp cleanUp = new CleanUp(call, queue);
-    if (joined != null && hasOwnLease) {
-      cleanUp.remove(joined, joined.leave()); // No other call knows this lease.
-    } else if (call.isInDoubt() && lease != 0) {
-      cleanUp.findAndRemove(queue.keyOf(lease));
-    } else if (joined != null) {
-      cleanUp.remove(joined, queue.leaveIfWaiting(joined, joinedRevision));
+    ByteString key = queue.keyOf(lease);
+    boolean isInDoubt = call.isInDoubt() && lease != 0;
+    if (hasOwnLease && (joined != null || isInDoubt)) {
+      cleanUp.remove(key, KeyQueue.remove(key)); // No other call knows this lease.
+      return;
+    }
+    if (joined != null) {
+      cleanUp.remove(key, queue.leaveIfWaiting(joined, joinedRevision));
+    }
+    if (isInDoubt) {
+      cleanUp.findAndRemove(key);
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  */
 record CleanUp(WaitingCall<?> call, KeyQueue queue) {
   /** Runs the deletion of a key that this call has put, even if its caller has lost its rights. */
-  void remove(Place place, Operation deletion) {
-    Proof ofKey = new Proof.WaiterKey(place.key().toByteArray());
+  void remove(ByteString key, Operation deletion) {
+    Proof ofKey = new Proof.WaiterKey(key.toByteArray());
     run(deletion, call.caller().proof(), _ -> {}, () -> run(deletion, ofKey, _ -> {}, () -> {}));
   }
 
@@ -31,7 +31,7 @@ record CleanUp(WaitingCall<?> call, KeyQueue queue) {
             run(
                 queue.share(place, null),
                 proof,
-                shared -> remove(place, queue.leaveIfWaiting(place, shared.getRevision())),
+                shared -> remove(key, queue.leaveIfWaiting(place, shared.getRevision())),
                 () -> {});
           }
         },

@@ -71,6 +71,14 @@ record KeyQueue(ByteString name) {
             .setRead(Consistency.LINEARIZABLE));
   }
 
+  /** A read whose result has a key that is older than the place, which need not exist any more. */
+  Operation olderThan(Place place) {
+    return operationOf(
+        TxnRequest.newBuilder()
+            .addSuccess(lastUpTo(place.createRevision() - 1))
+            .setRead(Consistency.LINEARIZABLE));
+  }
+
   /** A read whose result has the first key, with its value. */
   Operation first() {
     return operationOf(
