@@ -1,9 +1,12 @@
 package dev.palisade.kv.edge.watch;
 
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.proto.kv.Error;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ final class WatchLimits {
   private static final long MOST_KEY_BYTES = 1 << 20;
 
   // By connection.
+  private final Map<Connection, String> names = new LinkedHashMap<>();
   private final Shares watchesOfConnections = new Shares(MOST_OF_NODE);
   private final Shares keyBytesOfConnections = new Shares(MOST_KEY_BYTES);
 
@@ -78,11 +82,15 @@ final class WatchLimits {
     long bytes = change * watch.interest().bytes();
     watches.add(watch.owner(), change);
     keyBytes.add(watch.owner(), bytes);
-    watchesOfConnections.add(connectionOf(watch), change);
-    keyBytesOfConnections.add(connectionOf(watch), bytes);
+    String name = connectionOf(watch);
+    watchesOfConnections.add(name, change);
+    keyBytesOfConnections.add(name, bytes);
+    names.compute(
+        watch.stream().connection(), (_, _) -> watchesOfConnections.of(name) == 0 ? null : name);
   }
 
-  private static String connectionOf(Watch watch) {
-    return Integer.toString(watch.stream().connection().hashCode());
+  /** A connection is named after its first watch. */
+  private String connectionOf(Watch watch) {
+    return names.getOrDefault(watch.stream().connection(), Long.toString(started));
   }
 }
