@@ -1,5 +1,6 @@
 package dev.palisade.cli.base;
 
+import dev.palisade.client.AccessDeniedException;
 import dev.palisade.client.PalisadeClient;
 import java.math.BigInteger;
 import java.util.regex.Pattern;
@@ -56,12 +57,21 @@ public record LeaseId(long number, long inHexadecimal) {
    * @throws CommandFailed if etcdctl prints the same digits for another lease
    */
   public long resolve(PalisadeClient client) {
-    if (inHexadecimal != 0 && client.leases().state(inHexadecimal).isPresent()) {
+    if (inHexadecimal != 0 && exists(inHexadecimal, client)) {
       throw new CommandFailed(
           ExitCode.USAGE,
           "lease id %d is ambiguous; give %d if it is from etcdctl, or %s if it is decimal"
               .formatted(number, inHexadecimal, hexadecimal(number)));
     }
     return number;
+  }
+
+  /** An owner may revoke its lease without the right to look at leases. */
+  private static boolean exists(long lease, PalisadeClient client) {
+    try {
+      return client.leases().state(lease).isPresent();
+    } catch (AccessDeniedException hidden) {
+      return false;
+    }
   }
 }
