@@ -142,7 +142,7 @@ class EtcdLocksTest {
     KVGrpc.newBlockingStub(channel)
         .deleteRange(EtcdRequests.delete("over/").setRangeEnd(copyFromUtf8("over0")).build());
 
-    assertThat(show(first.end())).isEqualTo("UNKNOWN mutex: session is expired");
+    assertThat(show(first.end())).startsWith("UNAVAILABLE").endsWith("repeat the call");
     assertThat(keysOf("over")).isEmpty();
   }
 

@@ -145,7 +145,7 @@ final class Candidate<R> {
             joinAgain(place);
           }
         },
-        () -> call.fail(LockErrors.expired()));
+        () -> call.fail(LockErrors.lostPlace()));
   }
 
   /** Unless an older key is still there, the other call may have held the lock and unlocked it. */
@@ -156,7 +156,7 @@ final class Candidate<R> {
           if (result.getTxn().getResults(0).getRange().getKvsCount() > 0) {
             join(lease);
           } else {
-            call.fail(LockErrors.expired());
+            call.fail(LockErrors.lostPlace());
           }
         });
   }

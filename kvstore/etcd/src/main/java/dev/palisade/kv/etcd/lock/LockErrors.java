@@ -42,6 +42,14 @@ final class LockErrors {
     return unknown("mutex: session is expired");
   }
 
+  /** The lease may live. Only the client knows whether it still wants the lock. */
+  static StatusRuntimeException lostPlace() {
+    return Status.UNAVAILABLE
+        .withDescription(
+            "palisade: the key that this call shared with another was deleted; repeat the call")
+        .asRuntimeException();
+  }
+
   static StatusRuntimeException notLeader() {
     return unknown("election: not leader");
   }
