@@ -28,6 +28,9 @@ final class Contender {
   /** Without faults, a node has removed the key of a waiter this long after its call has ended. */
   private static final long CLEAN_UP_NANOS = 150 * Workload.MILLI;
 
+  /** Without faults, a forwarded write takes less than this. */
+  private static final long COMMIT_NANOS = 20 * Workload.MILLI;
+
   private final EtcdClient client;
   private final Session session;
   private final KeyUser keys;
@@ -165,7 +168,10 @@ final class Contender {
       } else if (isCalm
           && left.modRevision() > sentRevision
           && !left.equals(history.newest().firstOf(queue))) {
-        throw new Violation(Oracle.NO_LEFTOVERS, key() + " still waits after its call has ended");
+        if (!workload.world().network().wasALinkFullWithin(COMMIT_NANOS)) {
+          throw new Violation(Oracle.NO_LEFTOVERS, key() + " still waits after its call has ended");
+        }
+        workload.after(COMMIT_NANOS, this::giveUp);
       } else {
         startAnew();
       }

@@ -70,6 +70,7 @@ public final class Network {
   private final Rng asides;
   private final TreeMap<Direction, Link> links = new TreeMap<>();
   private Weather weather = Weather.CALM;
+  private long fullUntilNanos;
   private long carried;
   private int zones = 1;
   private long zoneNanos;
@@ -228,6 +229,17 @@ public final class Network {
   /** Whether a client's stream breaks now. */
   public boolean breaksStream() {
     return weather.breaking > 0 && rng.chance(weather.breaking);
+  }
+
+  void linkIsFullFor(long nanos) {
+    fullUntilNanos = Math.max(fullUntilNanos, scheduler.nowNanos() + nanos);
+  }
+
+  /**
+   * Whether a link held back forwarded calls within this time. That also happens without faults.
+   */
+  public boolean wasALinkFullWithin(long nanos) {
+    return scheduler.nowNanos() - nanos < fullUntilNanos;
   }
 
   private long delay() {

@@ -50,9 +50,11 @@ final class ProcessPeers implements Peers {
     }
     node.world().carry(node.id(), to, frame);
     if (rng.chance(FULL_CHANCE) && full.add(to)) {
+      long fullNanos = rng.around(MEAN_FULL_NANOS);
+      node.world().network().linkIsFullFor(fullNanos);
       node.run(
           process,
-          rng.around(MEAN_FULL_NANOS),
+          fullNanos,
           () -> {
             full.remove(to);
             soon(ready);
