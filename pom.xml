@@ -43,6 +43,7 @@
     <module>kvstore/edge</module>
     <module>kvstore/etcd</module>
     <module>kvstore/rocks</module>
+    <module>kvstore/backup</module>
     <module>kvstore/server</module>
     <module>kvstore/client</module>
     <module>kvstore/client-micrometer</module>
@@ -512,6 +513,11 @@
       <dependency>
         <groupId>dev.palisade</groupId>
         <artifactId>palisade-kvstore-rocks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-kvstore-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-client</artifactId>
     </dependency>
     <dependency>
@@ -73,6 +77,10 @@
       </resource>
       <resource>
         <directory>${project.basedir}/../../kvstore/etcd/src/main/java</directory>
+        <targetPath>dev/palisade/sim/sources</targetPath>
+      </resource>
+      <resource>
+        <directory>${project.basedir}/../../kvstore/backup/src/main/java</directory>
         <targetPath>dev/palisade/sim/sources</targetPath>
       </resource>
       <resource>

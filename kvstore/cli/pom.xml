@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-client</artifactId>
     </dependency>
     <dependency>

@@ -101,6 +101,10 @@
       <artifactId>palisade-kvstore-rocks</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

@@ -41,7 +41,9 @@ class ArchitectureTest {
   private static final String ROCKS = "dev.palisade.kv.rocks";
   static final String EDGE = "dev.palisade.kv.edge..";
   private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
-  private static final String ARCHIVE = "dev.palisade.kv.rocks.archive";
+  private static final String BACKUP = "dev.palisade.kv.backup..";
+  static final String ARCHIVE = "dev.palisade.kv.backup.archive";
+  static final String SHIP = "dev.palisade.kv.backup.ship";
   private static final String ETCD = "dev.palisade.kv.etcd..";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
@@ -207,8 +209,14 @@ class ArchitectureTest {
       room(RECOVERY, ROCKS, STATE, RAFT, LOG, RUNTIME);
 
   @ArchTest
-  static final ArchRule archivesImportTheStoreAndTheLog =
-      room(ARCHIVE, ROCKS, STATE, RAFT, LOG, REPLICA);
+  static final ArchRule backupsImportTheStoreAndTheLog =
+      room(BACKUP, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
+
+  @ArchTest static final ArchRule archivesImportTheLog = room(ARCHIVE, RAFT, CLOCK, LOG, REPLICA);
+
+  @ArchTest
+  static final ArchRule shippingKnowsNoStorageEngine =
+      room(SHIP, ARCHIVE, STATE, RAFT, CORE, LOG, REPLICA);
 
   @ArchTest
   static final ArchRule serverImportsTheEdgeTheNodeAndTheStore =
@@ -226,7 +234,7 @@ class ArchitectureTest {
           STATE,
           EDGE,
           ROCKS,
-          ARCHIVE,
+          BACKUP,
           TLS,
           PROTO_KV,
           ADMIN,
@@ -291,6 +299,8 @@ class ArchitectureTest {
           PROTO_FORWARD,
           ETCD,
           PROTO_ETCD,
+          ARCHIVE,
+          SHIP,
           "dev.palisade.checker.causal",
           "dev.palisade.client");
 

@@ -22,6 +22,7 @@ class LogEventsTest {
           "raft/tls/src/main",
           "raft/node/src/main",
           "kvstore/etcd/src/main",
+          "kvstore/backup/src/main",
           "kvstore/rocks/src/main",
           "kvstore/server/src/main",
           "kvstore/cli/src/main");

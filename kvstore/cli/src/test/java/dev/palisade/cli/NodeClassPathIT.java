@@ -47,6 +47,7 @@ class NodeClassPathIT {
           "palisade-cli",
           "palisade-cli-server",
           "palisade-client",
+          "palisade-kvstore-backup",
           "palisade-kvstore-command",
           "palisade-kvstore-edge",
           "palisade-kvstore-etcd",

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static dev.palisade.cli.ArchitectureTest.ACCESS;
+import static dev.palisade.cli.ArchitectureTest.ARCHIVE;
 import static dev.palisade.cli.ArchitectureTest.CLOCK;
 import static dev.palisade.cli.ArchitectureTest.CORE;
 import static dev.palisade.cli.ArchitectureTest.DETECT;
@@ -13,6 +14,7 @@ import static dev.palisade.cli.ArchitectureTest.LOG;
 import static dev.palisade.cli.ArchitectureTest.MODEL;
 import static dev.palisade.cli.ArchitectureTest.RAFT;
 import static dev.palisade.cli.ArchitectureTest.REPLICA;
+import static dev.palisade.cli.ArchitectureTest.SHIP;
 import static dev.palisade.cli.ArchitectureTest.STATE;
 import static dev.palisade.cli.ArchitectureTest.named;
 
@@ -61,7 +63,8 @@ class PurityTest {
   private static final String[] ORDERED =
       Stream.of(
               new String[] {
-                RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE
+                RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE,
+                ARCHIVE, SHIP
               },
               ETCD,
               SIMULATED)

@@ -1,12 +1,12 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.kv.backup.archive.Archive;
+import dev.palisade.kv.backup.archive.Base;
+import dev.palisade.kv.backup.archive.Catalog;
+import dev.palisade.kv.backup.archive.LogPiece;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.log.format.EntryCodec;
-import dev.palisade.raft.replica.archive.Archive;
-import dev.palisade.raft.replica.archive.Base;
-import dev.palisade.raft.replica.archive.Catalog;
-import dev.palisade.raft.replica.archive.LogPiece;
 import dev.palisade.sim.oracle.AppliedLog;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;

@@ -1,10 +1,10 @@
 package dev.palisade.sim.world;
 
+import dev.palisade.kv.backup.archive.Archive;
+import dev.palisade.kv.backup.ship.ArchivedState;
+import dev.palisade.kv.backup.ship.Shipper;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.archive.Archive;
-import dev.palisade.raft.replica.archive.ArchivedState;
-import dev.palisade.raft.replica.archive.Shipper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.palisade.cli.kv;
 
 import dev.palisade.client.Hlc;
 import dev.palisade.client.ReadOptions;
-import dev.palisade.kv.rocks.archive.RestorePoint;
+import dev.palisade.kv.backup.restore.RestorePoint;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

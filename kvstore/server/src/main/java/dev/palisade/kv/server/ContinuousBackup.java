@@ -1,15 +1,15 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.backup.ship.Shipper;
+import dev.palisade.kv.backup.targets.ArchiveTarget;
+import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.BackupKey;
-import dev.palisade.kv.rocks.archive.ArchiveTarget;
-import dev.palisade.kv.rocks.archive.ClusterArchive;
 import dev.palisade.kv.server.config.BackupSettings;
 import dev.palisade.kv.server.config.SavedText;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.service.NodeStorage;
 import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.replica.Replica;
-import dev.palisade.raft.replica.archive.Shipper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.backup.ship.ArchivedState;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
@@ -8,7 +9,6 @@ import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.replica.archive.ArchivedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

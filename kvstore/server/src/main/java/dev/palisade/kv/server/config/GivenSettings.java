@@ -1,9 +1,9 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.kv.backup.targets.ArchiveTarget;
+import dev.palisade.kv.backup.targets.S3Address;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
-import dev.palisade.kv.rocks.archive.ArchiveTarget;
-import dev.palisade.kv.rocks.archive.S3Address;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
 import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;

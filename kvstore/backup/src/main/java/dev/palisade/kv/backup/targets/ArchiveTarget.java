@@ -1,0 +1,31 @@
+package dev.palisade.kv.backup.targets;
+
+import dev.palisade.kv.backup.archive.Archive;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A folder or a bucket. Each cluster that uses it has its archive in a folder of its own. */
+public interface ArchiveTarget extends Archive {
+  /** The names of the folders at its top. */
+  List<String> folders() throws IOException;
+
+  /** Whether this names a bucket, or is a mistaken attempt to. */
+  static boolean isAddress(String target) {
+    return target.contains("://");
+  }
+
+  /**
+   * Opens a target without using it.
+   *
+   * @param target the path of a folder, or as {@link S3Address} reads it
+   * @param variables of the environment, for a bucket's credentials
+   * @throws IllegalArgumentException if it is neither
+   */
+  static ArchiveTarget open(String target, Map<String, String> variables) {
+    return isAddress(target)
+        ? new BucketTarget(S3Address.parse(target), variables)
+        : new FolderTarget(Path.of(target));
+  }
+}
