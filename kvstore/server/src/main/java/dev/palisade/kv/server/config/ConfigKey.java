@@ -171,6 +171,16 @@ public enum ConfigKey {
       "1073741824",
       "how much log a node keeps while the target of backup-to is away, in at most 2000000"
           + " entries; 0 to 1099511627776"),
+  BACKUP_CHECK_SECONDS(
+      "backup-check-seconds",
+      "86400",
+      "how often the leader reads every object of the continuous backup;"
+          + " 0 for never, at most 31536000"),
+  BACKUP_REHEARSE_SECONDS(
+      "backup-rehearse-seconds",
+      "86400",
+      "how often the leader restores the continuous backup as a test;"
+          + " 0 for never, at most 31536000"),
   COMPARE_STATES_SECONDS(
       "compare-states-seconds",
       "10",

@@ -117,7 +117,9 @@ record GivenSettings(Map<ConfigKey, Given> given) {
                 ? null
                 : path(ConfigKey.BACKUP_KEY_FILE),
             number(ConfigKey.BACKUP_KEEP_SECONDS, 10, 31_536_000),
-            number(ConfigKey.BACKUP_BACKLOG_BYTES, 0, 1L << 40));
+            number(ConfigKey.BACKUP_BACKLOG_BYTES, 0, 1L << 40),
+            number(ConfigKey.BACKUP_CHECK_SECONDS, 0, 31_536_000),
+            number(ConfigKey.BACKUP_REHEARSE_SECONDS, 0, 31_536_000));
     return target.isEmpty() ? null : settings;
   }
 
