@@ -13,6 +13,7 @@ package dev.palisade.raft;
  *   <li>3: {@link #DRAINING}
  *   <li>4: {@link #ANY_NODE}
  *   <li>5: {@link #ONE_TRANSACTION}
+ *   <li>6: {@link #ONE_HISTORY}
  * </ul>
  */
 public final class FeatureLevel {
@@ -40,7 +41,13 @@ public final class FeatureLevel {
    */
   public static final int ONE_TRANSACTION = 5;
 
-  private static final int NEWEST = 5;
+  /**
+   * From this level on, the state records where each term began, which tells two copies of a
+   * cluster apart.
+   */
+  public static final int ONE_HISTORY = 6;
+
+  private static final int NEWEST = 6;
 
   private FeatureLevel() {}
 

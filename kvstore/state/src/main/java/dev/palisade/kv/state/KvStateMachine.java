@@ -38,6 +38,8 @@ import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.state.store.TermStart;
+import dev.palisade.kv.state.store.TermStarts;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -79,6 +81,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final Keyspace keyspace;
   private final RevisionLog log;
   private final Epochs epochs;
+  private final TermStarts termStarts;
   private final RevisionHistory history;
   private final Fences fences;
   private final Protections protections;
@@ -115,6 +118,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     log = new RevisionLog(hash);
     keyspace = Keyspace.cachingValues(store, hash, log);
     epochs = new Epochs(hash);
+    termStarts = new TermStarts(hash);
     history = new RevisionHistory(store, position, epochs);
     fences = new Fences(store, hash, bounds.fences());
     protections = new Protections(hash, bounds);
@@ -127,6 +131,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     executor = new CommandExecutor(position, versions, guarding, sessions, ownership, membership);
     reads = new Reads(store, fences, executor.liveTokens());
     epochs.load(store);
+    termStarts.load(store);
     fences.load();
     keyspace.quotas().load(store);
     protections.load(store);
@@ -272,6 +277,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return restored ? Lineage.UNKNOWN : epochs.lineage();
   }
 
+  /** Where the newest terms began, the oldest first; empty below feature level 6. Any thread. */
+  public List<TermStart> termStarts() {
+    return termStarts.all();
+  }
+
   /** The roles and principals after the last command. Any thread. */
   public Policy policy() {
     return access.policy();
@@ -376,6 +386,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       if (featureLevel() >= FeatureLevel.DRAINING) {
         epochs.identify(hlc, batch);
       }
+    }
+    if (featureLevel() >= FeatureLevel.ONE_HISTORY) {
+      termStarts.note(entry, batch);
     }
     position.lastHlc = hlc;
     position.appliedIndex = entry.id().index();

@@ -105,6 +105,7 @@ public final class Scrub {
     addRows(Layout.PLACES);
     addRows(Layout.FENCE_HISTORY);
     addRows(Layout.QUOTAS);
+    addRows(Layout.TERMS);
     addRows(Layout.ACCESS);
     Sessions.addRows(store, hash);
     return hash;

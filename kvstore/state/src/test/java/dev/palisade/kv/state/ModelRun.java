@@ -109,7 +109,7 @@ public final class ModelRun {
       return;
     }
     boolean drains = level >= FeatureLevel.DRAINING;
-    if (level < FeatureLevel.ONE_TRANSACTION && random.nextInt(drains ? 60 : 400) == 0) {
+    if (level < FeatureLevel.newest() && random.nextInt(drains ? 60 : 400) == 0) {
       level = drains ? level + 1 : FeatureLevel.DRAINING;
       model.pass(clock);
       model.continueAt(level);

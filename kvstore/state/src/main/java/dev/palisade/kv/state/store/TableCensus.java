@@ -33,6 +33,7 @@ public record TableCensus(String table, long rows, long bytes, @Nullable String 
     TABLES.put("quotas", Layout.QUOTAS);
     TABLES.put("tokens", Layout.TOKENS);
     TABLES.put("roles and principals", Layout.ACCESS);
+    TABLES.put("terms", Layout.TERMS);
   }
 
   /** Counts every table; continues after a damaged one. Slow. */
