@@ -2,11 +2,11 @@ package dev.palisade.fuzz;
 
 import com.sun.management.ThreadMXBean;
 import dev.palisade.checker.format.HistoryFormat;
+import dev.palisade.kv.backup.file.BackupDecoder;
 import dev.palisade.kv.edge.wire.OperationDecoder;
 import dev.palisade.kv.etcd.gateway.HttpDecoder;
 import dev.palisade.kv.etcd.gateway.JsonDecoder;
 import dev.palisade.kv.etcd.kv.TxnDecoder;
-import dev.palisade.kv.rocks.BackupDecoder;
 import dev.palisade.kv.rocks.ManifestDecoder;
 import dev.palisade.kv.server.SettingsDecoder;
 import dev.palisade.kv.state.OutcomeDecoder;

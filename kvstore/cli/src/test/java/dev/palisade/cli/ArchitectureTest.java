@@ -40,7 +40,8 @@ class ArchitectureTest {
   static final String MODEL = "dev.palisade.kv.model";
   private static final String ROCKS = "dev.palisade.kv.rocks";
   static final String EDGE = "dev.palisade.kv.edge..";
-  private static final String RECOVERY = "dev.palisade.kv.rocks.recovery";
+  private static final String BACKUP_FILE = "dev.palisade.kv.backup.file";
+  private static final String RECOVERY = "dev.palisade.kv.backup.recovery";
   private static final String BACKUP = "dev.palisade.kv.backup..";
   static final String ARCHIVE = "dev.palisade.kv.backup.archive";
   static final String SHIP = "dev.palisade.kv.backup.ship";
@@ -205,12 +206,15 @@ class ArchitectureTest {
           "call");
 
   @ArchTest
+  static final ArchRule backupFilesImportTheStore = room(BACKUP_FILE, ROCKS, STATE, RAFT, REPLICA);
+
+  @ArchTest
   static final ArchRule recoveryImportsTheStoreAndTheLog =
-      room(RECOVERY, ROCKS, STATE, RAFT, LOG, RUNTIME);
+      room(RECOVERY, BACKUP_FILE, ROCKS, STATE, RAFT, LOG, RUNTIME);
 
   @ArchTest
   static final ArchRule backupsImportTheStoreAndTheLog =
-      room(BACKUP, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
+      room(BACKUP, RUNTIME, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
 
   @ArchTest static final ArchRule archivesImportTheLog = room(ARCHIVE, RAFT, CLOCK, LOG, REPLICA);
 
@@ -325,7 +329,7 @@ class ArchitectureTest {
   static final ArchRule theStoreKnowsNothingOfItsTests =
       noClasses()
           .that()
-          .resideInAnyPackage(CLI, CLIENT, ROCKS, SERVER, STATE)
+          .resideInAnyPackage(CLI, CLIENT, ROCKS, BACKUP, SERVER, STATE)
           .and()
           .resideOutsideOfPackages(TESTING_COMMANDS)
           .should()

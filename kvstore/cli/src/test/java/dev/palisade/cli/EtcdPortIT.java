@@ -8,7 +8,7 @@ import dev.palisade.cli.local.Lifetime;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
-import dev.palisade.kv.rocks.BackupFile;
+import dev.palisade.kv.backup.file.BackupFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -2,8 +2,8 @@ package dev.palisade.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.rocks.BackupHeader;
-import dev.palisade.kv.rocks.BackupWriter;
+import dev.palisade.kv.backup.file.BackupHeader;
+import dev.palisade.kv.backup.file.BackupWriter;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.KvStateMachine;

@@ -35,7 +35,7 @@ public final class ManifestDecoder implements Decoder {
     return true;
   }
 
-  static void requireParts(SnapshotManifest manifest) {
+  public static void requireParts(SnapshotManifest manifest) {
     for (Part part : manifest.parts()) {
       Path file = FOLDER.resolve(part.name()).normalize();
       Decoder.check(FOLDER.equals(file.getParent()), "a part stays in its folder: " + part);
@@ -44,7 +44,7 @@ public final class ManifestDecoder implements Decoder {
   }
 
   /** Gives the bytes from the buffer's position on the right checksum. */
-  static void correct(ByteBuffer bytes) {
+  public static void correct(ByteBuffer bytes) {
     ByteBuffer all = bytes.slice();
     if (all.remaining() >= CHECKED_FROM) {
       CRC32C crc = new CRC32C();
@@ -53,7 +53,7 @@ public final class ManifestDecoder implements Decoder {
     }
   }
 
-  static SnapshotManifest manifest(List<Part> parts) {
+  public static SnapshotManifest manifest(List<Part> parts) {
     Membership membership = Membership.ofVoters(List.of(new NodeId(1), new NodeId(2)));
     return new SnapshotManifest(
         new Snapshot(new EntryId(7, 3), membership, "7-3"),

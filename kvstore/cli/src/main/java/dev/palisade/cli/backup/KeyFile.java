@@ -5,7 +5,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.base.SecretFile;
-import dev.palisade.kv.rocks.BackupKey;
+import dev.palisade.kv.backup.file.BackupKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.kv.rocks.recovery.NewNode;
+import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.raft.MemberAddress;

@@ -4,7 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
-import dev.palisade.kv.rocks.recovery.DisasterRecovery;
+import dev.palisade.kv.backup.recovery.DisasterRecovery;
 import dev.palisade.raft.EntryId;
 import java.io.BufferedReader;
 import java.io.IOException;

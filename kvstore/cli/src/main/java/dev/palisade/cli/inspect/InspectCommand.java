@@ -5,9 +5,9 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
+import dev.palisade.kv.backup.file.BackupReport;
 import dev.palisade.kv.rocks.StateInspection;
 import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
-import dev.palisade.kv.rocks.StateInspection.SnapshotReport;
 import dev.palisade.kv.rocks.StoredFormat;
 import dev.palisade.raft.log.LogInspection;
 import dev.palisade.raft.log.LogInspection.Item;
@@ -116,11 +116,11 @@ public final class InspectCommand implements Runnable {
     if (!Files.exists(given)) {
       throw new CommandFailed(ExitCode.USAGE, "there is no file or folder " + given);
     }
-    List<SnapshotReport> reports = StateInspection.snapshots(given);
+    List<BackupReport> reports = BackupReport.allAt(given);
     show(
         Json.object().put("snapshots", reports.stream().map(StatePrinter::json).toList()),
         String.join("", reports.stream().map(StatePrinter::text).toList()));
-    failIf(reports.stream().anyMatch(report -> !report.problems().isEmpty()), given);
+    failIf(reports.stream().anyMatch(report -> !report.snapshot().problems().isEmpty()), given);
     return ExitCode.OK;
   }
 

@@ -3,6 +3,7 @@ package dev.palisade.cli.inspect;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
+import dev.palisade.kv.backup.file.BackupReport;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
 import dev.palisade.kv.rocks.StateInspection.SnapshotReport;
@@ -106,17 +107,18 @@ final class StatePrinter {
         .put("defect", each.defect());
   }
 
-  static String text(SnapshotReport report) {
+  static String text(BackupReport backup) {
+    SnapshotReport report = backup.snapshot();
     StringBuilder text = new StringBuilder();
     SnapshotManifest manifest = report.manifest();
     text.append(report.path()).append('\n');
-    if (report.origin() != null) {
+    if (backup.origin() != null) {
       text.append(
           "backup of cluster %d, node %d, at %s%n"
               .formatted(
-                  report.origin().clusterId(),
-                  report.origin().node(),
-                  HlcText.show(report.origin().createdMillis() << 16)));
+                  backup.origin().clusterId(),
+                  backup.origin().node(),
+                  HlcText.show(backup.origin().createdMillis() << 16)));
     }
     if (manifest != null) {
       text.append(
@@ -135,7 +137,8 @@ final class StatePrinter {
     return text.toString();
   }
 
-  static Json json(SnapshotReport report) {
+  static Json json(BackupReport backup) {
+    SnapshotReport report = backup.snapshot();
     Json json =
         Json.object()
             .put("path", report.path().toString())
@@ -151,8 +154,8 @@ final class StatePrinter {
           .put("bytes", manifest.totalBytes())
           .put("parts", manifest.parts().size());
     }
-    return report.origin() == null
+    return backup.origin() == null
         ? json
-        : json.put("cluster_id", report.origin().clusterId()).put("node", report.origin().node());
+        : json.put("cluster_id", backup.origin().clusterId()).put("node", backup.origin().node());
   }
 }

@@ -37,17 +37,11 @@ public final class StateBuilder {
   }
 
   /**
-   * Extracts the state from a backup, and converts it if it has format 2.
+   * Checks the files of a snapshot in the {@link #database}, and converts a state of format 2.
    *
    * @return a summary of it; its hash was recomputed from every row
-   * @throws IOException if the disk fails, or the backup is damaged or has an unknown format
+   * @throws IOException if the disk fails, or the state is damaged or has an unknown format
    */
-  public StateSummary unpack(BackupFile backup) throws IOException {
-    backup.unpack(database);
-    return check(backup.header().manifest());
-  }
-
-  /** The same for the files of a snapshot that are already in the {@link #database}. */
   public StateSummary check(SnapshotManifest manifest) throws IOException {
     try {
       Optional<String> oldHash = isOld() ? Optional.of(convert()) : Optional.empty();

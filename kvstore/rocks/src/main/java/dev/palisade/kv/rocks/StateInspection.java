@@ -42,17 +42,13 @@ public final class StateInspection {
       List<String> problems) {}
 
   /**
-   * A snapshot or a backup.
+   * A snapshot.
    *
    * @param manifest null if it is unreadable
-   * @param origin of a backup; null for a snapshot
    * @param problems all defects, one line each
    */
   public record SnapshotReport(
-      Path path,
-      @Nullable SnapshotManifest manifest,
-      @Nullable BackupHeader origin,
-      List<String> problems) {}
+      Path path, @Nullable SnapshotManifest manifest, List<String> problems) {}
 
   private StateInspection() {}
 
@@ -117,15 +113,12 @@ public final class StateInspection {
   }
 
   /**
-   * Inspects the snapshots at a path: the file of a backup, the folder of one snapshot, or all
-   * snapshots of a node.
+   * Inspects the snapshots at a path: the folder of one snapshot, or all snapshots of a node.
    *
    * @throws IOException if there is none
    */
   public static List<SnapshotReport> snapshots(Path path) throws IOException {
-    if (Files.isRegularFile(path)) {
-      return List.of(backup(path));
-    }
+
     if (Files.exists(path.resolve(SnapshotManifest.NAME))) {
       return List.of(snapshot(path));
     }
@@ -158,15 +151,6 @@ public final class StateInspection {
     return found;
   }
 
-  private static SnapshotReport backup(Path file) {
-    try (BackupFile backup = BackupFile.open(file)) {
-      BackupHeader header = backup.header();
-      return new SnapshotReport(file, header.manifest(), header, backup.verify());
-    } catch (IOException e) {
-      return new SnapshotReport(file, null, null, List.of(String.valueOf(e.getMessage())));
-    }
-  }
-
   private static SnapshotReport snapshot(Path folder) {
     List<String> problems = new ArrayList<>();
     SnapshotManifest manifest = null;
@@ -181,6 +165,6 @@ public final class StateInspection {
     } catch (IOException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return new SnapshotReport(folder, manifest, null, problems);
+    return new SnapshotReport(folder, manifest, problems);
   }
 }

@@ -1,9 +1,9 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.ship.Shipper;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
-import dev.palisade.kv.rocks.BackupKey;
 import dev.palisade.kv.server.config.BackupSettings;
 import dev.palisade.kv.server.config.SavedText;
 import dev.palisade.kv.server.config.ServerConfig;

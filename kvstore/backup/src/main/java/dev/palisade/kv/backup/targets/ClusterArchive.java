@@ -1,7 +1,7 @@
 package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
-import dev.palisade.kv.rocks.BackupKey;
+import dev.palisade.kv.backup.file.BackupKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package dev.palisade.kv.server.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.palisade.kv.backup.file.BackupHeader;
+import dev.palisade.kv.backup.file.PaddedBackup;
 import dev.palisade.kv.etcd.cluster.EtcdVersion;
-import dev.palisade.kv.rocks.BackupHeader;
-import dev.palisade.kv.rocks.PaddedBackup;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.server.service.SnapshotFormat;
 import dev.palisade.proto.etcd.SnapshotResponse;

@@ -1,4 +1,4 @@
-package dev.palisade.kv.rocks.recovery;
+package dev.palisade.kv.backup.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -1,5 +1,7 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
+import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;

@@ -1,7 +1,9 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
 import dev.palisade.fuzz.Decoder;
 import dev.palisade.fuzz.InputFile;
+import dev.palisade.kv.rocks.ManifestDecoder;
+import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;

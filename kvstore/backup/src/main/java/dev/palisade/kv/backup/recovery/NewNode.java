@@ -1,6 +1,6 @@
-package dev.palisade.kv.rocks.recovery;
+package dev.palisade.kv.backup.recovery;
 
-import dev.palisade.kv.rocks.BackupFile;
+import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
@@ -35,7 +35,7 @@ public record NewNode(
    * @return a summary of the backup
    */
   public StateSummary restore(BackupFile backup, Path folder) throws IOException {
-    return restoreFrom(state -> state.unpack(backup), folder);
+    return restoreFrom(backup::into, folder);
   }
 
   /** Where a state comes from. */
@@ -83,7 +83,7 @@ public record NewNode(
     Path folder =
         Files.createTempDirectory(file.toAbsolutePath().getParent(), file.getFileName() + ".");
     try {
-      return StateBuilder.in(folder.resolve("state")).unpack(backup);
+      return backup.into(StateBuilder.in(folder.resolve("state")));
     } finally {
       DurableFiles.delete(folder);
     }

@@ -1,10 +1,14 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.SnapshotManifest;
+import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -32,10 +36,10 @@ class BackupFileTest {
   @BeforeEach
   void save() throws IOException {
     file = temporary.resolve("a.backup");
-    try (Replica replica = new Replica(temporary.resolve("replica"))) {
-      Entries.put(replica.state, 100);
+    try (SourceState replica = new SourceState(temporary.resolve("replica"))) {
+      replica.put(100);
       hash = replica.hash();
-      Snapshot taken = replica.kept.take(Entries.INITIAL);
+      Snapshot taken = replica.take();
       BackupHeader header = new BackupHeader(77, 3, 1_000_000, replica.manifest(taken));
       try (BackupWriter writer = BackupWriter.begin(file, header)) {
         for (Part part : header.manifest().parts()) {
@@ -46,7 +50,8 @@ class BackupFileTest {
     }
   }
 
-  private static ByteBuffer read(Replica replica, Snapshot taken, Part part) throws IOException {
+  private static ByteBuffer read(SourceState replica, Snapshot taken, Part part)
+      throws IOException {
     int bytes = (int) part.bytes();
     return replica.kept.read(taken.reference(), part.name(), 0, bytes).orElseThrow();
   }
@@ -66,12 +71,12 @@ class BackupFileTest {
   void itsStateBeginsANewClusterOfOtherMembers() throws IOException {
     StateBuilder fresh = StateBuilder.in(temporary.resolve("new"));
     try (BackupFile backup = BackupFile.open(file)) {
-      StateSummary found = fresh.unpack(backup);
+      StateSummary found = backup.into(fresh);
       assertThat(found.stateHash()).isEqualTo(hash);
     }
     Snapshot first = fresh.finish(OTHERS, Continuation.NEW_EPOCH);
     assertThat(first.membership()).isEqualTo(OTHERS);
-    try (Replica replica = new Replica(temporary.resolve("new"))) {
+    try (SourceState replica = new SourceState(temporary.resolve("new"))) {
       assertThat(replica.hash()).isEqualTo(hash);
       assertThat(replica.kept.newest()).isEqualTo(first);
     }
@@ -81,20 +86,20 @@ class BackupFileTest {
   void theConfigurationOfTheOldClusterStaysBehind() throws IOException {
     StateBuilder fresh = StateBuilder.in(temporary.resolve("new"));
     String content;
-    try (Replica replica = new Replica(temporary.resolve("replica"))) {
-      Entries.change(replica.state, Entries.INITIAL);
-      Entries.put(replica.state, 1);
-      content = HexFormat.of().formatHex(replica.state.machine().contentHash());
+    try (SourceState replica = new SourceState(temporary.resolve("replica"))) {
+      replica.atLevel(FeatureLevel.newest());
+      replica.put(1);
+      content = HexFormat.of().formatHex(replica.machine.contentHash());
       assertThat(content).isNotEqualTo(replica.hash());
       assertThat(StateSummary.of(replica.kept.store()).contentHash()).isEqualTo(content);
     }
     fresh.copy(temporary.resolve("replica/db-1"));
     assertThat(fresh.finish(OTHERS, Continuation.NEW_EPOCH).membership()).isEqualTo(OTHERS);
-    try (Replica replica = new Replica(temporary.resolve("new"))) {
-      assertThat(replica.state.appliedIndex()).isEqualTo(102);
+    try (SourceState replica = new SourceState(temporary.resolve("new"))) {
+      assertThat(replica.machine.appliedIndex()).isEqualTo(102);
       assertThat(replica.hash()).isEqualTo(replica.recomputedHash());
       assertThat(replica.hash()).as("all but the configuration is the same").isEqualTo(content);
-      assertThat(replica.state.machine().membership()).isNull();
+      assertThat(replica.machine.membership()).isNull();
     }
   }
 
@@ -110,7 +115,7 @@ class BackupFileTest {
       assertThat(defects(flipped)).as("byte " + place).isNotEmpty();
       StateBuilder fresh = StateBuilder.in(temporary.resolve("new-" + i));
       if (place < whole.length - Long.BYTES) {
-        assertThatThrownBy(() -> fresh.unpack(BackupFile.open(temporary.resolve("b.backup"))))
+        assertThatThrownBy(() -> BackupFile.open(temporary.resolve("b.backup")).into(fresh))
             .as("byte " + place)
             .isInstanceOf(IOException.class);
       }
@@ -129,8 +134,8 @@ class BackupFileTest {
 
   @Test
   void whatComesInDamagedOrInPartIsNotSaved() throws IOException {
-    try (Replica replica = new Replica(temporary.resolve("replica"))) {
-      Snapshot taken = replica.kept.take(Entries.INITIAL);
+    try (SourceState replica = new SourceState(temporary.resolve("replica"))) {
+      Snapshot taken = replica.take();
       BackupHeader header = new BackupHeader(77, 3, 1, replica.manifest(taken));
       Part first =
           header.manifest().parts().stream().filter(part -> part.bytes() > 0).findFirst().get();

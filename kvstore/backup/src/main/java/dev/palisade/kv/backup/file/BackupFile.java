@@ -1,5 +1,8 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
+import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.state.StateSummary;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.EOFException;
 import java.io.IOException;
@@ -97,11 +100,17 @@ public final class BackupFile implements AutoCloseable {
   }
 
   /**
-   * Writes the parts as files, durably.
+   * Fills an empty state, and {@linkplain StateBuilder#check checks} it.
    *
-   * @throws IOException if the disk fails, or a part or the end mark is damaged
+   * @throws IOException if the disk fails, or the backup is damaged or has an unknown format
    */
-  public void unpack(Path folder) throws IOException {
+  public StateSummary into(StateBuilder state) throws IOException {
+    unpack(state.database());
+    return state.check(header.manifest());
+  }
+
+  /** Writes the parts as files, durably. */
+  private void unpack(Path folder) throws IOException {
     DurableFiles.createFolder(folder);
     long at = partsAt;
     for (Part part : header.manifest().parts()) {

@@ -1,4 +1,4 @@
-package dev.palisade.kv.rocks.recovery;
+package dev.palisade.kv.backup.recovery;
 
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.RocksStore;

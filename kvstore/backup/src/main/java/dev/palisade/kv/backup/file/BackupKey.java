@@ -1,4 +1,4 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,9 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -33,16 +34,17 @@ class SealedBackupTest {
   @BeforeEach
   void save() throws IOException {
     file = temporary.resolve("a.backup");
-    try (Replica replica = new Replica(temporary.resolve("replica"))) {
-      Entries.put(replica.state, 100);
+    try (SourceState replica = new SourceState(temporary.resolve("replica"))) {
+      replica.put(100);
       hash = replica.hash();
       write(replica, file, key("1"));
       write(replica, temporary.resolve("plain.backup"), null);
     }
   }
 
-  private static void write(Replica replica, Path to, @Nullable BackupKey key) throws IOException {
-    Snapshot taken = replica.kept.take(Entries.INITIAL);
+  private static void write(SourceState replica, Path to, @Nullable BackupKey key)
+      throws IOException {
+    Snapshot taken = replica.take();
     BackupHeader header = new BackupHeader(77, 3, 1_000_000, replica.manifest(taken));
     try (BackupWriter writer = BackupWriter.begin(to, header, key)) {
       for (Part part : header.manifest().parts()) {
@@ -63,7 +65,7 @@ class SealedBackupTest {
     StateBuilder fresh = StateBuilder.in(temporary.resolve("new"));
     try (BackupFile backup = BackupFile.open(file, key("1"))) {
       assertThat(backup.verify()).isEmpty();
-      assertThat(fresh.unpack(backup).stateHash()).isEqualTo(hash);
+      assertThat(backup.into(fresh).stateHash()).isEqualTo(hash);
     }
     assertThat(fresh.finish(OTHERS, Continuation.NEW_EPOCH).membership()).isEqualTo(OTHERS);
 
@@ -114,7 +116,7 @@ class SealedBackupTest {
 
   @Test
   void twoBackupsOfTheSameStateHaveNothingInCommon() throws IOException {
-    try (Replica replica = new Replica(temporary.resolve("replica"))) {
+    try (SourceState replica = new SourceState(temporary.resolve("replica"))) {
       write(replica, temporary.resolve("one"), key("1"));
       write(replica, temporary.resolve("two"), key("1"));
     }

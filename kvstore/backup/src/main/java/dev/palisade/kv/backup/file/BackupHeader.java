@@ -1,5 +1,6 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
+import dev.palisade.kv.rocks.SnapshotManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

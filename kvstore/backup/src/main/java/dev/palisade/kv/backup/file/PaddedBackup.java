@@ -1,4 +1,4 @@
-package dev.palisade.kv.rocks;
+package dev.palisade.kv.backup.file;
 
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;

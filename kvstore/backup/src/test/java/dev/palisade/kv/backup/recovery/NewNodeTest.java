@@ -1,11 +1,11 @@
-package dev.palisade.kv.rocks.recovery;
+package dev.palisade.kv.backup.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.palisade.kv.rocks.BackupFile;
-import dev.palisade.kv.rocks.BackupHeader;
-import dev.palisade.kv.rocks.BackupWriter;
+import dev.palisade.kv.backup.file.BackupFile;
+import dev.palisade.kv.backup.file.BackupHeader;
+import dev.palisade.kv.backup.file.BackupWriter;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.KvStateMachine;
