@@ -172,3 +172,45 @@ tests:
         exp_samples:
           - labels: '{instance="n2"}'
             value: 1
+
+  # The problem moves with the leadership.
+  - interval: 1m
+    input_series:
+      - series: 'palisade_backup_problems{job="palisade-etcd",instance="n1"}'
+        values: '0 0 1 0 1 0'
+      - series: 'palisade_backup_problems{job="palisade-etcd",instance="n2"}'
+        values: '0 0 0 1 0 0'
+      - series: 'palisade_backup_repairs_total{job="palisade-etcd",instance="n1"}'
+        values: '0 0 0 0 1 1'
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 3m
+        exp_samples: []
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="PalisadeBackupNeedsAttention"}'
+            value: 1
+          - labels: '{alertname="PalisadeBackupWasRepaired"}'
+            value: 1
+
+  - interval: 1m
+    input_series:
+      - series: 'palisade_backup_rehearsal_failing{job="palisade-etcd",instance="n1"}'
+        values: '0 1x20'
+      - series: 'palisade_backup_rehearsal_age_seconds{job="palisade-etcd",instance="n1"}'
+        values: '86400+60x21'
+      - series: 'palisade_backup_rehearsal_duration_seconds{job="palisade-etcd",instance="n1"}'
+        values: '12x21'
+    alert_rule_test:
+      - alertname: PalisadeBackupRehearsalFails
+        eval_time: 10m
+      - alertname: PalisadeBackupRehearsalFails
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              job: palisade-etcd
+              severity: warning
+            exp_annotations:
+              summary: "The backup of palisade-etcd is not known to restore"
+              description: "The last rehearsal that succeeded was 1d 0h 20m 0s ago and took 12s. 'palisade health' says what is wrong."

@@ -146,3 +146,34 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees no backup of the last {{ $value | humanizeDuration }}"
           description: "'palisade health' says why. Check the target of backup-to."
+
+      - alert: PalisadeBackupNeedsAttention
+        expr: max by (job) (palisade_backup_problems) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The continuous backup of {{ $labels.job }} has a problem"
+          description: "'palisade health' says which, and what to do."
+
+      - alert: PalisadeBackupWasRepaired
+        expr: increase(palisade_backup_repairs_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} replaced objects that the backup's target lost or spoiled"
+          description: "Its log names them. Check the target's disks, and rules or jobs that delete objects."
+
+      - alert: PalisadeBackupRehearsalFails
+        expr: max by (job) (palisade_backup_rehearsal_failing) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backup of {{ $labels.job }} is not known to restore"
+          description: >-
+            {{ with printf "min(palisade_backup_rehearsal_age_seconds{job='%s'})" $labels.job | query -}}
+            The last rehearsal that succeeded was {{ . | first | value | humanizeDuration }} ago
+            {{- with printf "max(palisade_backup_rehearsal_duration_seconds{job='%s'})" $labels.job | query }}
+            and took {{ . | first | value | humanizeDuration }}{{ end }}.
+            {{ end }}'palisade health' says what is wrong.

@@ -1,6 +1,7 @@
 package dev.palisade.client;
 
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.proto.kv.RehearsalState;
 import dev.palisade.proto.kv.StatusResponse;
 import java.time.Duration;
 import java.util.List;
@@ -100,6 +101,50 @@ public final class NodeStatus {
         Optional.of(new Hlc(state.getRestorableHlc())).filter(hlc -> hlc.bits() != 0);
     return Optional.of(
         new Backup(moment, Duration.ofMillis(state.getAgeMillis()), state.getProblem()));
+  }
+
+  /**
+   * What the checks of the continuous backup have found, as far as this node knows.
+   *
+   * @param restorableFrom every moment from it to {@link Backup#restorable} was checked; empty if
+   *     the node has checked none
+   * @param warnings sentences about a backup that goes on, but needs attention
+   * @param repairs how often the node has replaced what the target lost or spoiled, since it
+   *     started
+   */
+  public record BackupChecks(Optional<Hlc> restorableFrom, List<String> warnings, long repairs) {}
+
+  /** Without findings if the node has no continuous backup, or is older than 0.3.0. */
+  public BackupChecks backupChecks() {
+    BackupState state = response.getBackup();
+    return new BackupChecks(
+        Optional.of(new Hlc(state.getRestorableFromHlc())).filter(hlc -> hlc.bits() != 0),
+        List.copyOf(state.getWarningsList()),
+        state.getRepairs());
+  }
+
+  /**
+   * How the cluster's test restores of its continuous backup fare.
+   *
+   * @param index of the entry that the last successful one restored; 0 if the node knows of none
+   * @param age the time since it ended; without one, since the node started
+   * @param took how long it took
+   * @param problem a sentence if the last one failed, or one is overdue; otherwise empty
+   */
+  public record Rehearsal(long index, Duration age, Duration took, String problem) {}
+
+  /** Empty if the node does not rehearse. */
+  public Optional<Rehearsal> rehearsal() {
+    if (!response.getBackup().hasRehearsal()) {
+      return Optional.empty();
+    }
+    RehearsalState state = response.getBackup().getRehearsal();
+    return Optional.of(
+        new Rehearsal(
+            state.getIndex(),
+            Duration.ofMillis(state.getAgeMillis()),
+            Duration.ofMillis(state.getTookMillis()),
+            state.getProblem()));
   }
 
   /** How much of what the node needs is used; without saturations in its first seconds. */

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Shows how far the continuous backup reaches, and which nodes cannot continue it. */
@@ -20,52 +19,102 @@ public record BackupView(List<NodeStatus> nodes) {
 
   /** A paragraph; empty if no node has a target. */
   public String text() {
-    return newest()
-        .map(
-            backup ->
-                "\nbackup: "
-                    + backup
-                        .restorable()
-                        .map(
-                            hlc ->
-                                "restorable up to %s, %,d s ago"
-                                    .formatted(HlcText.show(hlc.bits()), backup.age().toSeconds()))
-                        .orElse("no restorable moment is known yet")
-                    + problems().stream()
-                        .map(each -> "\nwarning: " + RawText.printable(each))
-                        .collect(Collectors.joining())
-                    + "\n")
-        .orElse("");
+    return source().map(this::text).orElse("");
+  }
+
+  private String text(NodeStatus source) {
+    NodeStatus.Backup backup = source.backup().orElseThrow();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "backup: "
+            + backup
+                .restorable()
+                .map(
+                    hlc ->
+                        "restorable up to %s, %,d s ago"
+                            .formatted(show(hlc), backup.age().toSeconds()))
+                .orElse("no restorable moment is known yet"));
+    source
+        .backupChecks()
+        .restorableFrom()
+        .ifPresent(hlc -> lines.add("checked: every moment since " + show(hlc)));
+    if (repairs() > 0) {
+      lines.add("repairs: %,d since the nodes started".formatted(repairs()));
+    }
+    source.rehearsal().ifPresent(rehearsal -> lines.add("rehearsal: " + text(rehearsal)));
+    problems(source).forEach(each -> lines.add("warning: " + RawText.printable(each)));
+    return "\n" + String.join("\n", lines) + "\n";
+  }
+
+  private static String text(NodeStatus.Rehearsal last) {
+    return last.index() == 0
+        ? "none has succeeded yet"
+        : "last succeeded %,d s ago, at entry %d, and took %,.1f s"
+            .formatted(last.age().toSeconds(), last.index(), last.took().toMillis() / 1e3);
   }
 
   /** Null if no node has a target. */
   public @Nullable Json json() {
-    return newest()
-        .map(
-            backup ->
-                Json.object()
-                    .put(
-                        "restorable_until",
-                        backup.restorable().map(hlc -> HlcText.show(hlc.bits())).orElse(null))
-                    .put("age_millis", backup.age().toMillis())
-                    .put("problems", problems()))
-        .orElse(null);
+    return source().map(this::json).orElse(null);
   }
 
-  private Optional<NodeStatus.Backup> newest() {
+  private Json json(NodeStatus source) {
+    NodeStatus.Backup backup = source.backup().orElseThrow();
+    return Json.object()
+        .put("restorable_until", backup.restorable().map(BackupView::show).orElse(null))
+        .put("age_millis", backup.age().toMillis())
+        .put("problems", problems(source))
+        .put(
+            "restorable_from",
+            source.backupChecks().restorableFrom().map(BackupView::show).orElse(null))
+        .put("repairs", repairs())
+        .put(
+            "rehearsal",
+            source.rehearsal().filter(last -> last.index() > 0).map(BackupView::json).orElse(null));
+  }
+
+  private static Json json(NodeStatus.Rehearsal last) {
+    return Json.object()
+        .put("index", last.index())
+        .put("age_millis", last.age().toMillis())
+        .put("took_millis", last.took().toMillis());
+  }
+
+  private static String show(Hlc hlc) {
+    return HlcText.show(hlc.bits());
+  }
+
+  /** The node whose view counts. Only the leader checks the objects, so others may claim more. */
+  private Optional<NodeStatus> source() {
     return nodes.stream()
-        .flatMap(node -> node.backup().stream())
-        .max(Comparator.comparingLong(backup -> backup.restorable().map(Hlc::bits).orElse(0L)));
+        .filter(node -> node.backup().isPresent())
+        .max(
+            Comparator.comparing(NodeStatus::leads)
+                .thenComparingLong(node -> node.leads() ? node.term() : restorableHlc(node)));
   }
 
-  private List<String> problems() {
+  private static long restorableHlc(NodeStatus node) {
+    return node.backup().flatMap(NodeStatus.Backup::restorable).map(Hlc::bits).orElse(0L);
+  }
+
+  private long repairs() {
+    return nodes.stream().mapToLong(node -> node.backupChecks().repairs()).sum();
+  }
+
+  private List<String> problems(NodeStatus source) {
     List<String> problems = new ArrayList<>();
     for (NodeStatus node : nodes) {
       String problem = node.backup().map(NodeStatus.Backup::problem).orElse("it has no backup-to");
       if (!problem.isEmpty()) {
         problems.add("n" + node.node() + " cannot continue the backup: " + problem);
       }
+      node.backupChecks().warnings().forEach(each -> problems.add("n" + node.node() + ": " + each));
     }
+    source
+        .rehearsal()
+        .map(NodeStatus.Rehearsal::problem)
+        .filter(problem -> !problem.isEmpty())
+        .ifPresent(problems::add);
     return problems;
   }
 }

@@ -1,6 +1,5 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.proto.kv.BackupState;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.QueueUse;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -89,7 +88,7 @@ public final class Metrics implements AutoCloseable {
       attempt(() -> ofPort.get().forEach(queue -> add(queue, into)));
       attempt(() -> now.queues().forEach(queue -> add(queue, into)));
       attempt(() -> HeadroomMetrics.add(now.headroom(), into));
-      attempt(() -> now.backup().ifPresent(backup -> addAge(backup, into)));
+      attempt(() -> now.backup().ifPresent(backup -> BackupMetrics.add(backup, into)));
       attempt(() -> now.certificateExpiresAt().ifPresent(end -> addExpiry(end, into)));
     }
     return into.families();
@@ -115,14 +114,6 @@ public final class Metrics implements AutoCloseable {
           .setCause(failure)
           .log("cannot answer a request of the admin port: {}", "some metrics fail: " + failure);
     }
-  }
-
-  private static void addAge(BackupState backup, Exposition into) {
-    into.gauge(
-        "palisade_backup_age_seconds",
-        "The age of the newest moment that the continuous backup can restore. Absent without"
-            + " backup-to.",
-        backup.getAgeMillis() / 1e3);
   }
 
   private static void addExpiry(Instant end, Exposition into) {

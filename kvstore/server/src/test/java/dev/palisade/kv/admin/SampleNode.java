@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.observe.EdgeFigures.Share;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.proto.kv.RehearsalState;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
@@ -136,7 +137,11 @@ public final class SampleNode implements ObservedNode {
 
   @Override
   public Optional<BackupState> backup() {
-    return Optional.of(BackupState.newBuilder().setAgeMillis(1_500).build());
+    return Optional.of(
+        BackupState.newBuilder()
+            .setAgeMillis(1_500)
+            .setRehearsal(RehearsalState.newBuilder().setIndex(7).setTookMillis(900))
+            .build());
   }
 
   /** From now on, the figures of its state cannot be read. */

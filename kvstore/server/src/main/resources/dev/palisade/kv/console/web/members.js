@@ -43,13 +43,35 @@ function Backup() {
   return h(Panel, { title: "Continuous backup", id: "backup" },
     h(Table, {
       label: "Continuous backup",
-      heads: [["Node"], ["Newest restorable moment", "number"], ["Problem"]],
-    }, shown.map(({ id, endpoint, status: { backup = { problem: "it has no backup-to" } } }) =>
+      heads: [["Node"], ["Newest restorable moment", "number"], ["Checked back", "number"],
+        ["Repairs", "number"], ["Last successful rehearsal"], ["Problem"]],
+    }, shown.map(({ id, endpoint, status: { role, backup = { problem: "it has no backup-to" } } }) =>
       h("tr", { key: endpoint },
-        h("td", null, h(Node, { id })),
+        h("td", null, h(Node, { id }), role === "leader" && [" ", h("span", { class: "tag" }, "leader")]),
         h("td", { class: "number" }, Number(backup.restorableHlc ?? 0)
-          ? `${duration(Number(backup.ageMillis ?? 0) / 1000)} ago` : "none"),
-        h("td", null, backup.problem ? h("span", { class: "bad" }, backup.problem) : "none")))));
+          ? `${millis(backup.ageMillis)} ago` : "none"),
+        h("td", { class: "number" }, checkedBack(backup)),
+        h("td", { class: "number" }, count(backup.repairs ?? 0)),
+        h("td", null, rehearsed(backup.rehearsal)),
+        h("td", null, backupProblems(backup))))),
+    h("p", { class: "small muted" }, "The leader's row counts: only the leader checks the objects."));
+}
+
+const millis = (value) => duration(Number(value ?? 0) / 1000);
+
+function checkedBack({ restorableFromHlc = 0, restorableHlc = 0 }) {
+  return Number(restorableFromHlc) ? millis((BigInt(restorableHlc) - BigInt(restorableFromHlc)) >> 16n) : "–";
+}
+
+function rehearsed(last) {
+  if (!last) return "turned off";
+  return Number(last.index ?? 0) ? `${millis(last.ageMillis)} ago, took ${millis(last.tookMillis)}` : "none yet";
+}
+
+function backupProblems({ problem, warnings = [], rehearsal }) {
+  const all = [problem, ...warnings, rehearsal?.problem].filter(Boolean);
+  return all.length === 0 ? "none"
+    : all.map((each) => h("div", { class: each === problem ? "bad" : "warn" }, each));
 }
 
 /** Whom each node reaches, and how busy its machine is. */
