@@ -63,6 +63,7 @@ public final class Edge {
   private final LockWaiters lockWaiters;
   private final Operations operations;
   private final AnswerDelivery answering;
+  private final HistoryCompaction history;
   private final Maintenance maintenance;
   private final Watches watches;
   private final LeaseAndLockRounds leasesAndLocks;
@@ -114,8 +115,7 @@ public final class Edge {
 
     // What clients and the clock set off.
 
-    HistoryCompaction history =
-        new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space);
+    history = new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space, time);
     operations =
         new Operations(calls, writes, lookups, reads, sessions, leases, lockWaiters, forwarding);
     calls.dispatchWith(operations::resume);
@@ -236,6 +236,11 @@ public final class Edge {
   /** Whether there is room for more data; its caller measures the disk. */
   public Space space() {
     return space;
+  }
+
+  /** Whether this node has lately dropped young revisions for lack of room. */
+  public boolean isHistoryCutShort() {
+    return history.isCutShort();
   }
 
   /** The operations so far, by kind and end. */

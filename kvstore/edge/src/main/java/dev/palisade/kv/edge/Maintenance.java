@@ -69,6 +69,7 @@ final class Maintenance {
   }
 
   void tick(long nowNanos) {
+    history.tick(nowNanos, replica.applier().lastHlc());
     if (!leadership.isHere()) {
       return;
     }

@@ -61,6 +61,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
       new RestorableStateMachine(new StoreWithoutSnapshots(new MemoryStore()));
   private final ArrayDeque<Runnable> forClients = new ArrayDeque<>();
   private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
+  private long wallOriginMillis = 1_000_000;
   private long nowNanos = 1_000_000_000;
 
   /** The calls that observers got. */
@@ -178,6 +179,11 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
     return state.machine().stateHash();
   }
 
+  /** The wall clock jumps. */
+  public void stepClock(long millis) {
+    wallOriginMillis += millis;
+  }
+
   /** Time passes, but no part runs a turn. */
   public void sleep(long millis) {
     nowNanos += millis * 1_000_000;
@@ -255,7 +261,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
 
   @Override
   public long wallMillis() {
-    return 1_000_000 + nowNanos / 1_000_000;
+    return wallOriginMillis + nowNanos / 1_000_000;
   }
 
   @Override

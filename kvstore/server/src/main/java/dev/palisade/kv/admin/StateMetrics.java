@@ -41,7 +41,7 @@ final class StateMetrics {
         node.events().snapshotsInstalled());
     into.gauge(
         "palisade_disk_size_bytes",
-        "Size of the file system of the data folder.",
+        "Size of the file system of the data folder, without its reserved blocks.",
         state.disk().bytes());
     into.gauge(
         "palisade_disk_free_bytes",

@@ -9,7 +9,6 @@ import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.QueueUse;
-import java.io.File;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +53,7 @@ record ServedNode(PalisadeServer server, RocksState rocks, ServerConfig config)
   }
 
   private StateReadings.Disk disk() {
-    File data = config.data().toFile();
-    return new StateReadings.Disk(
-        data.getTotalSpace(), data.getUsableSpace(), config.maxStateBytes());
+    DiskRoom room = DiskRoom.of(config.data());
+    return new StateReadings.Disk(room.sizeBytes(), room.availableBytes(), config.maxStateBytes());
   }
 }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.Space.Level;
 import dev.palisade.kv.edge.admission.Space.Usage;
@@ -12,7 +13,6 @@ import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
-import java.io.File;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -41,9 +41,11 @@ final class SpaceWatch {
 
   private final ServerConfig config;
   private final StateStorage storage;
+  private final Edge edge;
   private final Space space;
   private final Replica<Outcome> replica;
   private Level level = Level.ENOUGH;
+  private boolean isHistoryCutShort;
   private long handedOverNanos = System.nanoTime() - HAND_OVER_EVERY_NANOS;
   private final LongSupplier compactedRevision;
   private long reclaimedNanos = System.nanoTime() - RECLAIM_EVERY_NANOS;
@@ -63,12 +65,13 @@ final class SpaceWatch {
       ServerConfig config,
       StateStorage storage,
       LongSupplier compactedRevision,
-      Space space,
+      Edge edge,
       RaftNode<Outcome> node) {
     this.compactedRevision = compactedRevision;
     this.config = config;
     this.storage = storage;
-    this.space = space;
+    this.edge = edge;
+    this.space = edge.space();
     this.replica = node.replica();
   }
 
@@ -82,6 +85,7 @@ final class SpaceWatch {
       level = now;
       tell(now);
     }
+    tellOfHistory();
     if (now == Level.READ_ONLY && replica.status().role() == RoleName.LEADER) {
       handOver();
     }
@@ -132,14 +136,12 @@ final class SpaceWatch {
   }
 
   private Usage disk() {
-    // Not a FileStore: that needs the table of mounts, which a sandbox may hide.
-    File data = config.data().toFile();
-    long all = data.getTotalSpace();
-    if (all == 0) {
-      LOG.warn("cannot measure the disk of {}: {}", data, "the system reports no size");
+    DiskRoom room = DiskRoom.of(config.data());
+    if (room.sizeBytes() == 0) {
+      LOG.warn("cannot measure the disk of {}: {}", config.data(), "the system reports no size");
       return new Usage("disk", 0, 0); // The log will find out whether the disk works.
     }
-    return new Usage("disk", all - data.getUsableSpace(), all);
+    return new Usage("disk", room.usedBytes(), room.sizeBytes());
   }
 
   private Usage state() {
@@ -154,6 +156,18 @@ final class SpaceWatch {
           LOG.warn("refusing new data until there is more room: {}", space.describe());
       case READ_ONLY ->
           LOG.warn("refusing all writes except those that free space: {}", space.describe());
+    }
+  }
+
+  private void tellOfHistory() {
+    if (edge.isHistoryCutShort() == isHistoryCutShort) {
+      return;
+    }
+    isHistoryCutShort = !isHistoryCutShort;
+    if (isHistoryCutShort) {
+      LOG.warn("cutting the history short for lack of room: {}", space.describe());
+    } else {
+      LOG.info("this node no longer cuts the history short: {}", space.describe());
     }
   }
 

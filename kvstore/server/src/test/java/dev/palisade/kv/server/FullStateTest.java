@@ -9,7 +9,9 @@ import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -87,6 +89,35 @@ class FullStateTest {
     }
   }
 
+  @Test
+  void aLeaderThatCutsTheHistoryShortReportsIt() throws IOException {
+    Map<String, String> history =
+        Map.of("PALISADE_KEEP_REVISIONS", "2", "PALISADE_KEEP_SECONDS", "600");
+    NodeSupervisor node =
+        new NodeSupervisor(config(LIMIT_BYTES, history), (_, cause) -> halts.add(cause));
+    node.start();
+    try {
+      await("a leader").ignoreExceptions().until(() -> accepts(put(KEYS, 1)));
+      AtomicInteger next = new AtomicInteger();
+      await("a full state")
+          .until(() -> !accepts(put(next.getAndIncrement(), VALUE_BYTES)) && isMeasured);
+
+      await("a warning")
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          NodeGrpc.newBlockingStub(channel)
+                              .status(StatusRequest.getDefaultInstance())
+                              .getHeadroom()
+                              .getLimitsList())
+                      .anyMatch(
+                          limit -> limit.getAdvice().startsWith("the history was cut short")));
+    } finally {
+      channel.shutdownNow();
+      node.stop();
+    }
+  }
+
   /** Only in a warm JVM does the put arrive before the first periodic measurement. */
   @RepeatedTest(3)
   void theLimitHoldsFromTheFirstPutOn() throws IOException {
@@ -109,6 +140,10 @@ class FullStateTest {
   }
 
   private ServerConfig config(long limitBytes) throws IOException {
+    return config(limitBytes, Map.of());
+  }
+
+  private ServerConfig config(long limitBytes, Map<String, String> variables) throws IOException {
     String members = "1=127.0.0.1:" + LoopbackPorts.next() + ",127.0.0.1:" + port;
     return ServerConfig.load(
         Map.of(
@@ -126,7 +161,7 @@ class FullStateTest {
             "" + (4 << 20),
             "max-state-bytes",
             "" + limitBytes),
-        Map.of(),
+        variables,
         Optional.empty());
   }
 

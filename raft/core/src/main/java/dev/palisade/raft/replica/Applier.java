@@ -151,7 +151,7 @@ public final class Applier<R> {
   }
 
   /** The highest timestamp of any entry applied. */
-  long lastHlc() {
+  public long lastHlc() {
     return lastHlc;
   }
 

@@ -57,6 +57,12 @@ public final class Space {
     }
   }
 
+  /**
+   * From this share on, young revisions are compacted too. The store frees space with a delay, so
+   * this is well before the leader refuses data.
+   */
+  public static final double SHORT_HISTORY_FROM = 0.7;
+
   private static final double NO_NEW_DATA_FROM = 0.85;
   private static final double READ_ONLY_FROM = 0.95;
 
@@ -159,6 +165,11 @@ public final class Space {
   /** How much of the scarcest resource is used, from 0 to 1. */
   public double used() {
     return view.scarcest().share();
+  }
+
+  /** The resource of which the largest share is used. */
+  public Usage scarcest() {
+    return view.scarcest();
   }
 
   /** Why there is too little room, for people. */

@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.node.InternalCommand;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongUnaryOperator;
@@ -26,19 +27,31 @@ public final class HistoryCompaction {
   private final LeastAge leastAge;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
+  private final Space space;
+
+  /** The state's timestamp when young revisions were last dropped for lack of room; 0 for never. */
+  private volatile long cutAtHlc;
+
   /**
    * Creates it for this length of history.
    *
    * @param keepRevisions how many of the newest revisions stay readable; 0 for all
+   * @param keepSeconds younger revisions stay too, while there is room
    */
-  public HistoryCompaction(long keepRevisions) {
-    this(keepRevisions, 0, new Space());
+  public HistoryCompaction(long keepRevisions, long keepSeconds, Space space, TimeSource time) {
+    this.keepRevisions = keepRevisions;
+    this.space = space;
+    leastAge = new LeastAge(keepSeconds, time);
   }
 
-  /** The same, but it keeps younger revisions than this too, while there is room. */
-  public HistoryCompaction(long keepRevisions, long keepSeconds, Space space) {
-    this.keepRevisions = keepRevisions;
-    leastAge = new LeastAge(keepSeconds, space);
+  /** Lets the revisions age, in every role. One caller at a time. */
+  public void tick(long nowNanos, long appliedHlc) {
+    leastAge.tick(nowNanos, appliedHlc);
+  }
+
+  /** Whether this node has dropped young revisions for lack of room, within the time to keep. */
+  public boolean isCutShort() {
+    return !leastAge.isOld(cutAtHlc);
   }
 
   /** Whether it ever has anything to do. */
@@ -55,7 +68,15 @@ public final class HistoryCompaction {
     }
     long mostToCompact = machine.ordinalOf(leastAge.mostToCompact(machine));
     long counted = Math.min(newest, mostToCompact + keepRevisions);
-    return next(counted, compacted, machine::revisionOf, deadlineNanos);
+    PendingProposal<Outcome> due = next(counted, compacted, machine::revisionOf, deadlineNanos);
+    if (due != null || counted == newest || space.used() < Space.SHORT_HISTORY_FROM) {
+      return due;
+    }
+    PendingProposal<Outcome> early = next(newest, compacted, machine::revisionOf, deadlineNanos);
+    if (early != null) {
+      cutAtHlc = machine.lastHlc();
+    }
+    return early;
   }
 
   /**

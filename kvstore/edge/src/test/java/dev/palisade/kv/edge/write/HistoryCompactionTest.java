@@ -2,12 +2,15 @@ package dev.palisade.kv.edge.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.OneNode;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
+import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -16,20 +19,20 @@ import org.junit.jupiter.api.Test;
 class HistoryCompactionTest {
   @Test
   void olderRevisionsThanAreKeptAreCompactedAFewAtATime() throws Exception {
-    HistoryCompaction compaction = new HistoryCompaction(100_000);
+    HistoryCompaction compaction = keeping(100_000);
 
     assertThat(compaction.next(100_799, 0, count -> count, 1))
         .as("799 are not worth an entry")
         .isNull();
     assertThat(revision(compaction.next(100_800, 0, count -> count, 1))).isEqualTo(800);
 
-    compaction = new HistoryCompaction(100_000);
+    compaction = keeping(100_000);
     assertThat(revision(compaction.next(500_000, 300_000, count -> count, 1))).isEqualTo(301_000);
   }
 
   @Test
   void onlyOneCompactionIsUnderWayHoweverTheOneBeforeEnded() throws Exception {
-    HistoryCompaction compaction = new HistoryCompaction(10);
+    HistoryCompaction compaction = keeping(10);
 
     PendingProposal<Outcome> first =
         Optional.ofNullable(compaction.next(20, 0, count -> count, 1)).orElseThrow();
@@ -45,8 +48,8 @@ class HistoryCompactionTest {
   }
 
   @Test
-  void nothingIsDroppedWhenAllIsToBeKept() {
-    HistoryCompaction compaction = new HistoryCompaction(0);
+  void nothingIsDroppedWhenAllIsToBeKept() throws IOException {
+    HistoryCompaction compaction = keeping(0);
 
     assertThat(compaction.isIdle()).isTrue();
     assertThat(compaction.next(1_000_000_000, 0, count -> count, 1)).isNull();
@@ -56,5 +59,9 @@ class HistoryCompactionTest {
       throws MalformedPayloadException {
     PendingProposal<Outcome> due = Optional.ofNullable(compaction).orElseThrow();
     return ((Command.Compact) RequestCodec.decode(due.payload()).command()).revision();
+  }
+
+  private static HistoryCompaction keeping(long revisions) throws IOException {
+    return new HistoryCompaction(revisions, 0, new Space(), new OneNode(OneNode.SETTINGS));
   }
 }

@@ -9,12 +9,15 @@ import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.clock.Hlc;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A node that keeps 5 revisions, and those of the last 60 seconds. */
 class LeastAgeTest {
+  private static final long HOUR_MILLIS = 3_600_000;
+
   private final OneNode node =
       OneNode.leading(
           new EdgeSettings(
@@ -49,6 +52,52 @@ class LeastAgeTest {
     node.pass(50);
 
     assertThat(oldestReadable()).isEqualTo(16);
+    assertThat(node.edge.isHistoryCutShort()).isTrue();
+
+    node.sleep(61_000);
+    node.pass(200);
+    assertThat(node.edge.isHistoryCutShort()).as("a minute after the last cut").isFalse();
+  }
+
+  @Test
+  void droppingOldRevisionsOnAFullDiskCutsNothingShort() throws IOException {
+    write(20);
+    node.sleep(61_000);
+    node.edge.space().observe(List.of(new Space.Usage("state", 71_000_000, 100_000_000)));
+    node.pass(200);
+
+    assertThat(oldestReadable()).isEqualTo(16);
+    assertThat(node.edge.isHistoryCutShort()).isFalse();
+  }
+
+  @Test
+  void aClockThatWasAheadOnceNeitherDropsTheHistoryNorKeepsItForEver() throws IOException {
+    write(20);
+    node.stepClock(2 * HOUR_MILLIS);
+    write(1);
+    node.stepClock(-2 * HOUR_MILLIS);
+    write(19);
+    assertThat(oldestReadable()).isEqualTo(1);
+
+    node.sleep(61_000);
+    write(10);
+    assertThat(oldestReadable()).as("41 was the newest a minute ago").isEqualTo(40);
+  }
+
+  @Test
+  void anHourAfterARestartALongHistoryAgesByTheClockAndNotByATimestampAhead() {
+    node.stepClock(100 * HOUR_MILLIS);
+    long started = node.wallMillis();
+    long ahead = Hlc.of(started + 48 * HOUR_MILLIS, 0);
+    LeastAge oneDay = new LeastAge(86_400, node);
+    oneDay.tick(node.monotonicNanos(), ahead);
+    assertThat(oneDay.isOld(Hlc.of(started - 24 * HOUR_MILLIS, 0))).isFalse();
+
+    node.sleep(HOUR_MILLIS);
+    oneDay.tick(node.monotonicNanos(), ahead + 1);
+
+    assertThat(oneDay.isOld(Hlc.of(started - 24 * HOUR_MILLIS, 0))).isTrue();
+    assertThat(oneDay.isOld(Hlc.of(started - 22 * HOUR_MILLIS, 0))).isFalse();
   }
 
   @Test
@@ -66,7 +115,7 @@ class LeastAgeTest {
 
   private void write(int revisions) throws IOException {
     client.sendPuts(1, revisions);
-    node.pass(50);
+    node.pass(200);
   }
 
   private long oldestReadable() throws IOException {

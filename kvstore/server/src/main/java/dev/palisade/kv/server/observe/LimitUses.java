@@ -2,6 +2,8 @@ package dev.palisade.kv.server.observe;
 
 import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.state.command.Usage;
 import dev.palisade.raft.Membership;
@@ -15,7 +17,7 @@ final class LimitUses {
 
   private LimitUses() {}
 
-  static List<LimitUse> all(Usage state, Membership members, NodeReadings node) {
+  static List<LimitUse> all(Usage state, Membership members, NodeReadings node, Edge edge) {
     List<LimitUse> all = new ArrayList<>();
     for (Usage.Used each : state.limits()) {
       String name = each.limit().name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -38,7 +40,20 @@ final class LimitUses {
     all.add(of("watch-key-bytes", node.edge().watching().keyBytes(), spread));
     all.add(of("waiting-calls", node.edge().waitingCalls(), "let fewer clients wait for locks"));
     all.add(of("connections", node.traffic().connections(), "share one client in each process"));
+    if (edge.isHistoryCutShort()) {
+      all.add(roomForHistory(edge.space().scarcest()));
+    }
     return List.copyOf(all);
+  }
+
+  /** Listed only once it has cost revisions: most clusters write too slowly for it to matter. */
+  private static LimitUse roomForHistory(Space.Usage room) {
+    return new LimitUse(
+        "history-room-bytes",
+        room.usedBytes(),
+        (long) (Space.SHORT_HISTORY_FROM * room.limitBytes()),
+        "the history was cut short: make room on the disk or below max-state-bytes,"
+            + " or lower keep-seconds");
   }
 
   private static LimitUse of(String name, EdgeFigures.Share share, String advice) {

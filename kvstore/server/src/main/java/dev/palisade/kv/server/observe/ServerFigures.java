@@ -98,7 +98,8 @@ public final class ServerFigures {
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.EVERY_MILLIS),
                 () ->
                     limits =
-                        LimitUses.all(state.machine().usage(), node.replica().membership(), now),
+                        LimitUses.all(
+                            state.machine().usage(), node.replica().membership(), now, edge),
                 () -> {}));
   }
 
