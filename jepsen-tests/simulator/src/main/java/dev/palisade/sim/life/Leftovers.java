@@ -6,6 +6,7 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Usage;
+import dev.palisade.kv.state.store.TermStarts;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.world.ProcessEdge;
 import dev.palisade.sim.world.SimNode;
@@ -54,6 +55,7 @@ public final class Leftovers {
       case FENCES -> life.world().bounds().fences();
       case HISTORIES_OF_FENCES -> life.reference().rows(Table.FENCES);
       case EPOCHS -> life.tally().reached().getOrDefault(Tally.Limit.END_OF_CLUSTER.toString(), 0L);
+      case TERMS -> TermStarts.KEPT;
       // The operator's session may not have ended when the rows were counted.
       case SESSIONS -> 0;
       // The first lease adds the row of the last id.
