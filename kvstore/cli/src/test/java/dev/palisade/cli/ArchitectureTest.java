@@ -45,6 +45,7 @@ class ArchitectureTest {
   private static final String BACKUP = "dev.palisade.kv.backup..";
   static final String ARCHIVE = "dev.palisade.kv.backup.archive";
   static final String SHIP = "dev.palisade.kv.backup.ship";
+  static final String REHEARSAL = "dev.palisade.kv.backup.rehearsal";
   private static final String ETCD = "dev.palisade.kv.etcd..";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
@@ -221,6 +222,9 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule shippingKnowsNoStorageEngine =
       room(SHIP, ARCHIVE, STATE, RAFT, CORE, LOG, REPLICA);
+
+  @ArchTest
+  static final ArchRule rehearsalsKnowNoStorageEngine = room(REHEARSAL, ARCHIVE, RAFT, CLOCK);
 
   @ArchTest
   static final ArchRule serverImportsTheEdgeTheNodeAndTheStore =

@@ -13,6 +13,7 @@ import static dev.palisade.cli.ArchitectureTest.ENGINE;
 import static dev.palisade.cli.ArchitectureTest.LOG;
 import static dev.palisade.cli.ArchitectureTest.MODEL;
 import static dev.palisade.cli.ArchitectureTest.RAFT;
+import static dev.palisade.cli.ArchitectureTest.REHEARSAL;
 import static dev.palisade.cli.ArchitectureTest.REPLICA;
 import static dev.palisade.cli.ArchitectureTest.SHIP;
 import static dev.palisade.cli.ArchitectureTest.STATE;
@@ -64,7 +65,7 @@ class PurityTest {
       Stream.of(
               new String[] {
                 RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE,
-                ARCHIVE, SHIP
+                ARCHIVE, REHEARSAL, SHIP
               },
               ETCD,
               SIMULATED)

@@ -127,7 +127,7 @@ public final class NodeStatus {
    * How the cluster's test restores of its continuous backup fare.
    *
    * @param index of the entry that the last successful one restored; 0 if the node knows of none
-   * @param age the time since it ended; without one, since the node started
+   * @param age the time since it ended; without one, for how long none is known
    * @param took how long it took
    * @param problem a sentence if the last one failed, or one is overdue; otherwise empty
    */

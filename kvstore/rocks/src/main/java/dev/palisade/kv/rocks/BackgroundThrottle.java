@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
  * Pauses between pieces of background work, so that serving clients gets most of the processor and
  * the disk. Used by one thread.
  */
-final class BackgroundThrottle {
+public final class BackgroundThrottle {
   /** Work takes a quarter of the time. */
   private static final int RESTS_PER_WORK = 3;
 
@@ -16,7 +16,7 @@ final class BackgroundThrottle {
   private long beganNanos = System.nanoTime();
 
   /** Call this after a piece of work; the next one may begin when it returns. */
-  void rest() {
+  public void rest() {
     long worked = System.nanoTime() - beganNanos;
     LockSupport.parkNanos(Math.min(RESTS_PER_WORK * worked, LONGEST_REST_NANOS));
     beganNanos = System.nanoTime();

@@ -109,6 +109,18 @@ final class RocksOptions implements AutoCloseable {
     return new RocksOptions(BLOCK_CACHE_BYTES);
   }
 
+  /** The same beside a node's own database: little memory, few open files and short merges. */
+  static RocksOptions small() {
+    RocksOptions small = new RocksOptions(VIEW_CACHE_BYTES);
+    small
+        .options
+        .setMaxOpenFiles(64)
+        .setMaxBytesForLevelBase(64L << 20)
+        .setTargetFileSizeBase(16L << 20)
+        .setMaxCompactionBytes(128L << 20);
+    return small;
+  }
+
   /** Options for a database that is only read; RocksDB writes not even its own log. */
   static RocksOptions view() {
     RocksOptions view = new RocksOptions(VIEW_CACHE_BYTES);

@@ -74,6 +74,11 @@ public final class RocksStore implements Store {
     merges = new MergeTurns(db);
   }
 
+  /** Opens it with little memory, whatever the size of the node. */
+  static RocksStore small(Path directory) {
+    return new RocksStore(directory, RocksOptions.small(), false, Memtables.WORTH_A_FILE_BYTES);
+  }
+
   private static RocksDB live(Path directory, RocksOptions options)
       throws RocksDBException, IOException {
     Files.createDirectories(directory);

@@ -7,6 +7,7 @@ import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.StateFormatException;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the folder of a state for a new cluster, from a backup or from the database of a
@@ -22,10 +24,23 @@ import java.util.OptionalInt;
  * fences. The caller chooses how tokens, sessions and revisions continue.
  */
 public final class StateBuilder {
+  /** The rows of a state do not match their hash, or contradict each other. */
+  public static final class WrongStateException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    WrongStateException(String why, @Nullable Throwable cause) {
+      super("the backup is damaged: " + why, cause);
+    }
+  }
+
   private final Path folder;
   private final Path database;
 
-  private StateBuilder(Path folder) {
+  /** Null if it may use the whole process. */
+  private final @Nullable Runnable pause;
+
+  private StateBuilder(Path folder, @Nullable Runnable pause) {
+    this.pause = pause;
     this.folder = folder;
     database = folder.resolve(StatePointer.database(1));
   }
@@ -33,7 +48,31 @@ public final class StateBuilder {
   /** Begins a state in a folder that does not exist yet. */
   public static StateBuilder in(Path folder) throws IOException {
     DurableFiles.createFolder(folder);
-    return new StateBuilder(folder);
+    return new StateBuilder(folder, null);
+  }
+
+  /**
+   * The same within a running node, with little memory.
+   *
+   * @param pause is called between rows; it may wait, or throw to end the work
+   */
+  public static StateBuilder inBackground(Path folder, Runnable pause) throws IOException {
+    DurableFiles.createFolder(folder);
+    return new StateBuilder(folder, pause);
+  }
+
+  /** Opens the {@link #database} to apply entries. The caller closes it. */
+  public Store open() {
+    return paused(pause == null ? new RocksStore(database) : RocksStore.small(database));
+  }
+
+  /** The state machine for the result of {@link #open}. */
+  public KvStateMachine machineOn(Store store) {
+    return pause == null ? new KvStateMachine(store) : KvStateMachine.withSmallCaches(store);
+  }
+
+  private Store paused(Store store) {
+    return pause == null ? store : new PausingStore(store, pause);
   }
 
   /**
@@ -45,17 +84,29 @@ public final class StateBuilder {
   public StateSummary check(SnapshotManifest manifest) throws IOException {
     try {
       Optional<String> oldHash = isOld() ? Optional.of(convert()) : Optional.empty();
-      try (RocksStore view = RocksStore.view(database)) {
-        StateSummary found = StateSummary.of(view);
-        requireSame("entry", manifest.snapshot().lastIncluded(), found.applied());
-        requireSame("state hash", manifest.state().hash(), oldHash.orElse(found.stateHash()));
-        requireSame("state hash", found.stateHash(), StateSummary.recomputedHash(view));
-        return found;
-      }
+      StateSummary found = checkRows();
+      requireSame("entry", manifest.snapshot().lastIncluded(), found.applied());
+      requireSame("state hash", manifest.state().hash(), oldHash.orElse(found.stateHash()));
+      return found;
     } catch (StateFormatException e) {
       throw new IOException("the backup is intact, but " + e.getMessage(), e);
     } catch (StoreException | IllegalStateException e) {
-      throw new IOException("the backup is damaged: " + e.getMessage(), e);
+      throw new WrongStateException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * A summary of the closed {@link #database}, whose hash was recomputed from every row.
+   *
+   * @throws WrongStateException if the rows give another hash than the one that it keeps
+   */
+  public StateSummary checkRows() throws IOException {
+    try (Store view = paused(RocksStore.view(database))) {
+      StateSummary found = StateSummary.of(view);
+      requireSame("state hash", found.stateHash(), StateSummary.recomputedHash(view));
+      return found;
+    } catch (StateDamagedException e) {
+      throw new WrongStateException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -99,8 +150,8 @@ public final class StateBuilder {
 
   private static void requireSame(String what, Object said, Object found) throws IOException {
     if (!said.equals(found)) {
-      throw new IOException(
-          "the backup is damaged: it says %s %s, but its rows say %s".formatted(what, said, found));
+      throw new WrongStateException(
+          "it says %s %s, but its rows say %s".formatted(what, said, found), null);
     }
   }
 

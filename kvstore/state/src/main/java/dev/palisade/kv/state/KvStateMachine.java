@@ -112,11 +112,23 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    * @throws IllegalStateException if the state in the store has another format
    */
   public KvStateMachine(Store store, Bounds bounds) {
+    this(store, bounds, false);
+  }
+
+  /** Opens a second state in a node, for which little heap is left. It gives the same results. */
+  public static KvStateMachine withSmallCaches(Store store) {
+    return new KvStateMachine(store, Bounds.STANDARD, true);
+  }
+
+  private KvStateMachine(Store store, Bounds bounds, boolean isSmall) {
     this.store = store;
     this.bounds = bounds;
     hash = position.open(store);
     log = new RevisionLog(hash);
-    keyspace = Keyspace.cachingValues(store, hash, log);
+    keyspace =
+        isSmall
+            ? Keyspace.withSmallCache(store, hash, log)
+            : Keyspace.cachingValues(store, hash, log);
     epochs = new Epochs(hash);
     termStarts = new TermStarts(hash);
     history = new RevisionHistory(store, position, epochs);

@@ -32,12 +32,14 @@ public final class Keyspace {
   /** The same for short values. The smallest node has no room for it. */
   private static final int VALUES_BYTES = Integer.getInteger("palisade.value.cache.mib", 0) << 20;
 
+  private static final int SMALL_HEADS_BYTES = 2 << 20;
+
   private final Store store;
   private final ValueCache values;
   private final StateHash hash;
   private final RevisionLog log;
   private final Quotas quotas;
-  private final LatestVersionCache heads = new LatestVersionCache(HEADS_BYTES);
+  private final LatestVersionCache heads;
   private final TreeMap<byte[], Version> pending = new TreeMap<>(Arrays::compareUnsigned);
 
   // Of the current command: its changes in order, and the pending change that each replaced.
@@ -60,7 +62,17 @@ public final class Keyspace {
     return new Keyspace(store, hash, log, VALUES_BYTES);
   }
 
+  /** Creates it for a second state machine in a node, for which little heap is left. */
+  public static Keyspace withSmallCache(Store store, StateHash hash, RevisionLog log) {
+    return new Keyspace(store, hash, log, 0, SMALL_HEADS_BYTES);
+  }
+
   Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes) {
+    this(store, hash, log, valuesBytes, HEADS_BYTES);
+  }
+
+  private Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes, int headsBytes) {
+    heads = new LatestVersionCache(headsBytes);
     this.store = store;
     values = new ValueCache(valuesBytes);
     this.hash = hash;
