@@ -217,7 +217,8 @@ class ArchitectureTest {
   static final ArchRule backupsImportTheStoreAndTheLog =
       room(BACKUP, RUNTIME, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
 
-  @ArchTest static final ArchRule archivesImportTheLog = room(ARCHIVE, RAFT, CLOCK, LOG, REPLICA);
+  @ArchTest
+  static final ArchRule archivesImportTheLog = room(ARCHIVE, STATE, RAFT, CLOCK, LOG, REPLICA);
 
   @ArchTest
   static final ArchRule shippingKnowsNoStorageEngine =

@@ -16,11 +16,10 @@ import dev.palisade.client.RangeResult;
 import dev.palisade.client.ReadOptions;
 import dev.palisade.guards.objects.SeaweedServer;
 import dev.palisade.kv.backup.archive.Archive;
-import dev.palisade.kv.backup.archive.Catalog;
+import dev.palisade.kv.backup.archive.RestorePoint;
+import dev.palisade.kv.backup.archive.Survey;
 import dev.palisade.kv.backup.file.BackupKey;
-import dev.palisade.kv.backup.restore.ArchiveCheck;
 import dev.palisade.kv.backup.restore.ArchiveRestore;
-import dev.palisade.kv.backup.restore.RestorePoint;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.RocksStore;
@@ -143,14 +142,14 @@ class ContinuousBackupIT {
     long newest;
     try (Archive archive =
         ClusterArchive.find(ArchiveTarget.open(target, System.getenv()), BackupKey.read(key))) {
-      Catalog catalog = Catalog.of(archive);
-      assertThat(ArchiveCheck.of(archive).defects()).isEmpty();
-      assertThat(catalog.spans()).hasSize(1);
-      newest = catalog.spans().getFirst().lastHlc();
+      Survey survey = Survey.verified(archive);
+      assertThat(survey.defects()).isEmpty();
+      assertThat(survey.spans()).hasSize(1);
+      newest = survey.spans().getFirst().lastHlc();
       seen.removeIf(each -> each.nanos > safeNanos);
       Collections.shuffle(seen);
       for (Seen moment : seen.subList(0, MOMENTS)) {
-        assertThat(contentOf(new ArchiveRestore(archive, catalog, moment.point)))
+        assertThat(contentOf(archive, moment.point))
             .as("%s", moment.point)
             .isEqualTo(moment.content);
       }
@@ -266,9 +265,15 @@ class ContinuousBackupIT {
     }
   }
 
-  private List<String> contentOf(ArchiveRestore restore) throws IOException {
+  private List<String> contentOf(Archive archive, RestorePoint point) throws IOException {
     StateBuilder state = StateBuilder.in(folder.resolve("state"));
-    restore.into(state);
+    ArchiveRestore.into(
+        state,
+        archive,
+        point,
+        damage -> {
+          throw new AssertionError(damage);
+        });
     List<String> content = new ArrayList<>();
     try (RocksStore store = RocksStore.view(state.database());
         StoredKeys keys = new StoredKeys(store, Bytes.of("hot/").toByteArray())) {

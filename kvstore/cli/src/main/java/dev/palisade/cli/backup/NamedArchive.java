@@ -7,13 +7,12 @@ import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.Hlc;
-import dev.palisade.kv.backup.archive.Archive;
-import dev.palisade.kv.backup.archive.Base;
-import dev.palisade.kv.backup.archive.Catalog;
+import dev.palisade.kv.backup.archive.Defects;
+import dev.palisade.kv.backup.archive.OutOfReachException;
+import dev.palisade.kv.backup.archive.RestorePoint;
+import dev.palisade.kv.backup.archive.Survey;
 import dev.palisade.kv.backup.file.BackupKey;
-import dev.palisade.kv.backup.restore.ArchiveCheck;
 import dev.palisade.kv.backup.restore.ArchiveRestore;
-import dev.palisade.kv.backup.restore.RestorePoint;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.SnapshotManifest;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The archive that a command names. Whatever fails, it says what can still be restored. */
 public final class NamedArchive implements AutoCloseable {
@@ -62,73 +62,62 @@ public final class NamedArchive implements AutoCloseable {
     return archive.clusterId();
   }
 
-  /** What it can restore, by the names of its objects. */
+  /** Some of the moments that it can restore, among them the oldest and the newest. */
   String reach() throws IOException {
-    return reach(Catalog.of(archive));
+    return sampled(Survey.around(0, archive, new Defects()));
   }
 
   /** Fills an empty state with that of this moment. */
   public StateSummary restore(RestorePoint point, StateBuilder state) throws IOException {
     options.progress("reading the archive …");
-    Catalog catalog = Catalog.of(archive);
+    Defects defects = new Defects();
     try {
-      return new ArchiveRestore(archive, catalog, point).into(state);
-    } catch (ArchiveRestore.OutOfReachException e) {
-      throw failed(String.valueOf(e.getMessage()), catalog.gaps(), catalog);
-    } catch (Archive.DamagedException e) {
-      state.drop();
-    }
-    // An older base, or the piece of another node, may lead to the same state.
-    ArchiveCheck check = ArchiveCheck.of(archive);
-    try {
-      StateSummary found = new ArchiveRestore(archive, check.intact(), point).into(state);
-      options
-          .environment()
-          .err()
-          .println("warning: other objects gave the exact state, but " + some(check.defects()));
+      StateSummary found = ArchiveRestore.into(state, archive, point, defects);
+      if (!defects.texts().isEmpty()) {
+        options
+            .environment()
+            .err()
+            .println("warning: other objects gave the exact state, but " + some(defects.texts()));
+      }
       return found;
-    } catch (ArchiveRestore.OutOfReachException e) {
-      throw failed("cannot restore this moment", check.defects(), check.intact());
+    } catch (OutOfReachException e) {
+      Survey sample = Survey.around(e.nearIndex(), archive, defects);
+      throw failed(String.valueOf(e.getMessage()), e.gap(), sample, sampled(sample));
     }
   }
 
   void list() throws IOException {
-    Catalog catalog = Catalog.of(archive);
     Table table = new Table("SNAPSHOT AT", "REVISION", "BYTES");
     List<Json> bases = new ArrayList<>();
-    List<String> defects = new ArrayList<>(catalog.gaps());
-    for (Base base : catalog.bases()) {
-      try {
-        Base.Contents contents = base.read(archive);
-        long revision = SnapshotManifest.decode(contents.description()).state().revision();
-        table.row(exact(base.hlc()), revision, contents.bytes());
-        bases.add(
-            Json.object()
-                .put("time", exact(base.hlc()))
-                .put("revision", revision)
-                .put("bytes", contents.bytes()));
-      } catch (Archive.DamagedException e) {
-        defects.add(String.valueOf(e.getMessage()));
-      }
-    }
+    Survey survey =
+        Survey.listed(
+            archive,
+            (base, contents) -> {
+              long revision = SnapshotManifest.decode(contents.description()).state().revision();
+              table.row(exact(base.hlc()), revision, contents.bytes());
+              bases.add(
+                  Json.object()
+                      .put("time", exact(base.hlc()))
+                      .put("revision", revision)
+                      .put("bytes", contents.bytes()));
+            });
     options.show(
-        () -> json(catalog).put("snapshots", bases).put("defects", defects),
-        () -> table + "\n" + reach(catalog) + "\n");
-    defects.forEach(defect -> options.note("warning: " + defect));
+        () -> json(survey).put("snapshots", bases).put("defects", survey.defects()),
+        () -> table + "\n" + reach(survey) + "\n");
+    survey.defects().forEach(defect -> options.note("warning: " + defect));
   }
 
   /** Reads every object; if deep, it also restores the newest moment. */
   void verify(boolean deep) throws IOException {
-    ArchiveCheck check = ArchiveCheck.of(archive);
-    Catalog catalog = check.intact();
-    if (!check.defects().isEmpty() || catalog.bases().isEmpty()) {
-      throw failed("the archive is incomplete", check.defects(), catalog);
+    Survey survey = Survey.verified(archive);
+    if (!survey.defects().isEmpty() || survey.spans().isEmpty()) {
+      throw failed("the archive is incomplete", Optional.empty(), survey, reach(survey));
     }
-    Json json = json(catalog);
-    StringBuilder text = new StringBuilder("verified: " + reach(catalog) + "\n");
+    Json json = json(survey);
+    StringBuilder text = new StringBuilder("verified: " + reach(survey) + "\n");
     if (deep) {
       try (Scratch scratch = new Scratch(options)) {
-        RestorePoint newest = RestorePoint.atTime(catalog.spans().getLast().lastHlc());
+        RestorePoint newest = RestorePoint.atIndex(survey.spans().getLast().lastIndex());
         StateSummary state = restore(newest, StateBuilder.in(scratch.resolve("state")));
         json.put("revision", state.revision()).put("content_hash", state.contentHash());
         text.append(
@@ -139,11 +128,21 @@ public final class NamedArchive implements AutoCloseable {
     options.show(() -> json, text::toString);
   }
 
-  private CommandFailed failed(String what, List<String> defects, Catalog intact) {
+  private static CommandFailed failed(
+      String what, Optional<String> gap, Survey survey, String reach) {
+    List<String> defects = survey.defects();
     return new CommandFailed(
         ExitCode.ERROR,
-        what + (defects.isEmpty() ? "" : ": " + some(defects)) + "; " + reach(intact),
-        Optional.of(json(intact).put("defects", defects)));
+        what + (defects.isEmpty() ? "" : ": " + some(defects)) + "; " + reach,
+        Optional.of(
+            json(survey).put("defects", Stream.concat(gap.stream(), defects.stream()).toList())));
+  }
+
+  private static String sampled(Survey sample) {
+    return reach(sample)
+        + (sample.spans().size() > 1
+            ? "; 'snapshot list' also shows the moments between these"
+            : "");
   }
 
   private static String some(List<String> defects) {
@@ -153,19 +152,19 @@ public final class NamedArchive implements AutoCloseable {
             : "");
   }
 
-  private static String reach(Catalog catalog) {
-    return catalog.bases().isEmpty()
+  private static String reach(Survey survey) {
+    return survey.spans().isEmpty()
         ? "the archive has no usable snapshot, and can restore nothing"
-        : catalog.spans().stream()
+        : survey.spans().stream()
             .map(span -> "from " + exact(span.base().hlc()) + " to " + exact(span.lastHlc()))
             .collect(Collectors.joining(", and ", "the archive can restore every moment ", ""));
   }
 
-  private static Json json(Catalog catalog) {
+  private static Json json(Survey survey) {
     return Json.object()
         .put(
             "restorable",
-            catalog.spans().stream()
+            survey.spans().stream()
                 .map(
                     span ->
                         Json.object()

@@ -2,7 +2,8 @@ package dev.palisade.cli.kv;
 
 import dev.palisade.client.Hlc;
 import dev.palisade.client.ReadOptions;
-import dev.palisade.kv.backup.restore.RestorePoint;
+import dev.palisade.kv.backup.archive.RestorePoint;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -40,7 +41,11 @@ public final class PastOptions {
   public ReadOptions readOptions() {
     ReadOptions newest = ReadOptions.linearizable();
     return point()
-        .map(at -> at.isTime() ? newest.atHlc(new Hlc(at.hlc())) : newest.atRevision(at.revision()))
+        .map(
+            at ->
+                at instanceof RestorePoint.Revision(var number, _)
+                    ? newest.atRevision(number)
+                    : newest.atHlc(Objects.requireNonNull(time)))
         .orElse(newest);
   }
 }

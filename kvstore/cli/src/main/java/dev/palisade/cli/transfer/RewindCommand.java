@@ -15,7 +15,7 @@ import dev.palisade.client.Bytes;
 import dev.palisade.client.CompactedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.ReadOptions;
-import dev.palisade.kv.backup.restore.RestorePoint;
+import dev.palisade.kv.backup.archive.RestorePoint;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.keys.StoredKeys;
@@ -89,7 +89,7 @@ public final class RewindCommand implements Callable<Integer> {
       } else {
         StateBuilder state = StateBuilder.in(scratch.resolve("state"));
         try (NamedArchive named = new NamedArchive(options, archive, keyFile)) {
-          named.restore(point, state);
+          named.restore(point.forKeys(), state);
         }
         try (RocksStore store = RocksStore.view(state.database());
             StoredKeys keys = new StoredKeys(store, prefix.toByteArray())) {

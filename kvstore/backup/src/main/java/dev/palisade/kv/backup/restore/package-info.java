@@ -1,5 +1,5 @@
 /**
- * Checks archives, and restores states from them.
+ * Restores states from archives into RocksDB.
  *
  * <p>May import the archive, the state in RocksDB and the log. Start with {@code
  * ArchiveCommandsTest}.
