@@ -53,7 +53,7 @@ public enum Oracle {
       "a spare replaces only a voter that was silent for long enough, and one at a time; only a committed eviction stops a node"),
   ACCUSATION("a node does not accuse others of what its own pause caused"),
   CALM("busy processors and distance alone cause no election and no verdict"),
-  ARCHIVE("the archive has only committed entries, and restores every moment of its retention"),
+  ARCHIVE("the archive has one history, and restores every moment that the cluster reports"),
   ROOM_FOR_ALL("a well-behaved client is never refused for what others left behind"),
   DRAINING("when the clients have gone, every count returns to where it began"),
   CLEAN_REFUSAL("a refused call has changed nothing"),

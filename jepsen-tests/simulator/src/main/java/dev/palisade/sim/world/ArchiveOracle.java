@@ -4,18 +4,24 @@ import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Base;
 import dev.palisade.kv.backup.archive.Catalog;
 import dev.palisade.kv.backup.archive.LogPiece;
+import dev.palisade.kv.backup.ship.Restorable;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.Entry;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.log.format.EntryCodec;
 import dev.palisade.sim.oracle.AppliedLog;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Checks an archive after each change, against the log that the cluster applied. */
+/**
+ * Checks an archive against the log that the cluster applied: after each change while its target
+ * has damaged nothing, and whenever a node says what it can restore.
+ */
 final class ArchiveOracle {
   static final long KEEP_MILLIS = 6_000;
 
@@ -27,16 +33,88 @@ final class ArchiveOracle {
   /** Of the first base that arrived; no leader knew of an older one. */
   private long firstIndex;
 
+  /** The last applied index at the last damage; -1 before any. */
+  private long damagedIndex = -1;
+
+  private boolean wasFlipped;
+  private long reachedIndex;
+
   ArchiveOracle(World world, Archive archive) {
     this.world = world;
     this.archive = archive;
   }
 
   long reachedIndex() {
-    return before.isEmpty() ? 0 : before.getLast().lastIndex();
+    return reachedIndex;
+  }
+
+  /**
+   * @param isFlip whether only reading the object shows it
+   */
+  void damaged(boolean isFlip) {
+    damagedIndex = world.oracles().applied().lastIndex();
+    wasFlipped |= isFlip;
+    reachedIndex = 0;
+  }
+
+  /**
+   * After a full check, all reported moments must restore. After a listing, the newest one must.
+   *
+   * @param scrubbedIndex the applied index when the last full check began
+   */
+  void reported(NodeId node, Restorable moments, long scrubbedIndex, boolean hasListed) {
+    long horizon = world.oracles().applied().lastHlc() - (KEEP_MILLIS << 16);
+    boolean isChecked = scrubbedIndex > damagedIndex;
+    if (moments.hlc() < horizon
+        || moments.index() == 0
+        || !(isChecked || (hasListed && !wasFlipped))) {
+      return;
+    }
+    long from = isChecked ? Math.max(moments.fromHlc(), horizon) : moments.hlc();
+    try {
+      require(restores(from, moments.index()), node + " wrongly reports " + moments);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    reachedIndex = Math.max(reachedIndex, moments.index());
+  }
+
+  private boolean restores(long fromHlc, long lastIndex) throws IOException {
+    for (Base base : Base.list(archive).reversed()) {
+      try {
+        if (base.hlc() <= fromHlc && base.index() <= lastIndex) {
+          return replays(new KvStateMachine(StoreImage.restore(imageOf(base))), lastIndex);
+        }
+      } catch (Archive.DamagedException e) {
+        // An older one may do.
+      }
+    }
+    return false;
+  }
+
+  private boolean replays(KvStateMachine state, long lastIndex) throws IOException {
+    for (LogPiece piece : LogPiece.listFrom(archive, state.appliedIndex() + 1, Integer.MAX_VALUE)) {
+      try {
+        for (Entry entry : EntryCodec.decodeAll(piece.read(archive))) {
+          long index = entry.id().index();
+          if (index == state.appliedIndex() + 1 && index <= lastIndex) {
+            state.apply(List.of(entry));
+            require(
+                !world.oracles().applied().isOtherHash(index, state.stateHash()),
+                "it restores another state at " + entry.id());
+          }
+        }
+      } catch (Archive.DamagedException e) {
+        // Another piece may have its entries.
+      }
+    }
+    return state.appliedIndex() == lastIndex;
   }
 
   void check() {
+    if (damagedIndex >= 0) {
+      return;
+    }
     try {
       Catalog all = Catalog.of(archive);
       for (LogPiece piece : all.pieces()) {
@@ -86,15 +164,20 @@ final class ArchiveOracle {
     }
   }
 
-  private void requireWhole(Base base) throws IOException {
+  private byte[] imageOf(Base base) throws IOException {
     ByteArrayOutputStream image = new ByteArrayOutputStream();
     for (Base.StoredFile file : base.read(archive).files()) {
       for (String chunk : file.chunks()) {
         image.write(archive.get(chunk));
       }
     }
+    return image.toByteArray();
+  }
+
+  private void requireWhole(Base base) throws IOException {
+    byte[] image = imageOf(base);
     if (checked.add(base.name())) {
-      KvStateMachine state = new KvStateMachine(StoreImage.restore(image.toByteArray()));
+      KvStateMachine state = new KvStateMachine(StoreImage.restore(image));
       require(
           state.appliedIndex() == base.index()
               && !world.oracles().applied().isOtherHash(base.index(), state.stateHash()),

@@ -1,28 +1,53 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.kv.backup.archive.Archive;
-import dev.palisade.kv.backup.ship.ArchivedState;
-import dev.palisade.kv.backup.ship.Shipper;
-import dev.palisade.raft.Entry;
-import dev.palisade.raft.Snapshot;
+import dev.palisade.kv.backup.archive.Names;
+import dev.palisade.kv.backup.ship.Keeper;
+import dev.palisade.kv.backup.ship.Policy;
+import dev.palisade.kv.backup.ship.ReplicaSource;
+import dev.palisade.kv.backup.ship.Source;
+import dev.palisade.raft.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * The archive of a simulated cluster. While faults last, it is away at times, and requests fail, of
- * which some take effect seconds later. Not thread-safe.
+ * which some take effect seconds later. By the seed, its target also damages objects and fills up,
+ * or a copy of the cluster wants to write to it. Not thread-safe.
  */
 public final class SimArchive implements Archive {
   private static final long SECOND = 1_000_000_000L;
+
+  /** A run lasts for seconds, not for days. */
+  static final Policy POLICY = new Policy(ArchiveOracle.KEEP_MILLIS, 4_096, 1_500, 2_000);
+
+  private enum Mishap {
+    LOST,
+    CUT,
+    FLIPPED,
+    HIDDEN,
+    FULL,
+    EMPTIED
+  }
 
   private final World world;
   private final Rng rng;
   private final long faultyUntilNanos;
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
   private final ArchiveOracle oracle;
+  private final TreeMap<String, byte[]> hidden = new TreeMap<>();
+
+  /** Those whose checksum would not match. */
+  private final TreeSet<String> spoiled = new TreeSet<>();
+
+  private final TreeMap<NodeId, SimNote> notes = new TreeMap<>();
+  private long quotaBytes = Long.MAX_VALUE;
   private long awayUntilNanos;
   private boolean isChecking;
 
@@ -31,73 +56,168 @@ public final class SimArchive implements Archive {
     this.faultyUntilNanos = faultyUntilNanos;
     rng = Rng.of(world.seed(), "archive");
     oracle = new ArchiveOracle(world, this);
+    if (rng.chance(0.5)) {
+      misbehaveSometimes();
+    } else {
+      world
+          .scheduler()
+          .after(rng.between(2 * SECOND, 10 * SECOND), () -> SimCopy.begin(world, this));
+    }
   }
 
-  /** Runs the shipper of a process from now on. */
+  /** Runs the backup of a process from now on. */
   void serve(SimNode node, SimProcess process) {
     SimSnapshots snapshots = node.hardware().snapshots();
-    ArchivedState state =
-        new ArchivedState() {
-          @Override
-          public Optional<ArchivedState.Held> hold(Snapshot snapshot) {
-            return snapshots
-                .parts(snapshot.reference())
-                .map(
-                    parts ->
-                        new ArchivedState.Held(
-                            snapshot,
-                            process.machine().lastHlc(),
-                            ByteBuffer.allocate(0),
-                            parts,
-                            snapshots.pin(snapshot)));
-          }
-
-          @Override
-          public boolean changesNothing(Entry command) {
-            return false;
-          }
-        };
     snapshots.unpin();
-    Shipper shipper =
-        new Shipper(
+    Source source =
+        new ReplicaSource(
             process.replica(),
             snapshots,
-            state,
+            process::machine,
+            snapshot ->
+                snapshots
+                    .parts(snapshot.reference())
+                    .map(
+                        parts ->
+                            new Source.Held(
+                                snapshot,
+                                process.machine().lastHlc(),
+                                ByteBuffer.allocate(0),
+                                parts,
+                                snapshots.pin(snapshot))));
+    Keeper keeper =
+        new Keeper(
+            source,
             this,
-            new Shipper.Options(ArchiveOracle.KEEP_MILLIS, 4_096));
+            node.hardware().clock(),
+            POLICY,
+            notes.computeIfAbsent(node.id(), _ -> new SimNote()));
     process
         .replica()
         .snapshotter()
-        .keepForArchive(shipper::neededFrom, world.server().get(Setting.BACKUP_BACKLOG_BYTES));
-    node.run(process, 0, () -> turn(node, process, shipper));
+        .keepForArchive(keeper::neededFrom, world.server().get(Setting.BACKUP_BACKLOG_BYTES));
+    repeat(node, process, 0, keeper.shipper()::runOnce);
+    repeat(node, process, 0, () -> keep(node, source, keeper));
   }
 
-  private void turn(SimNode node, SimProcess process, Shipper shipper) {
-    boolean hasMore;
-    try {
-      hasMore = shipper.runOnce(node.monotonicNanos());
-    } catch (IOException e) {
-      hasMore = false;
-    }
+  private void repeat(SimNode node, SimProcess process, long afterNanos, BooleanSupplier turn) {
     node.run(
         process,
-        rng.around(hasMore ? SECOND / 50 : SECOND / 4),
-        () -> turn(node, process, shipper));
+        afterNanos,
+        () ->
+            repeat(
+                node, process, rng.around(turn.getAsBoolean() ? SECOND / 50 : SECOND / 10), turn));
   }
 
-  /** Whether it can restore the entry with this index. */
+  private boolean keep(SimNode node, Source source, Keeper keeper) {
+    Keeper.Look before = keeper.look();
+    boolean hasMore = keeper.runOnce();
+    Keeper.Look look = keeper.look();
+    if (look != null && !look.equals(before)) {
+      world
+          .trace()
+          .remark(() -> node.id() + " finds " + keeper.restorable() + keeper.warnings() + look);
+      boolean hasListed = source.leadingTerm() != 0;
+      withoutFaults(
+          () -> oracle.reported(node.id(), keeper.restorable(), look.scrubbedIndex(), hasListed));
+    }
+    return hasMore;
+  }
+
+  private void withoutFaults(Runnable check) {
+    isChecking = true;
+    check.run();
+    isChecking = false;
+  }
+
+  private void misbehaveSometimes() {
+    world
+        .scheduler()
+        .after(
+            rng.around(3 * SECOND),
+            () -> {
+              if (isFaulty()) {
+                misbehave();
+                misbehaveSometimes();
+              }
+            });
+  }
+
+  /** It spares single marks of terms: without mark and log, only an operator knows the owner. */
+  private void misbehave() {
+    List<String> names =
+        objects.keySet().stream().filter(name -> !name.startsWith(Names.TERMS)).toList();
+    if (names.isEmpty()) {
+      return;
+    }
+    String name = rng.pick(names);
+    byte[] content = Objects.requireNonNull(objects.get(name));
+    Mishap mishap =
+        rng.chance(0.05)
+            ? Mishap.EMPTIED
+            : rng.pick(
+                List.of(Mishap.LOST, Mishap.CUT, Mishap.FLIPPED, Mishap.HIDDEN, Mishap.FULL));
+    world.trace().note("the target misbehaves: " + mishap + " at " + name);
+    oracle.damaged(mishap == Mishap.FLIPPED);
+    switch (mishap) {
+      case LOST -> forget(name);
+      case CUT -> {
+        objects.put(name, Arrays.copyOf(content, content.length / 2));
+        spoiled.add(name);
+      }
+      case FLIPPED -> spoiled.add(name);
+      case HIDDEN -> {
+        objects.remove(name);
+        hidden.put(name, content);
+        world.scheduler().after(rng.between(0, 4 * SECOND), () -> reveal(name));
+      }
+      case FULL -> {
+        quotaBytes = bytes();
+        world.scheduler().after(rng.between(0, 8 * SECOND), () -> quotaBytes = Long.MAX_VALUE);
+      }
+      case EMPTIED -> objects.clear();
+    }
+  }
+
+  private void reveal(String name) {
+    byte[] content = hidden.remove(name);
+    if (content != null) {
+      world.trace().note("the target shows " + name + " again");
+      objects.put(name, content);
+    }
+  }
+
+  private void forget(String name) {
+    objects.remove(name);
+    hidden.remove(name);
+    spoiled.remove(name);
+  }
+
+  private long bytes() {
+    return objects.values().stream().mapToLong(content -> content.length).sum();
+  }
+
+  /** Whether a node has reported this entry as restorable since the last damage, and rightly so. */
   public boolean reaches(long index) {
     return oracle.reachedIndex() >= index;
   }
 
   @Override
   public void put(String name, byte[] content) throws IOException {
-    change("gets " + name, () -> objects.put(name, content));
+    if (isFaulty() && bytes() + content.length > quotaBytes) {
+      throw new Archive.FullException("no room for " + name);
+    }
+    change(
+        "gets " + name,
+        () -> {
+          forget(name);
+          objects.put(name, content);
+        });
   }
 
   @Override
   public void delete(String name) throws IOException {
-    change("drops " + name, () -> objects.remove(name));
+    change("drops " + name, () -> forget(name));
   }
 
   private void change(String what, Runnable effect) throws IOException {
@@ -106,9 +226,7 @@ public final class SimArchive implements Archive {
         () -> {
           world.trace().note("the archive " + what);
           effect.run();
-          isChecking = true;
-          oracle.check();
-          isChecking = false;
+          withoutFaults(oracle::check);
         };
     if (isFaulty() && rng.chance(0.1)) {
       world.scheduler().after(rng.between(0, 10 * SECOND), checked);
@@ -121,8 +239,8 @@ public final class SimArchive implements Archive {
   public byte[] get(String name) throws IOException {
     requirePresent();
     byte[] content = objects.get(name);
-    if (content == null) {
-      throw new Archive.DamagedException(name, "is missing");
+    if (content == null || spoiled.contains(name)) {
+      throw new Archive.DamagedException(name, "is missing or damaged");
     }
     return content;
   }

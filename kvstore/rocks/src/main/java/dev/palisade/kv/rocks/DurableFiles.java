@@ -47,7 +47,7 @@ public final class DurableFiles {
   }
 
   /** Writes a small file: a reader finds either the old or the new content, even after a crash. */
-  static void replace(Path file, ByteBuffer content) throws IOException {
+  public static void replace(Path file, ByteBuffer content) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".tmp");
     try (FileChannel channel =
         FileChannel.open(

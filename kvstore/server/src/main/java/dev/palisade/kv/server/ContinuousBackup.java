@@ -1,40 +1,62 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.backup.file.BackupKey;
-import dev.palisade.kv.backup.ship.Shipper;
+import dev.palisade.kv.backup.ship.Keeper;
+import dev.palisade.kv.backup.ship.LagWatch;
+import dev.palisade.kv.backup.ship.Policy;
+import dev.palisade.kv.backup.ship.ReplicaSource;
+import dev.palisade.kv.backup.ship.Restorable;
+import dev.palisade.kv.backup.ship.Source;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
+import dev.palisade.kv.backup.targets.NoteFile;
+import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.server.config.BackupSettings;
 import dev.palisade.kv.server.config.SavedText;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.service.NodeStorage;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.runtime.SystemTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link Shipper} on a thread of its own, and says how it fares. Thread-safe. */
+/** Runs each actor of the backup on a thread of its own, and says how it fares. Thread-safe. */
 final class ContinuousBackup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.backup");
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final Duration LAST_TURN = Duration.ofSeconds(5);
 
-  /** A new leader fails until it has applied what its predecessor sent. */
-  private static final int QUIET_FAILURES = 3;
-
   private static final int SNAPSHOTS_OF_A_BASE = 4;
+
+  private record Actors(Keeper keeper, LagWatch lag) {}
+
+  private interface Turn {
+    /** Returns whether the next one is due at once. */
+    boolean run() throws IOException;
+  }
 
   private final ServerConfig config;
   private final BackupSettings settings;
@@ -42,8 +64,9 @@ final class ContinuousBackup implements AutoCloseable {
   private final ArchiveTarget target;
   private final long startedMillis = System.currentTimeMillis();
   private volatile @Nullable Thread thread;
-  private volatile @Nullable Shipper shipper;
-  private volatile String problem = "";
+  private volatile @Nullable Actors actors;
+  private final Map<Turn, String> crashes = new ConcurrentHashMap<>();
+  private BackupState logged = BackupState.getDefaultInstance();
   private volatile boolean isClosing;
 
   /** Checks the key and that there are credentials, but does not use the target yet. */
@@ -65,24 +88,45 @@ final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * @param identity of the cluster; 0 until it has one
    * @param hasRoom whether the disk can hold a backlog
    */
   void start(
-      Replica<?> replica, NodeStorage state, LongSupplier identity, BooleanSupplier hasRoom) {
+      Replica<?> replica,
+      NodeStorage storage,
+      Supplier<KvStateMachine> state,
+      BooleanSupplier hasRoom) {
     replica
         .snapshotter()
         .keepForArchive(
             () -> hasRoom.getAsBoolean() ? neededFrom() : Long.MAX_VALUE, settings.backlogBytes());
-    thread = Thread.ofPlatform().daemon().name("backup").start(() -> run(replica, state, identity));
+    Source source =
+        new ReplicaSource(
+            replica, storage.snapshots(), state, snapshot -> hold(storage.storage(), snapshot));
+    thread = startThread("backup", () -> run(source, () -> state.get().lineage().identity()));
+  }
+
+  private static Optional<Source.Held> hold(StateStorage storage, Snapshot snapshot) {
+    Optional<ByteBuffer> bytes = storage.manifest(snapshot.reference());
+    if (bytes.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      SnapshotManifest manifest = SnapshotManifest.decode(bytes.get());
+      StateStorage.Pin pin = storage.pin(snapshot.reference());
+      return Optional.of(
+          new Source.Held(
+              snapshot, manifest.state().hlc(), bytes.get(), manifest.parts(), pin::close));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // This process has just encoded it.
+    }
   }
 
   private long neededFrom() {
-    Shipper now = shipper;
-    return now == null ? 0 : now.neededFrom();
+    Actors now = actors;
+    return now == null ? 0 : now.keeper.neededFrom();
   }
 
-  private void run(Replica<?> replica, NodeStorage state, LongSupplier identity) {
+  private void run(Source source, LongSupplier identity) {
     try (target) {
       while (identity.getAsLong() == 0) {
         if (isClosing) {
@@ -90,57 +134,106 @@ final class ContinuousBackup implements AutoCloseable {
         }
         LockSupport.parkNanos(TURN_NANOS);
       }
-      Shipper own =
-          new Shipper(
-              replica,
-              state.snapshots(),
-              new ShippedState(state.storage()),
-              ClusterArchive.of(target, config.clusterId(), identity.getAsLong(), key),
-              new Shipper.Options(
-                  1_000 * settings.keepSeconds(),
-                  SNAPSHOTS_OF_A_BASE * config.snapshots().logBytes()));
-      shipper = own;
-      ship(own);
-      own.finish();
+      Actors own = actorsOf(source, identity.getAsLong());
+      actors = own;
+      Thread keeping = startThread("backup-keeper", () -> repeat(own.keeper::runOnce));
+      startThread(
+          "backup-lag",
+          () ->
+              repeat(
+                  () -> {
+                    own.lag.runOnce();
+                    return false;
+                  }));
+      repeat(own.keeper.shipper()::runOnce);
+      LockSupport.unpark(keeping);
+      own.keeper.shipper().finish();
+      keeping.join();
     } catch (IOException | RuntimeException e) {
       LOG.info("this node could not send its last entries: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private void ship(Shipper own) {
-    for (int failures = 0; !isClosing; ) {
+  private Actors actorsOf(Source source, long identity) {
+    TimeSource time = new SystemTime();
+    Policy policy =
+        new Policy(
+            1_000 * settings.keepSeconds(),
+            SNAPSHOTS_OF_A_BASE * config.snapshots().logBytes(),
+            Policy.INSPECT_MILLIS,
+            1_000 * settings.checkSeconds());
+    String name = "%x-%x-%x".formatted(config.clusterId(), identity, settings.target().hashCode());
+    Keeper keeper =
+        new Keeper(
+            source,
+            ClusterArchive.of(target, config.clusterId(), identity, key),
+            time,
+            policy,
+            new NoteFile(config.data().resolve("archive-seen"), name));
+    return new Actors(keeper, new LagWatch(source, keeper, time, policy));
+  }
+
+  private static Thread startThread(String name, Runnable work) {
+    return Thread.ofPlatform().daemon().name(name).start(work);
+  }
+
+  private void repeat(Turn turn) {
+    while (!isClosing) {
+      long pauseNanos = 10 * TURN_NANOS;
       try {
-        boolean hasMore = own.runOnce(System.nanoTime());
-        if (!problem.isEmpty()) {
-          LOG.info("the continuous backup works again");
-        }
-        problem = "";
-        failures = 0;
-        LockSupport.parkNanos(hasMore ? 0 : TURN_NANOS);
+        pauseNanos = turn.run() ? 0 : TURN_NANOS;
+        crashes.remove(turn);
       } catch (IOException | RuntimeException e) { // No target may end a node.
-        if (++failures > QUIET_FAILURES) {
-          fails(e.getClass() == IOException.class ? String.valueOf(e.getMessage()) : e.toString());
-        }
-        LockSupport.parkNanos(Math.min(failures, 4) * TURN_NANOS);
+        crashes.put(turn, e.toString());
+      }
+      logChanges();
+      LockSupport.parkNanos(pauseNanos);
+    }
+  }
+
+  private synchronized void logChanges() {
+    BackupState now = state();
+    if (isClosing) {
+      return;
+    }
+    if (!now.getProblem().isEmpty() && logged.getProblem().isEmpty()) {
+      LOG.warn("the continuous backup fails: {}", now.getProblem());
+    }
+    for (String warning : now.getWarningsList()) {
+      if (!logged.getWarningsList().contains(warning)) {
+        LOG.warn("the continuous backup is at risk: {}", warning);
       }
     }
+    if (now.getRepairs() > logged.getRepairs()) {
+      LOG.info("the archive is repaired");
+    }
+    if (isWell(now) && !isWell(logged)) {
+      LOG.info("the continuous backup works again");
+    }
+    logged = now;
   }
 
-  private void fails(String why) {
-    if (problem.isEmpty()) {
-      LOG.warn("the continuous backup fails: {}", why);
-    }
-    problem = why;
+  private static boolean isWell(BackupState state) {
+    return state.getProblem().isEmpty() && state.getWarningsCount() == 0;
   }
 
   BackupState state() {
-    Shipper now = shipper;
-    long hlc = now == null ? 0 : now.restorableHlc();
-    long since = hlc == 0 ? startedMillis : hlc >>> 16;
-    return BackupState.newBuilder()
-        .setRestorableHlc(hlc)
-        .setAgeMillis(Math.max(0, System.currentTimeMillis() - since))
-        .setProblem(problem)
+    Actors now = actors;
+    BackupState.Builder state = BackupState.newBuilder();
+    if (now == null) {
+      return state.setAgeMillis(Math.max(0, System.currentTimeMillis() - startedMillis)).build();
+    }
+    Restorable restorable = now.keeper.restorable();
+    state.addAllWarnings(now.keeper.warnings());
+    now.lag.warning().ifPresent(state::addWarnings);
+    return state
+        .setRestorableHlc(restorable.hlc())
+        .setRestorableFromHlc(restorable.fromHlc())
+        .setAgeMillis(now.lag.ageMillis(restorable))
+        .setProblem(crashes.values().stream().findAny().orElseGet(now.keeper::problem))
+        .setRepairs(now.keeper.repairs())
         .build();
   }
 

@@ -506,7 +506,7 @@ public final class PalisadeServer implements AutoCloseable {
       backup.start(
           node.replica(),
           nodeStorage,
-          () -> state.machine().lineage().identity(),
+          state::machine,
           () -> edge.space().level() == Space.Level.ENOUGH);
       figures.backedUp(backup::state);
     }

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
@@ -19,6 +21,8 @@ import java.util.stream.LongStream;
 public record Base(long index, long hlc) {
   /** A file is stored in chunks of this size. Part of the format. */
   public static final int CHUNK_BYTES = 2 << 20;
+
+  private static final int LISTED = 1_000;
 
   /**
    * A file of a snapshot.
@@ -47,11 +51,40 @@ public record Base(long index, long hlc) {
     public long bytes() {
       return files.stream().mapToLong(file -> file.part.bytes()).sum();
     }
+
+    /** The chunks that the archive does not list with their size. It skips those of other bases. */
+    public Set<String> lackingChunks(Archive archive) throws IOException {
+      TreeMap<String, Long> lacking = new TreeMap<>();
+      for (StoredFile file : files) {
+        long rest = file.part.bytes();
+        for (String chunk : file.chunks()) {
+          lacking.put(chunk, Math.min(rest, CHUNK_BYTES));
+          rest -= CHUNK_BYTES;
+        }
+      }
+      String after = "";
+      for (String next = lacking.higherKey(after); next != null; next = lacking.higherKey(after)) {
+        String justBefore = next.substring(0, next.length() - 1);
+        List<Archive.Item> page =
+            archive.list(Names.FILES, justBefore.compareTo(after) > 0 ? justBefore : after, LISTED);
+        page.forEach(item -> lacking.remove(item.name(), item.bytes()));
+        if (page.size() < LISTED) {
+          break;
+        }
+        after = page.getLast().name();
+      }
+      return lacking.keySet();
+    }
   }
 
   /** All of an archive, the oldest first. */
   public static List<Base> list(Archive archive) throws IOException {
-    return archive.list(Names.BASES, Names.BASES, Integer.MAX_VALUE).stream()
+    return listFrom(archive, 0);
+  }
+
+  /** Those from this index on, the oldest first. */
+  public static List<Base> listFrom(Archive archive, long index) throws IOException {
+    return archive.list(Names.BASES, Names.of(Names.BASES, index), Integer.MAX_VALUE).stream()
         .map(item -> Names.numbers(item.name()))
         .filter(numbers -> numbers.length == 2)
         .map(numbers -> new Base(numbers[0], numbers[1]))

@@ -11,6 +11,7 @@ public final class Names {
   public static final String BASES = "bases/";
   public static final String FILES = "files/";
   public static final String LOG = "log/";
+  public static final String TERMS = "terms/";
 
   private static final HexFormat HEX = HexFormat.of();
   private static final Pattern NUMBERS = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16})*");
