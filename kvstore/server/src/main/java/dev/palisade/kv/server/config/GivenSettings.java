@@ -324,7 +324,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         return value;
       }
     } catch (NumberFormatException e) {
-      throw wrong(key, "is not a number");
+      throw wrong(key, "is not a whole number");
     }
     throw wrong(key, "is not within %d to %d".formatted(least, most));
   }

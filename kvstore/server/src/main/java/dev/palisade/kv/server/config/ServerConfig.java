@@ -161,6 +161,11 @@ public record ServerConfig(
     List<String> all = new ArrayList<>();
     given.forEach(
         (key, value) -> {
+          if (key == ConfigKey.DATA && value.value().isBlank()) {
+            all.add(
+                "data (%s) is empty, so the node keeps its data in the current folder; write the full path"
+                    .formatted(value.source()));
+          }
           for (String warning : value.warnings()) {
             all.add("%s (%s) %s".formatted(key.key(), value.source(), warning));
           }

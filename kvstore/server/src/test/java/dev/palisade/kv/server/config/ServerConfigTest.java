@@ -48,7 +48,7 @@ class ServerConfigTest {
   @Test
   void aBadValueIsRefusedWithItsSourceAndWhatIsAllowed() {
     assertRefused("election-timeout-millis", "5", "'5' (flag --election-timeout-millis)", "50");
-    assertRefused("segment-bytes", "much", "is not a number");
+    assertRefused("segment-bytes", "much", "is not a whole number");
     assertRefused("data", "a\0b", "data 'a", "is not a path");
     assertRefused("tls", "a\0b", "tls 'a", "is not a path");
     assertRefused("expect-log", "maybe", "is neither true nor false");

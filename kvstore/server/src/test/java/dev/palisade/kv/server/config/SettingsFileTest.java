@@ -93,6 +93,14 @@ class SettingsFileTest {
   }
 
   @Test
+  void anEmptyDataFolderGetsAWarning() throws IOException {
+    assertThat(load("data=").warnings())
+        .singleElement()
+        .asString()
+        .contains("line 4) is empty", "current folder");
+  }
+
+  @Test
   void aLoneHashInACommandGetsAWarningThatShowsNoArgument() throws IOException {
     assertThat(load("data=d\nfence-command=off s3cret # s3cret").warnings())
         .singleElement()
@@ -130,7 +138,7 @@ class SettingsFileTest {
     assertRefused("data=d\nfence-command=\"/my tools/off\" now", "line 5: the quotes");
     Path program = Files.createFile(home.resolve("power off"));
     assertRefused("data=d\nfence-command='" + program + "'", "line 5", "a space in its path");
-    assertRefused("data=d\nheartbeat-millis=60ms", "line 5", "is not a number");
+    assertRefused("data=d\nheartbeat-millis=60ms", "line 5", "is not a whole number");
     assertRefused("[node]", "line 4: [node] is not a setting");
     assertRefused("data=C:\\users", "line 4: ");
   }
