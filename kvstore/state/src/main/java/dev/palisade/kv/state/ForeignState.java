@@ -7,8 +7,10 @@ import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lease.Leases;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MembershipRow;
+import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.FeatureLevel;
@@ -82,8 +84,21 @@ public final class ForeignState {
     leases.write(batch);
     // Older levels know neither its long values nor its lease ids.
     batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {FeatureLevel.ANY_NODE});
+    byte[] imported = new byte[Long.BYTES];
+    BigEndian.putLong(imported, 0, position.compactedRevision);
+    batch.put(Layout.IMPORTED_KEY, imported);
     batch.put(Layout.FORMAT_KEY, Layout.formatRow());
     batch.put(Layout.POSITION_KEY, position.row(hash));
     store.write(batch);
+  }
+
+  /** The revision with which such a state began; 0 for any other state. */
+  static long revisionOf(Store store) {
+    byte[] row = store.get(Layout.IMPORTED_KEY);
+    if (row == null) {
+      return 0;
+    }
+    RowDamage.requireLength("the imported revision", row, Long.BYTES);
+    return BigEndian.getLong(row, 0);
   }
 }

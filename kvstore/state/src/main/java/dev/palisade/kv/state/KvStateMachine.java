@@ -92,6 +92,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final Reads reads;
   private final Sweep sweep;
   private final MembershipRow membership;
+  private final long importedRevision;
 
   /** The state was restored, and the next entry begins an epoch. */
   private volatile boolean restored;
@@ -145,6 +146,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     epochs.load(store);
     termStarts.load(store);
     fences.load();
+    importedRevision = ForeignState.revisionOf(store);
     keyspace.quotas().load(store);
     protections.load(store);
     protections.requireFences(fences);
@@ -188,6 +190,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** The compacted revision, below which reads are refused; 0 if nothing was compacted. */
   public long compactedRevision() {
     return position.compactedRevision;
+  }
+
+  /** The revision at which this state was copied from etcd; 0 if it was not. Thread-safe. */
+  public long importedRevision() {
+    return importedRevision;
   }
 
   @Override

@@ -42,11 +42,12 @@ public record EtcdNode(
 
   /**
    * The compacted revision as etcd counts it. Its clients may watch from that revision, so it is
-   * the first whose changes the store has kept; 0 before the first compaction.
+   * the first whose changes the store has kept; 0 before the first compaction. A state that was
+   * copied from etcd counts as compacted at the revision of the copy.
    */
   public long compactedRevision() {
     long compacted = state.get().compactedRevision();
-    return compacted == 0 ? 0 : compacted + 1;
+    return compacted == state.get().importedRevision() ? compacted : compacted + 1;
   }
 
   /**

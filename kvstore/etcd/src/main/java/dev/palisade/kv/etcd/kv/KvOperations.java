@@ -29,8 +29,9 @@ import java.util.List;
  *
  * @param guards the tokens that every operation carries
  * @param compactedRevision as etcd counts it
+ * @param importedRevision at which the state was copied from etcd, or 0
  */
-record KvOperations(List<Guard> guards, long compactedRevision) {
+record KvOperations(List<Guard> guards, long compactedRevision, long importedRevision) {
   Operation.Builder range(RangeRequest request) {
     RangeShape shape = new RangeShape(request);
     Operation.Builder operation = Operation.newBuilder();
@@ -40,7 +41,7 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
           .setKey(request.getKey())
           .setConsistency(shape.consistency())
           .setAtRevision(shape.revision())
-          .setAfterCompacted(true)
+          .setAfterCompacted(needsChanges(shape.revision()))
           .addAllGuards(guards);
     } else {
       operation
@@ -54,7 +55,7 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
           .setWhole(shape.whole())
           .setConsistency(shape.consistency())
           .setAtRevision(shape.revision())
-          .setAfterCompacted(true)
+          .setAfterCompacted(needsChanges(shape.revision()))
           .addAllGuards(guards);
     }
     return operation;
@@ -225,7 +226,14 @@ record KvOperations(List<Guard> guards, long compactedRevision) {
         .setCountOnly(range.getCountOnly())
         .setWhole(shape.whole())
         .setAtRevision(revision)
-        .setAfterCompacted(true);
+        .setAfterCompacted(needsChanges(revision));
+  }
+
+  /**
+   * A revision without its changes counts as compacted, except the one that was copied from etcd.
+   */
+  private boolean needsChanges(long revision) {
+    return importedRevision == 0 || revision != importedRevision;
   }
 
   private static dev.palisade.proto.kv.Compare.Builder compare(Compare request) {

@@ -137,14 +137,17 @@ public final class KvRequests {
   }
 
   KvOperations operations(EtcdCaller caller) {
-    return new KvOperations(FenceKeys.guardsOf(caller.fences()), node.compactedRevision());
+    return new KvOperations(
+        FenceKeys.guardsOf(caller.fences()),
+        node.compactedRevision(),
+        node.state().get().importedRevision());
   }
 
   /** It carries no tokens: a client whose token has ended may see who holds the fence now. */
   private void getFence(EtcdCall<?> call, RangeRequest request, Consumer<RangeResponse> then) {
     TxnRequest get = only(RequestOp.newBuilder().setRequestRange(request));
     call.run(
-        new KvOperations(List.of(), 0).txn(get),
+        new KvOperations(List.of(), 0, 0).txn(get),
         result -> {
           TxnResponse answer = answerOf(get, result);
           RangeResponse found = answer.getResponses(0).getResponseRange();
