@@ -14,7 +14,6 @@ import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.ForeignState;
 import dev.palisade.kv.state.keys.StoredKeys;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
@@ -26,13 +25,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Turns one revision of an etcd into a backup. It reads the keys twice: to check, and to copy. */
+/** Turns one revision of an etcd into a backup. */
 final class EtcdMove {
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -51,27 +49,23 @@ final class EtcdMove {
     }
     try (EtcdSource source = etcd.connect(options.environment())) {
       etcd.logIn(source, options.environment());
-      RangeResponse count = source.count();
-      long revision = count.getHeader().getRevision();
-      options.progress("checking %,d keys …".formatted(count.getCount()));
-      KeyCensus census = new KeyCensus();
-      source.leases().forEach(census::addLease);
-      source.scan(revision, census::add);
-      requireWithinLimits(census.excesses(), options);
-      String hash = census.sha256();
+      KeyCensus census;
+      EtcdRevision newest;
       long later;
       try (Scratch scratch = new Scratch(Objects.requireNonNull(file.getParent()));
           RocksState state = RocksState.open(scratch.resolve("state"))) {
-        if (!isDry) {
-          options.progress("copying them …");
-          copy(source, revision, census.leases(), state.store());
-          requireEqual(state.store(), count.getCount(), hash);
-        }
-        later = source.count().getHeader().getRevision() - revision;
-        if (!isDry) {
+        newest = new EtcdRevision(source);
+        options.progress("reading %,d keys …".formatted(newest.keys()));
+        census = read(newest, state.store(), options);
+        later = source.count().getHeader().getRevision() - newest.number();
+        if (isDry) {
+          warnOfDestination(file, census.bytes(), options);
+        } else {
           save(state, file, key);
         }
       }
+      long revision = newest.number();
+      String hash = census.sha256();
       options.show(
           () ->
               Json.object()
@@ -95,13 +89,10 @@ final class EtcdMove {
                 .formatted(later));
       }
     } catch (StatusRuntimeException e) {
-      boolean isDenied =
-          String.valueOf(e.getMessage()).matches(".*(user name|permission denied).*");
-      String advice = isDenied ? "; give --user-file for a user that may read all keys" : "";
       String cause = e.getCause() == null ? "" : ": " + Reasons.of(e.getCause());
       throw new CommandFailed(
           ExitCode.ERROR,
-          "cannot read etcd at " + etcd.url() + ": " + e.getMessage() + cause + advice);
+          "cannot read etcd at " + etcd.url() + ": " + e.getMessage() + cause + adviceFor(e));
     }
   }
 
@@ -116,14 +107,42 @@ final class EtcdMove {
     }
   }
 
-  private static void copy(EtcdSource source, long revision, Set<Long> leases, Store store) {
+  private KeyCensus read(EtcdRevision revision, Store store, GlobalOptions options)
+      throws IOException {
     // A minute ago, so that a wrong clock of this machine is not ahead of the new cluster's.
-    ForeignState state =
-        new ForeignState(store, revision, Hlc.startOf(Instant.now().minusSeconds(60)).bits());
-    leases.forEach(id -> state.lease(id, source.ttlMillis(id)));
-    source.scan(revision, state::key);
-    state.finish();
-    store.flush();
+    long hlc = Hlc.startOf(Instant.now().minusSeconds(60)).bits();
+    ForeignState copy = isDry ? null : new ForeignState(store, revision.number(), hlc);
+    KeyCensus census = revision.read(copy, options::warn);
+    requireWithinLimits(census.excesses(), options);
+    if (copy != null) {
+      copy.finish();
+      store.flush();
+      requireEqual(store, revision.keys(), census.sha256());
+    }
+    return census;
+  }
+
+  private static void warnOfDestination(Path file, long bytes, GlobalOptions options) {
+    if (Files.exists(file)) {
+      options.warn(file + " already exists; the move needs another name");
+    }
+    Path folder = Objects.requireNonNull(file.getParent());
+    long free = folder.toFile().getUsableSpace();
+    if (free < 2 * bytes) {
+      options.warn(
+          "the move needs about %,d bytes in %s, which has %,d free; choose another folder"
+              .formatted(2 * bytes, folder, free));
+    }
+  }
+
+  private static String adviceFor(StatusRuntimeException refusal) {
+    String message = String.valueOf(refusal.getMessage());
+    if (message.contains("compacted")) {
+      return "; stop the programs that write to etcd or compact it, and run the command again";
+    }
+    return message.matches(".*(user name|permission denied).*")
+        ? "; give --user-file for a user with the role root"
+        : "";
   }
 
   private static void requireEqual(Store store, long keys, String hash) throws IOException {

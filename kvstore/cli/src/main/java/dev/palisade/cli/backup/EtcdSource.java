@@ -1,6 +1,6 @@
 package dev.palisade.cli.backup;
 
-import com.google.protobuf.ByteString;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.proto.etcd.AuthGrpc;
 import dev.palisade.proto.etcd.AuthenticateRequest;
@@ -22,110 +22,130 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a running etcd. Calls throw gRPC's exceptions. Not thread-safe. */
 final class EtcdSource implements AutoCloseable {
-  private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
   private static final long CALL_SECONDS = 60;
-  private static final int MOST_PAGE_BYTES = 32 << 20;
-  private static final int MOST_PAGE_KEYS = 20_000;
+  private static final int MOST_PAGE_BYTES =
+      EtcdPages.MOST_KEYS * (Limits.LARGEST_VALUE_BYTES + 2 * Limits.KEY_BYTES);
+  private static final int MOST_LOGINS_OF_A_CALL = 3;
 
   private final ManagedChannel connection;
   private Channel channel;
+  private @Nullable AuthenticateRequest login;
 
   EtcdSource(ManagedChannelBuilder<?> builder) {
     connection = builder.maxInboundMessageSize(MOST_PAGE_BYTES).build();
     channel = connection;
   }
 
+  /** Logs in now, and again whenever etcd no longer accepts the token. */
   void logIn(String name, String password) {
-    String token =
-        AuthGrpc.newBlockingStub(connection)
-            .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-            .authenticate(
-                AuthenticateRequest.newBuilder().setName(name).setPassword(password).build())
-            .getToken();
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-    channel =
-        ClientInterceptors.intercept(
-            connection, MetadataUtils.newAttachHeadersInterceptor(headers));
+    login = AuthenticateRequest.newBuilder().setName(name).setPassword(password).build();
+    authenticate(login);
   }
 
   /** The newest revision, and the number of its keys. */
   RangeResponse count() {
-    return range(RangeRequest.newBuilder().setKey(EVERYTHING).setCountOnly(true));
+    return range(
+        RangeRequest.newBuilder()
+            .setKey(EtcdPages.ZERO)
+            .setRangeEnd(EtcdPages.ZERO)
+            .setCountOnly(true)
+            .build());
   }
 
   /** Passes on all keys of a revision, ascending. */
   void scan(long revision, Consumer<KeyValue> each) {
-    RangeRequest.Builder next =
-        RangeRequest.newBuilder().setKey(EVERYTHING).setRevision(revision).setLimit(16);
+    EtcdPages pages = new EtcdPages(revision);
     for (boolean more = true; more; ) {
-      RangeResponse page = page(next);
-      page.getKvsList()
-          .forEach(
-              pair ->
-                  each.accept(
-                      new KeyValue(
-                          pair.getKey().toByteArray(),
-                          pair.getValue().toByteArray(),
-                          pair.getCreateRevision(),
-                          pair.getModRevision(),
-                          pair.getVersion(),
-                          0,
-                          pair.getLease())));
-      more = page.getMore() && page.getKvsCount() > 0;
-      if (more) {
-        next.setKey(page.getKvsList().getLast().getKey().concat(EVERYTHING));
+      RangeResponse page = next(pages);
+      for (var pair : page.getKvsList()) {
+        each.accept(
+            new KeyValue(
+                pair.getKey().toByteArray(),
+                pair.getValue().toByteArray(),
+                pair.getCreateRevision(),
+                pair.getModRevision(),
+                pair.getVersion(),
+                0,
+                pair.getLease()));
       }
-      if (page.getSerializedSize()
-          < MOST_PAGE_BYTES / 8) { // Each page costs etcd a count of the rest.
-        next.setLimit(Math.min(MOST_PAGE_KEYS, 2 * next.getLimit()));
-      }
+      more = pages.advance(page);
     }
-  }
-
-  private RangeResponse page(RangeRequest.Builder request) {
-    while (true) {
-      try {
-        return range(request);
-      } catch (StatusRuntimeException e) {
-        if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || request.getLimit() == 1) {
-          throw e;
-        }
-        request.setLimit(Math.max(1, request.getLimit() / 8));
-      }
-    }
-  }
-
-  private RangeResponse range(RangeRequest.Builder request) {
-    return KVGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-        .range(request.setRangeEnd(EVERYTHING).build());
   }
 
   List<Long> leases() {
-    return leaseCalls()
-        .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
+    return call(() -> leaseCalls().leaseLeases(LeaseLeasesRequest.getDefaultInstance()))
         .getLeasesList()
         .stream()
         .map(LeaseStatus::getID)
         .toList();
   }
 
-  /** With which it was granted; a second for one that has ended since its keys were read. */
+  /** With which it was granted; 0 once it has ended. */
   long ttlMillis(long lease) {
-    return 1_000
-        * Math.max(
-            1,
-            leaseCalls()
-                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build())
-                .getGrantedTTL());
+    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+    return 1_000 * call(() -> leaseCalls().leaseTimeToLive(request)).getGrantedTTL();
+  }
+
+  private RangeResponse next(EtcdPages pages) {
+    while (true) {
+      try {
+        return range(pages.request());
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || !pages.shorten()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private RangeResponse range(RangeRequest request) {
+    return call(
+        () ->
+            KVGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                .range(request));
   }
 
   private LeaseGrpc.LeaseBlockingStub leaseCalls() {
     return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private <T> T call(Supplier<T> read) {
+    for (int logins = 0; ; logins++) {
+      try {
+        return read.get();
+      } catch (StatusRuntimeException e) {
+        if (login == null || logins == MOST_LOGINS_OF_A_CALL || !needsLogin(e.getStatus())) {
+          throw e;
+        }
+        authenticate(login);
+      }
+    }
+  }
+
+  /** A token expires. A signed one also ends with any change of users or roles. */
+  private static boolean needsLogin(Status status) {
+    return status.getCode() == Status.Code.UNAUTHENTICATED
+        || String.valueOf(status.getDescription())
+            .matches(".*revision (of auth store|in header) is old");
+  }
+
+  private void authenticate(AuthenticateRequest request) {
+    String token =
+        AuthGrpc.newBlockingStub(connection)
+            .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+            .authenticate(request)
+            .getToken();
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    channel =
+        ClientInterceptors.intercept(
+            connection, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   @Override

@@ -11,10 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Counts and hashes keys, and finds what exceeds the limits. Not thread-safe. */
 final class KeyCensus {
   private record Attached(long keys, long keyBytes) {
+    boolean isTooMuch() {
+      return keys > Limits.DELETED_KEYS || keyBytes > Limits.DELETED_KEY_BYTES;
+    }
+
     Attached plus(Attached other) {
       return new Attached(keys + other.keys, keyBytes + other.keyBytes);
     }
@@ -24,9 +29,13 @@ final class KeyCensus {
   private final Map<Long, Attached> leases = new TreeMap<>();
   private final List<String> tooLarge = new ArrayList<>();
   private long keys;
+  private long bytes;
+  private @Nullable String sha256;
+  private boolean hasOverfullLease;
 
   void add(KeyValue pair) {
     keys++;
+    bytes += pair.key().length + pair.value().length;
     hasher
         .putInt(pair.key().length)
         .putBytes(pair.key())
@@ -48,12 +57,25 @@ final class KeyCensus {
                   Limits.LARGEST_VALUE_BYTES));
     }
     if (pair.lease() != 0) {
-      leases.merge(pair.lease(), new Attached(1, pair.key().length), Attached::plus);
+      hasOverfullLease |=
+          leases
+              .merge(pair.lease(), new Attached(1, pair.key().length), Attached::plus)
+              .isTooMuch();
     }
   }
 
-  void addLease(long id) {
-    leases.putIfAbsent(id, new Attached(0, 0));
+  /** Returns whether the lease is new. */
+  boolean addLease(long id) {
+    return leases.putIfAbsent(id, new Attached(0, 0)) == null;
+  }
+
+  /** Whether there are no {@link #excesses} so far. */
+  boolean fits() {
+    return tooLarge.isEmpty() && !hasOverfullLease && leases.size() <= Bounds.STANDARD.leases();
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   long keys() {
@@ -64,16 +86,19 @@ final class KeyCensus {
     return leases.keySet();
   }
 
-  /** Of all keys with their values and numbers. Call it once, at the end. */
+  /** Of all keys with their values and numbers. No key may follow. */
   String sha256() {
-    return hasher.hash().toString();
+    if (sha256 == null) {
+      sha256 = hasher.hash().toString();
+    }
+    return sha256;
   }
 
   List<String> excesses() {
     List<String> all = new ArrayList<>(tooLarge);
     leases.forEach(
         (id, has) -> {
-          if (has.keys > Limits.DELETED_KEYS || has.keyBytes > Limits.DELETED_KEY_BYTES) {
+          if (has.isTooMuch()) {
             all.add(
                 "lease %x has %,d keys of %,d bytes; the limits are %,d and %,d"
                     .formatted(

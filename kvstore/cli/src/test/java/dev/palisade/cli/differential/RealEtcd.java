@@ -1,5 +1,6 @@
 package dev.palisade.cli.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,6 +8,7 @@ import dev.palisade.cli.local.FreePorts;
 import dev.palisade.harness.net.Programs;
 import dev.palisade.proto.etcd.RangeRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +21,7 @@ public final class RealEtcd implements AutoCloseable {
   private final String address;
 
   /** Starts it, or skips the test if etcd is not installed. */
-  public RealEtcd(Path parent) throws IOException {
+  public RealEtcd(Path parent, String... flags) throws IOException {
     assumeTrue(Programs.find("etcd").isPresent(), "etcd is not installed");
     Path folder = Files.createTempDirectory(parent, "etcd");
     List<Integer> ports = FreePorts.choose(2, new Random());
@@ -35,6 +37,7 @@ public final class RealEtcd implements AutoCloseable {
             "--listen-peer-urls=" + peers,
             "--initial-advertise-peer-urls=" + peers,
             "--initial-cluster=default=" + peers);
+    etcd.command().addAll(List.of(flags));
     etcd.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
     process = etcd.redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
     RangeRequest read = RangeRequest.newBuilder().setKey(Requests.ZERO).build();
@@ -50,6 +53,19 @@ public final class RealEtcd implements AutoCloseable {
 
   public String address() {
     return address;
+  }
+
+  /** The output of etcdctl, which must succeed. */
+  public static String etcdctl(String endpoint, String... words) throws Exception {
+    assumeTrue(Programs.find("etcdctl").isPresent(), "etcdctl is not installed");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "etcdctl", "--command-timeout=30s", "--dial-timeout=30s", "--endpoints=" + endpoint);
+    builder.command().addAll(List.of(words));
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 
   @Override

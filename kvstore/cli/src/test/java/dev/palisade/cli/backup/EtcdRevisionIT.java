@@ -1,0 +1,73 @@
+package dev.palisade.cli.backup;
+
+import static dev.palisade.cli.differential.RealEtcd.etcdctl;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.cli.differential.RealEtcd;
+import dev.palisade.kv.state.ForeignState;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.store.MemoryStore;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What may happen in a real etcd between the choice of a revision and the read of its keys. */
+class EtcdRevisionIT {
+  @TempDir private Path folder = Path.of("");
+
+  @Test
+  void aLeaseThatEndsMeanwhileKeepsItsFullTime() throws Exception {
+    try (RealEtcd etcd = new RealEtcd(folder);
+        EtcdSource source = sourceOf(etcd)) {
+      String lease = etcdctl(etcd.address(), "lease", "grant", "600").split(" ", -1)[1];
+      etcdctl(etcd.address(), "put", "a", "1", "--lease=" + lease);
+      EtcdRevision revision = new EtcdRevision(source);
+      etcdctl(etcd.address(), "lease", "revoke", lease);
+
+      MemoryStore moved = new MemoryStore();
+      ForeignState copy = new ForeignState(moved, revision.number(), 1);
+      revision.read(copy, Assertions::fail);
+      copy.finish();
+
+      MemoryStore expected = new MemoryStore();
+      ForeignState whole = new ForeignState(expected, 2, 1);
+      long id = Long.parseLong(lease, 16);
+      whole.lease(id, 600_000);
+      whole.key(new KeyValue(new byte[] {'a'}, new byte[] {'1'}, 2, 2, 1, 0, id));
+      whole.finish();
+      assertThat(new KvStateMachine(moved).stateHash())
+          .isEqualTo(new KvStateMachine(expected).stateHash());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theMoveOutlastsItsLogin(boolean isSigned) throws Exception {
+    Path secret = Files.writeString(folder.resolve("secret"), "only for this test");
+    String tokens = isSigned ? "jwt,sign-method=HS256,priv-key=" + secret : "simple";
+    try (RealEtcd etcd = new RealEtcd(folder, "--auth-token=" + tokens, "--bcrypt-cost=4");
+        EtcdSource source = sourceOf(etcd)) {
+      etcdctl(etcd.address(), "put", "a", "1");
+      etcdctl(etcd.address(), "user", "add", "root:word");
+      etcdctl(etcd.address(), "auth", "enable");
+      source.logIn("root", "word");
+      EtcdRevision revision = new EtcdRevision(source);
+      etcdctl(etcd.address(), "--user=root:word", "auth", "disable");
+      etcdctl(etcd.address(), "auth", "enable");
+
+      assertThat(revision.read(null, Assertions::fail).keys()).isOne();
+    }
+  }
+
+  private static EtcdSource sourceOf(RealEtcd etcd) {
+    return new EtcdSource(
+        Grpc.newChannelBuilder(etcd.address(), InsecureChannelCredentials.create()));
+  }
+}
