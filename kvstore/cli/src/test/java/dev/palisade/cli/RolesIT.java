@@ -64,6 +64,7 @@ class RolesIT {
       assertThat(transfer.err()).contains("principal 'billing' lacks the verb member");
     }
     benchmarksLogIn();
+    anImportChecksTheRightsFirst();
     onlyAnAdministratorFreesWhatOthersHold();
     ok("certs", "client", "stranger");
     String tls = "--tls=.palisade/certs/client-stranger";
@@ -79,6 +80,20 @@ class RolesIT {
       logs.forEach(log -> ok("audit", "verify", log.toString()));
     }
     aRestoredClusterEnforcesTheSameRoles();
+  }
+
+  private void anImportChecksTheRightsFirst() throws IOException {
+    String line = "{\"key\":\"%s\",\"value\":\"v\"}\n";
+    Files.writeString(folder.resolve("inbox"), line.formatted("inbox/1"));
+    Files.writeString(folder.resolve("both"), line.formatted("jobs/2") + line.formatted("shown/1"));
+    ok("auth", "role", "importer", "read keys=shown/*", "write keys=inbox/*");
+    ok("auth", "add", "billing", "--roles=worker,importer");
+
+    assertThat(palisade("import", "both", "--dry-run", "--login=token").err())
+        .contains("may not write key 'shown/1'", "nothing was written");
+    Run blind = palisade("import", "inbox", "--overwrite", "--login=token");
+    assertThat(blind.out()).as(blind.err()).isEqualTo("wrote 1 keys\n");
+    assertThat(blind.err()).contains("prefixes were not checked", "quotas were not checked");
   }
 
   private void onlyAnAdministratorFreesWhatOthersHold() {

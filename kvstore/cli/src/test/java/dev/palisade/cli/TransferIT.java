@@ -1,7 +1,9 @@
 package dev.palisade.cli;
 
 import static dev.palisade.cli.Clusters.ok;
+import static dev.palisade.cli.differential.RealEtcd.etcdctl;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.base.ExitCode;
@@ -16,7 +18,6 @@ import dev.palisade.client.RangeQuery;
 import dev.palisade.harness.net.Programs;
 import dev.palisade.kv.state.command.Limits;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,6 +104,91 @@ class TransferIT {
   }
 
   @Test
+  void aDumpWithoutValuesEmptiesNothing() throws IOException {
+    String keys =
+        "{'header':{},'kvs':[{'key':'aS9h'},{'key':'aS9i'},{'key':'aS9j'}],'more':true}"
+            .replace('\'', '"');
+    Files.writeString(folder.resolve("i.json"), keys);
+    client.put("i/b", "precious");
+
+    assertThat(run("import", "i.json", "--overwrite").err())
+        .containsSubsequence("more keys", "would empty key 'i/b'", "nothing was written");
+    assertThat(content("i/")).hasSize(1);
+    assertThat(pipe(keys, "import", "--overwrite").err()).contains("would empty", "wrote 1 keys");
+    assertThat(content("i/").values()).containsExactly(Bytes.EMPTY, Bytes.of("precious"));
+    ok(run("import", "i.json", "--overwrite", "--allow-empty"));
+    assertThat(content("i/").values()).hasSize(3).containsOnly(Bytes.EMPTY);
+    ok(run("import", "i.json", "--overwrite"));
+    assertThat(pipe("{\"key\":\"i/a\",\"value\":\"v\"}" + keys, "import", "--overwrite").err())
+        .contains("would empty key 'i/a'");
+  }
+
+  @Test
+  void aPipeWritesEverythingBeforeItsFirstBadLine() {
+    assertThat(pipe(lines("j/", 250) + "{\"key\":\"j/", "import").err())
+        .contains("line 251", "cut off", "wrote 250 keys");
+    assertThat(content("j/")).hasSize(250);
+  }
+
+  @Test
+  void anImportThatExceedsAQuotaWritesNothing() throws IOException {
+    Files.writeString(folder.resolve("k.jsonl"), lines("k/", 300).repeat(2));
+    client.put("k/7", "w");
+    client.quotas().set(Bytes.of("k/"), 1_689);
+
+    for (String option : List.of("--dry-run", "--overwrite")) {
+      assertThat(run("import", "k.jsonl", option).err())
+          .contains("1,690 bytes", "nothing was written");
+    }
+    assertThat(content("k/")).hasSize(1);
+    client.quotas().set(Bytes.of("k/"), 1_690);
+    assertThat(ok(run("import", "k.jsonl", "--dry-run"))).contains("would write 299 keys");
+    assertThat(ok(run("import", "k.jsonl"))).contains("wrote 299 keys");
+  }
+
+  @Test
+  void aDryRunMeetsProtectedPrefixesAndChangesNothing() throws IOException {
+    Files.writeString(folder.resolve("l.jsonl"), lines("l/", 300));
+    client.put("l/7", "mine");
+    client.fences().declareExternal("outside", 5);
+    client.fences().protect("l/299", "outside");
+
+    assertThat(run("import", "l.jsonl").exitCode()).isEqualTo(ExitCode.FENCED);
+    assertThat(run("import", "l.jsonl", "--dry-run", "--fence=outside:4").err()).contains("stale");
+    Run dry = run("import", "l.jsonl", "--dry-run", "--overwrite", "--fence=outside:9");
+    assertThat(ok(dry)).contains("would write 300 keys", "1 of them");
+    assertThat(dry.err()).doesNotContain("warning");
+    assertThat(content("l/")).isEqualTo(Map.of(Bytes.of("l/7"), Bytes.of("mine")));
+    ok(run("import", "l.jsonl", "--fence=outside:5"));
+    assertThat(ok(run("import", "l.jsonl"))).contains("wrote 0 keys");
+  }
+
+  @Test
+  void aDryRunComparesWithValuesThatFitNoSingleAnswer() {
+    IntStream.range(0, 6).forEach(i -> client.put("n/" + i, "x".repeat(1_000_000)));
+
+    assertThat(ok(pipe(lines("n/", 7), "import", "--dry-run")))
+        .contains("would write 1 keys", "6 existed");
+  }
+
+  @Test
+  void aRewindNeedsOnlyTheQuotaOfItsResult() {
+    ok(pipe(lines("m/old/", 500), "import"));
+    Map<Bytes, Bytes> before = content("m/");
+    long needed = client.quotas().set(Bytes.of("m/"), 1_000_000);
+    String at = "--at-revision=" + (client.delete(KeyRange.prefix("m/")).revision() - 1);
+    ok(pipe(lines("m/z/", 500), "import"));
+    client.quotas().set(Bytes.of("m/"), needed - 1);
+
+    assertThat(ok(run("rewind", "m/", at))).contains("--yes would fail", "quota");
+    assertThat(run("rewind", "m/", at, "--yes").err()).contains("quota", "nothing was changed");
+    assertThat(content("m/z/")).hasSize(500);
+    client.quotas().set(Bytes.of("m/"), needed);
+    ok(run("rewind", "m/", at, "--yes"));
+    assertThat(content("m/")).isEqualTo(before);
+  }
+
+  @Test
   void aRewindShowsItsChangesFirstAndRespectsFences() {
     client.put("e/deleted", "1");
     String at = "--at-time=" + HlcText.show(client.put("e/changed", "1").hlc().bits() & ~0xffffL);
@@ -115,7 +201,12 @@ class TransferIT {
     Map<Bytes, Bytes> spoilt = content("e/");
 
     assertThat(ok(run("rewind", "e/", at)))
-        .contains("restore e/deleted", "revert  e/changed", "delete  e/new");
+        .contains(
+            "restore e/deleted",
+            "revert  e/changed",
+            "delete  e/new",
+            "--yes would fail",
+            "--fence owner:");
     assertThat(run("rewind", "e/", at, "--yes").exitCode()).isEqualTo(ExitCode.FENCED);
     assertThat(content("e/")).isEqualTo(spoilt);
     ok(run("rewind", "e/", at, "--yes", "--fence=owner:" + token.token()));
@@ -166,6 +257,7 @@ class TransferIT {
       assertThat(run("snapshot", "from-etcd", "etcd.backup", "--etcd=" + old).err())
           .contains("5,000 bytes", "nothing was saved");
       etcdctl(old, "del", "g".repeat(5_000));
+      etcdctl(old, "compact", "6");
       String before = etcdctl(old, "get", "--prefix", "g/", "-w", "json");
 
       assertThat(ok(run("snapshot", "from-etcd", "etcd.backup", "--etcd=" + old)))
@@ -178,19 +270,39 @@ class TransferIT {
       assertThat(etcdctl(now, "get", "--prefix", "g/", "-w", "json"))
           .contains("\"revision\":7", "\"count\":1");
 
+      assertThat(etcdctl(now, "get", "--prefix", "g/", "--rev=6", "-w", "json"))
+          .endsWith(before.substring(before.indexOf("\"kvs\"")));
+      assertThat(etcdctl(now, "get", "g/leased", "--rev=6")).isEqualTo("g/leased\n1\n");
+      assertThatThrownBy(() -> etcdctl(now, "get", "g/leased", "--rev=5"))
+          .hasMessageContaining("compacted");
+      assertThat(firstChange(now, "g/leased", 7)).contains("prev_kv");
+
       ok(Clusters.run(Run.in(folder).typing(before), temporary.cluster(), "import"));
       assertThat(content("g/")).isEqualTo(Map.of(Bytes.of("g/twice"), Bytes.EMPTY));
     }
   }
 
-  private static String etcdctl(String endpoint, String... words) throws Exception {
-    ProcessBuilder builder =
+  private static String firstChange(String endpoint, String key, long revision) throws IOException {
+    Process watch =
         new ProcessBuilder(
-            "etcdctl", "--command-timeout=30s", "--dial-timeout=30s", "--endpoints=" + endpoint);
-    builder.command().addAll(List.of(words));
-    Process process = builder.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return ok(new Run(process.waitFor(), output, output));
+                "etcdctl",
+                "--endpoints=" + endpoint,
+                "watch",
+                key,
+                "--rev=" + revision,
+                "--prev-kv",
+                "-w",
+                "json")
+            .start();
+    try {
+      return watch.inputReader().readLine();
+    } finally {
+      watch.destroyForcibly();
+    }
+  }
+
+  private static Run pipe(String input, String... words) {
+    return Clusters.run(Run.in(folder).typing(input), temporary.cluster(), words);
   }
 
   private static String lines(String prefix, int count) {

@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Failures;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
+import dev.palisade.client.OverQuotaException;
 import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
@@ -12,11 +13,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /**
  * Makes many changes, in transactions of which a few are in flight. Changes of one key keep their
@@ -24,16 +25,14 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class BulkWriter {
   /** Below the size from which a node counts an operation as large. */
-  private static final int BATCH_BYTES = 112 << 10;
+  static final int BATCH_BYTES = 112 << 10;
 
   private static final int MOST_BYTES = 2 << 20;
   private static final int MOST_REFUSALS = 8;
 
-  private record Sent(List<Change> changes, int refusals, CompletableFuture<TxnResult> answer) {}
+  private record Sent(List<Change> changes, int refusals, CompletableFuture<Boolean> answer) {}
 
-  private final PalisadeClient client;
-  private final List<FenceToken> tokens;
-  private final boolean isDry;
+  private final Function<List<Change>, CompletableFuture<Boolean>> transaction;
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
   private final Set<Bytes> openKeys = new HashSet<>();
   private List<Change> batch = new ArrayList<>();
@@ -41,14 +40,24 @@ final class BulkWriter {
   private int openBytes;
   private long made;
   private long unmet;
+  private boolean freesRoom;
+
+  BulkWriter(PalisadeClient client, List<FenceToken> tokens) {
+    this(changes -> txnOf(client, tokens, changes).commitAsync().thenApply(TxnResult::succeeded));
+  }
 
   /**
-   * @param isDry whether to test only the conditions
+   * @param transaction sends changes, and answers whether all their keys were as expected
    */
-  BulkWriter(PalisadeClient client, List<FenceToken> tokens, boolean isDry) {
-    this.client = client;
-    this.tokens = tokens;
-    this.isDry = isDry;
+  BulkWriter(Function<List<Change>, CompletableFuture<Boolean>> transaction) {
+    this.transaction = transaction;
+  }
+
+  static Txn txnOf(PalisadeClient client, List<FenceToken> tokens, List<Change> changes) {
+    Txn txn = client.txn();
+    tokens.forEach(txn::withFence);
+    changes.forEach(change -> change.addTo(txn));
+    return txn;
   }
 
   /** How many changes were acknowledged. */
@@ -70,6 +79,7 @@ final class BulkWriter {
     }
     openKeys.add(change.key());
     batch.add(change);
+    freesRoom |= change.addedBytes() < 0;
     batchBytes += change.bytes();
     openBytes += change.bytes();
     int most = change.bytes() > BATCH_BYTES ? MOST_BYTES / 2 : MOST_BYTES;
@@ -89,17 +99,14 @@ final class BulkWriter {
   /** Adds to a failure how much was written before it. */
   CommandFailed stoppedBy(Exception cause) {
     for (Sent each : sent) {
-      Optional<TxnResult> result = each.answer.handle((ok, _) -> Optional.ofNullable(ok)).join();
-      made += result.filter(TxnResult::succeeded).isPresent() ? each.changes.size() : 0;
+      made += each.answer.exceptionally(_ -> false).join() ? each.changes.size() : 0;
     }
     CommandFailed failure = Failures.of(cause);
-    return isDry
-        ? failure
-        : new CommandFailed(
-            failure.exitCode(),
-            "%s; %,d changes were confirmed, and you can run the command again"
-                .formatted(failure.getMessage(), made),
-            failure.evidence());
+    return new CommandFailed(
+        failure.exitCode(),
+        "%s; wrote %,d keys before that, and you can run the command again"
+            .formatted(failure.getMessage(), made),
+        failure.evidence());
   }
 
   private void sendBatch() {
@@ -111,26 +118,24 @@ final class BulkWriter {
   }
 
   private void send(List<Change> changes, int refusals) {
-    Txn txn = client.txn();
-    if (isDry) {
-      changes.forEach(change -> txn.ifModRevisionEquals(change.key(), change.modRevision()));
-    } else {
-      tokens.forEach(txn::withFence);
-      changes.forEach(change -> change.addTo(txn));
-    }
-    sent.add(new Sent(changes, refusals, txn.commitAsync()));
+    sent.add(new Sent(changes, refusals, transaction.apply(changes)));
   }
 
   private void await(Sent oldest) {
     boolean succeeded;
     try {
-      succeeded = oldest.answer.join().succeeded();
+      succeeded = oldest.answer.join();
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof OverloadedException overload)
-          || oldest.refusals == MOST_REFUSALS) {
+      // The changes that free a quota may have been sent again, and so be behind these.
+      boolean mayPass =
+          e.getCause() instanceof OverloadedException
+              || (e.getCause() instanceof OverQuotaException && freesRoom);
+      if (!mayPass || oldest.refusals == MOST_REFUSALS) {
         throw e;
       }
-      LockSupport.parkNanos(overload.retryAfter().toNanos() / (1 + sent.size()));
+      if (e.getCause() instanceof OverloadedException overload) {
+        LockSupport.parkNanos(overload.retryAfter().toNanos() / (1 + sent.size()));
+      }
       send(oldest.changes, oldest.refusals + 1);
       return;
     }

@@ -9,8 +9,10 @@ import dev.palisade.cli.output.BytesText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import java.io.PrintStream;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,6 +32,9 @@ import tools.jackson.core.json.JsonFactory;
           + " value_base64 instead. A key with a lease also has the field lease."
     })
 public final class ExportCommand implements Callable<Integer> {
+  /** The field of the last line of an export that failed midway. */
+  static final String FAILED = "export_failed";
+
   private final GlobalOptions options;
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keys that begin with this.")
@@ -54,9 +59,15 @@ public final class ExportCommand implements Callable<Integer> {
         JsonGenerator lines = factory.createGenerator(ObjectWriteContext.empty(), out)) {
       Pages pages =
           new Pages(client, Bytes.wrap(BytesText.ESCAPED.parse(prefix)), past.readOptions());
-      while (pages.hasNext() && (progress.keys() % 1_024 != 0 || !out.checkError())) {
-        write(pages.next(), lines);
-        progress.next();
+      try {
+        while (pages.hasNext() && (progress.keys() % 1_024 != 0 || !out.checkError())) {
+          write(pages.next(), lines);
+          progress.next();
+        }
+      } catch (CompletionException | PalisadeException e) {
+        // Otherwise the lines so far would look like a whole export.
+        lines.writeStartObject().writeBooleanProperty(FAILED, true).writeEndObject().writeRaw('\n');
+        throw e;
       }
       lines.flush();
       if (out.checkError()) {

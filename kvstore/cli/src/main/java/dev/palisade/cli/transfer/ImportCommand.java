@@ -3,19 +3,25 @@ package dev.palisade.cli.transfer;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.base.Failures;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.kv.FenceOptions;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.transfer.PairFields.Encoding;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "Write the keys from 'palisade export', 'etcdctl get -w json' or 'consul kv export'.",
       "",
       "Keys that exist keep their value, unless you give --overwrite. A file is checked completely"
-          + " before anything is written; a pipe is written as it arrives. Both may be compressed"
+          + " before anything is written; a pipe is written as it arrives, up to its first doubtful pair. Both may be compressed"
           + " with gzip. If an import is interrupted, run it again."
     })
 public final class ImportCommand implements Callable<Integer> {
@@ -38,20 +44,26 @@ public final class ImportCommand implements Callable<Integer> {
   @Parameters(arity = "0..1", paramLabel = "FILE", description = "Default, or -: standard input.")
   private String name = "-";
 
-  @Option(names = "--overwrite", description = "Replace the values of keys that exist.")
-  private boolean overwrites;
+  @Mixin private ImportRules rules = new ImportRules();
 
   @Option(
-      names = "--with-leased",
-      description = "Also write keys that had a lease, such as locks. They then never expire.")
-  private boolean takesLeased;
+      names = "--encoding",
+      paramLabel = "ENCODING",
+      description =
+          "How keys and values are written, if the input does not show it: ${COMPLETION-CANDIDATES}.")
+  private @Nullable Encoding encoding;
 
-  @Option(names = "--dry-run", description = "Check the input, count, and change nothing.")
+  @Option(
+      names = "--dry-run",
+      description =
+          "Check the input and whether the cluster would accept it, count, and change nothing.")
   private boolean isDry;
 
   @Mixin private FenceOptions fences = new FenceOptions();
 
+  private final Set<String> warnings = new TreeSet<>();
   private long leased;
+  private boolean followsValues;
 
   public ImportCommand(GlobalOptions options) {
     this.options = options;
@@ -60,24 +72,21 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (PalisadeClient client = Connection.open(options)) {
-      if (!isDry && !isPipe()) {
-        check();
+      if (isDry) {
+        ImportCheck check = check(client);
+        show(check.written(), check.existing());
+        return ExitCode.OK;
       }
-      BulkWriter writer = new BulkWriter(client, fences.tokens(), isDry);
-      Progress progress = new Progress(options, isDry ? "compared" : "imported");
-      List<String> warnings;
+      if (!isPipe()) {
+        check(client);
+      }
+      BulkWriter writer = new BulkWriter(client, fences.tokens());
       try {
-        warnings =
-            read(
-                pair -> {
-                  add(pair, writer);
-                  progress.next();
-                });
-        writer.finish();
+        write(client, writer);
       } catch (IOException | RuntimeException e) {
         throw writer.stoppedBy(e);
       }
-      show(writer, warnings);
+      show(writer.made(), writer.unmet());
     }
     return ExitCode.OK;
   }
@@ -88,35 +97,73 @@ public final class ImportCommand implements Callable<Integer> {
             .isOther();
   }
 
-  private void check() throws IOException {
-    Progress progress = new Progress(options, "checked");
+  private ImportCheck check(PalisadeClient client) {
     try {
-      read(_ -> progress.next());
-    } catch (CommandFailed bad) {
-      throw new CommandFailed(bad.exitCode(), bad.getMessage() + "; nothing was written");
+      ImportCheck check =
+          new ImportCheck(client, rules, new Preflight(client, fences.tokens(), this::warn), isDry);
+      read("checked", check::add);
+      check.finish();
+      return check;
+    } catch (IOException | CommandFailed | PalisadeException | CompletionException e) {
+      CommandFailed bad = Failures.of(e);
+      throw new CommandFailed(
+          bad.exitCode(), bad.getMessage() + "; nothing was written", bad.evidence());
     }
   }
 
-  private List<String> read(Consumer<Pair> each) throws IOException {
+  private void write(PalisadeClient client, BulkWriter writer) throws IOException {
+    StoredSizes stored =
+        new StoredSizes(
+            client, rules::isDoubtful, (pair, bytes) -> writer.add(rules.changeOf(pair, bytes)));
+    try {
+      read(
+          "imported",
+          pair -> {
+            if (rules.isDoubtful(pair) == followsValues) {
+              // A doubtful pair must not empty what the input itself has just written.
+              stored.flush();
+              writer.finish();
+              followsValues = !followsValues;
+            }
+            stored.add(pair);
+          });
+      stored.flush();
+    } catch (CommandFailed badInput) {
+      writer.finish();
+      throw badInput;
+    }
+    writer.finish();
+  }
+
+  private void read(String verb, Consumer<Pair> each) throws IOException {
+    Progress progress = new Progress(options, verb);
+    leased = 0;
+    Consumer<Pair> filter =
+        pair -> {
+          if (rules.leavesOut(pair)) {
+            leased++;
+          } else {
+            each.accept(pair);
+          }
+          progress.next();
+        };
     if (name.equals("-")) {
-      return PairReader.read(options.environment().in(), "standard input", each);
+      PairReader.read(options.environment().in(), "standard input", encoding, filter, this::warn);
+      return;
     }
     try (InputStream in = new FileInputStream(options.environment().path(name).toFile())) {
-      return PairReader.read(in, name, each);
+      PairReader.read(in, name, encoding, filter, this::warn);
     }
   }
 
-  private void add(Pair pair, BulkWriter writer) {
-    if (pair.isLeased() && !takesLeased) {
-      leased++;
-    } else {
-      writer.add(new Change(pair.key(), pair.value(), overwrites && !isDry ? Change.ALWAYS : 0));
+  private void warn(String warning) {
+    if (warnings.add(warning)) {
+      options.warn(options.wantsJson() ? warning : "warning: " + warning);
     }
   }
 
-  private void show(BulkWriter writer, List<String> warnings) {
-    long kept = overwrites ? 0 : writer.unmet();
-    long written = writer.made() + writer.unmet() - kept;
+  private void show(long written, long existing) {
+    long kept = rules.overwrites() ? 0 : existing;
     options.show(
         () ->
             Json.object()
@@ -124,15 +171,13 @@ public final class ImportCommand implements Callable<Integer> {
                 .put("written", written)
                 .put("kept", kept)
                 .put("leased_left_out", leased)
-                .put("warnings", warnings),
+                .put("warnings", List.copyOf(warnings)),
         () ->
             "%s %,d keys%n".formatted(isDry ? "would write" : "wrote", written)
-                + lineIfAny(writer.unmet() - kept, "of them would replace an existing key")
+                + lineIfAny(existing - kept, "of them would replace an existing key")
                 + lineIfAny(kept, "existed already; --overwrite replaces such keys")
-                + lineIfAny(leased, "had a lease; only --with-leased writes such keys")
-                + warnings.stream()
-                    .map(each -> "warning: " + each + "\n")
-                    .collect(Collectors.joining()));
+                + lineIfAny(
+                    leased, "had a lease or were locks; only --with-leased writes such keys"));
   }
 
   private static String lineIfAny(long count, String what) {

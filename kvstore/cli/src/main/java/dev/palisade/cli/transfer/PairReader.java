@@ -1,23 +1,19 @@
 package dev.palisade.cli.transfer;
 
-import com.google.common.base.Utf8;
 import dev.palisade.cli.base.CommandFailed;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.Reasons;
-import dev.palisade.client.Bytes;
-import dev.palisade.kv.state.command.Keys;
+import dev.palisade.cli.transfer.PairFields.Encoding;
 import dev.palisade.kv.state.command.Limits;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -38,46 +34,71 @@ final class PairReader {
                   .build())
           .build();
   private static final Set<String> TEXTS = Set.of("key", "key_base64", "value", "value_base64");
-  private static final Set<String> MARKS = Set.of("lease", "flags", "more");
-
-  private enum Dialect {
-    OWN,
-    ETCD,
-    CONSUL
-  }
+  private static final Set<String> MARKS =
+      Set.of(
+          "lease",
+          "flags",
+          "more",
+          "namespace",
+          "partition",
+          "hlc",
+          "create_revision",
+          "mod_revision",
+          "createRevision",
+          "modRevision",
+          ExportCommand.FAILED);
 
   private final String source;
   private final JsonParser parser;
+  private final @Nullable Encoding encoding;
   private final Consumer<Pair> each;
+  private final Consumer<String> warnings;
+
+  /** The pairs with etcd's fields that a filter took out of their dump. */
+  private final EtcdDump filtered;
 
   /** Where the current object begins. */
   private int line = 1;
 
   private long pairs;
-  private boolean hasValues;
-  private final Set<String> warnings = new TreeSet<>();
 
-  private PairReader(String source, JsonParser parser, Consumer<Pair> each) {
+  private PairReader(
+      String source,
+      JsonParser parser,
+      @Nullable Encoding encoding,
+      Consumer<Pair> each,
+      Consumer<String> warnings) {
     this.source = source;
     this.parser = parser;
+    this.encoding = encoding;
     this.each = each;
+    this.warnings = warnings;
+    filtered = new EtcdDump(encoding, each, warnings);
   }
 
   /**
    * Passes on every key, up to the first bad one.
    *
    * @param source names the input in messages
-   * @return warnings about what the input lacks, or what of it is dropped
+   * @param encoding of keys and values; null if the input must show it
+   * @param warnings is told, maybe repeatedly, what the input lacks or what of it is dropped
    * @throws CommandFailed with the number of the bad line
    */
-  static List<String> read(InputStream in, String source, Consumer<Pair> each) throws IOException {
+  static void read(
+      InputStream in,
+      String source,
+      @Nullable Encoding encoding,
+      Consumer<Pair> each,
+      Consumer<String> warnings)
+      throws IOException {
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), unpacked(in))) {
-      PairReader reader = new PairReader(source, parser, each);
+      PairReader reader = new PairReader(source, parser, encoding, each, warnings);
       reader.readAll();
-      if (reader.pairs > 0 && !reader.hasValues) {
-        reader.warnings.add("all values are empty, as with etcdctl's --keys-only");
+      if (reader.pairs == 0) {
+        warnings.accept(source + " has no keys");
       }
-      return List.copyOf(reader.warnings);
+    } catch (EOFException e) {
+      throw new IOException("cannot read " + source + ": it is cut off", e);
     } catch (JacksonException e) {
       throw new IOException("cannot read " + source + ": " + e.getOriginalMessage());
     }
@@ -96,17 +117,21 @@ final class PairReader {
     try {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token == JsonToken.START_ARRAY) {
-          readArray(Dialect.CONSUL);
+          readArray(this::addElement);
         } else {
-          readObject(Dialect.OWN);
+          readLineOrDump();
         }
       }
+      filtered.flush();
     } catch (JacksonException e) {
       if (!parser.streamReadContext().inObject()) {
         line = (e.getLocation() == null ? parser.currentLocation() : e.getLocation()).getLineNr();
       }
       if (e.getCause() instanceof IOException broken) {
         throw bad("it is cut off or unreadable: " + Reasons.of(broken));
+      }
+      if (e.getOriginalMessage().contains("end-of-input")) {
+        throw bad("it is cut off; copy or export it again");
       }
       throw bad(
           "invalid JSON"
@@ -115,96 +140,128 @@ final class PairReader {
     }
   }
 
-  private void readArray(Dialect dialect) {
+  private void readArray(Consumer<PairFields> element) {
     while (parser.nextToken() != JsonToken.END_ARRAY) {
-      readObject(dialect);
-    }
-  }
-
-  private void readObject(Dialect dialect) {
-    line = parser.currentTokenLocation().getLineNr();
-    if (!parser.isExpectedStartObjectToken()) {
-      throw bad("expected an object, such as {\"key\": \"a\", \"value\": \"1\"}");
-    }
-    Map<String, String> fields = new HashMap<>();
-    boolean isOfEtcd = false;
-    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-      JsonToken token = parser.nextToken();
-      isOfEtcd |= dialect == Dialect.OWN && name.equals("header");
-      if (isOfEtcd && name.equals("kvs") && token == JsonToken.START_ARRAY) {
-        readArray(Dialect.ETCD);
-      } else if (name.equals("kvs")) {
-        throw bad("kvs without etcd's header before it; expected all of 'etcdctl get -w json'");
-      } else if (TEXTS.contains(name) && token != JsonToken.VALUE_STRING) {
-        throw bad(name + " is not a string; put it in quotes, or convert it with jq's tojson");
-      } else if (TEXTS.contains(name) || (MARKS.contains(name) && token.isScalarValue())) {
-        if (fields.put(name, parser.getString()) != null) {
-          throw bad(name + " occurs twice");
-        }
-      } else {
-        parser.skipChildren();
+      PairFields fields = beginObject();
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+        readField(name, parser.nextToken(), fields);
       }
-    }
-    if (isOfEtcd && isSet(fields.get("more"))) {
-      warnings.add("etcd has more keys than etcdctl printed; leave out its --limit");
-    }
-    if (!isOfEtcd || fields.keySet().stream().anyMatch(TEXTS::contains)) {
-      each.accept(pairOf(fields, dialect));
+      element.accept(fields);
       pairs++;
     }
   }
 
-  private Pair pairOf(Map<String, String> fields, Dialect dialect) {
-    // Otherwise text could be decoded as base64, or base64 be stored as text.
-    if (fields.containsKey("flags") != (dialect == Dialect.CONSUL)) {
-      throw bad(
-          "only the array of 'consul kv export' has flags, and any other array must become lines: jq -c '.[]'");
-    }
-    if (dialect == Dialect.ETCD) {
-      fields.putIfAbsent("value", "");
-    }
-    byte[] key = bytesOf("key", fields, dialect == Dialect.ETCD);
-    byte[] value = bytesOf("value", fields, dialect != Dialect.OWN);
-    if (key.length == 0 || key.length > Limits.KEY_BYTES) {
-      throw bad("the key has %,d bytes; expected 1 to %,d".formatted(key.length, Limits.KEY_BYTES));
-    }
-    if (value.length > Limits.LARGEST_VALUE_BYTES) {
-      throw bad(
-          "the value of %s has %,d bytes; the limit is %,d"
-              .formatted(Keys.show(key), value.length, Limits.LARGEST_VALUE_BYTES));
-    }
-    hasValues |= value.length > 0;
-    if (isSet(fields.get("flags"))) {
-      warnings.add("Consul's flags are dropped");
-    }
-    return new Pair(Bytes.wrap(key), Bytes.wrap(value), isSet(fields.get("lease")));
-  }
-
-  private static boolean isSet(@Nullable String number) {
-    return number != null && !List.of("", "0", "null", "false").contains(number);
-  }
-
-  private byte[] bytesOf(String name, Map<String, String> fields, boolean isEncoded) {
-    String plain = fields.get(name);
-    String encoded = fields.get(name + "_base64");
-    if ((plain == null) == (encoded == null)) {
-      throw bad("expected either " + name + " or " + name + "_base64");
-    }
-    try {
-      if (plain == null || isEncoded) {
-        return Base64.getDecoder().decode(plain == null ? encoded : plain);
+  private void readLineOrDump() {
+    PairFields fields = beginObject();
+    EtcdDump dump = new EtcdDump(encoding, each, warnings);
+    boolean hasHeader = false;
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+      JsonToken token = parser.nextToken();
+      if (name.equals("header")) {
+        hasHeader = true;
+        dump.sawHeader();
       }
-      var _ = Utf8.encodedLength(plain); // Refuses half a surrogate pair, which would become a '?'.
-      return plain.getBytes(StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
-      throw bad(
-          "the " + name + " is not valid " + (plain == null || isEncoded ? "base64" : "Unicode"));
+      if (name.equals("kvs") && token == JsonToken.START_ARRAY) {
+        filtered.flush();
+        readArray(hasHeader ? dump::add : pair -> dump.add(requireOfEtcd(pair)));
+      } else {
+        readField(name, token, fields);
+      }
     }
+    boolean isDump = hasHeader || pairs >= fields.number();
+    if (isDump && fields.isSet("more")) {
+      warnings.accept("etcd has more keys than etcdctl printed; leave out its --limit");
+    }
+    dump.flush();
+    if (!isDump || TEXTS.stream().anyMatch(fields::has)) {
+      addLine(fields);
+      pairs++;
+    }
+  }
+
+  private PairFields beginObject() {
+    line = parser.currentTokenLocation().getLineNr();
+    if (!parser.isExpectedStartObjectToken()) {
+      throw bad("expected an object, such as {\"key\": \"a\", \"value\": \"1\"}");
+    }
+    return new PairFields(source, line, pairs + 1, new HashMap<>());
+  }
+
+  private void readField(String name, JsonToken token, PairFields into) {
+    if (name.equals("kvs")) {
+      throw bad("unexpected kvs; expected the output of 'etcdctl get -w json'");
+    }
+    if (TEXTS.contains(name) && token != JsonToken.VALUE_STRING) {
+      throw bad(name + " is not a string; put it in quotes, or convert it with jq's tojson");
+    }
+    if (TEXTS.contains(name) || (MARKS.contains(name) && token.isScalarValue())) {
+      if (into.texts().put(name, parser.getString()) != null) {
+        throw bad(name + " occurs twice");
+      }
+    } else {
+      parser.skipChildren();
+    }
+  }
+
+  private PairFields requireOfEtcd(PairFields fields) {
+    if (!fields.hasFieldsOfEtcd()
+        && encoding == null
+        && (fields.has("hlc") || !fields.canBeBase64("key"))) {
+      throw bad(
+          "these kvs are not etcd's; expected the output of 'etcdctl get -w json' or 'palisade export'");
+    }
+    return fields;
+  }
+
+  private void addLine(PairFields fields) {
+    if (fields.has(ExportCommand.FAILED)) {
+      throw bad("it is cut off, because its export failed; export it again");
+    }
+    if (fields.has("flags")) {
+      throw bad("a line with Consul's flags; make the lines an array again, with jq -s .");
+    }
+    if (fields.hasFieldsOfEtcd() || (encoding == Encoding.base64 && !fields.has("value_base64"))) {
+      filtered.add(fields);
+      return;
+    }
+    if (pairs == 0
+        && encoding == null
+        && fields.looksLikeBase64("key")
+        && fields.canBeBase64("value")) {
+      warnings.accept(
+          "the first key and its value look like base64, but are taken as text; --encoding base64 decodes them");
+    }
+    filtered.flush();
+    each.accept(fields.pair(Objects.requireNonNullElse(encoding, Encoding.text), Encoding.text));
+  }
+
+  private void addElement(PairFields fields) {
+    if (fields.has("flags")) {
+      addOfConsul(fields);
+    } else if (fields.hasFieldsOfEtcd() || encoding != null) {
+      addLine(fields);
+    } else {
+      throw bad(
+          "the array has neither Consul's flags nor etcd's revisions; say how its keys and values are written, with --encoding text or --encoding base64");
+    }
+  }
+
+  private void addOfConsul(PairFields fields) {
+    if (fields.isSet("flags") && !fields.isLockOfConsul()) {
+      warnings.accept("Consul's flags are dropped");
+    }
+    for (String scope : List.of("namespace", "partition")) {
+      if (fields.isSet(scope)) {
+        warnings.accept(
+            "Consul's %ss are dropped, so equal keys of two become one; jq can put .%s into the key"
+                .formatted(scope, scope));
+      }
+    }
+    filtered.flush();
+    each.accept(fields.pair(Encoding.text, Objects.requireNonNullElse(encoding, Encoding.base64)));
   }
 
   private CommandFailed bad(String what) {
-    String entry = pairs >= line ? ", key number " + (pairs + 1) : ""; // etcdctl prints one line.
-    return new CommandFailed(
-        ExitCode.ERROR, "%s, line %d%s: %s".formatted(source, line, entry, what));
+    return new PairFields(source, line, pairs + 1, Map.of()).bad(what);
   }
 }

@@ -105,12 +105,14 @@ public final class RewindCommand implements Callable<Integer> {
       if (!options.wantsJson()) {
         options.show(plan::json, plan::text);
       }
-      if (plan.size() == 0 || isConfirmed()) {
-        return apply(plan, new BulkWriter(client, fences.tokens(), false));
+      plan.check(new Preflight(client, fences.tokens(), options::warn));
+      if (yes) {
+        plan.requirePossible();
       }
-      options.show(
-          () -> plan.json().put("changed", 0),
-          () -> "nothing was changed; --yes makes these changes\n");
+      if (plan.size() == 0 || (plan.isPossible() && isConfirmed())) {
+        return apply(plan, new BulkWriter(client, fences.tokens()));
+      }
+      options.show(() -> plan.json().put("changed", 0), plan::advice);
       return ExitCode.OK;
     }
   }

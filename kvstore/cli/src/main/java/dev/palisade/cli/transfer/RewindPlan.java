@@ -2,10 +2,13 @@ package dev.palisade.cli.transfer;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Failures;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyValue;
+import dev.palisade.client.PalisadeException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -19,9 +22,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that turn today's keys into earlier ones. They wait in a file, since they may be
@@ -44,6 +50,7 @@ final class RewindPlan {
   private long size;
   private long leased;
   private boolean wasEmpty;
+  private @Nullable CommandFailed obstacle;
 
   RewindPlan(Path file, boolean keepsNew, int mostShown) {
     this.file = file;
@@ -65,7 +72,11 @@ final class RewindPlan {
                 : !then.hasNext() ? 1 : then.peek().key().compareTo(now.peek().key());
         if (order < 0) {
           Pair lost = then.next();
-          add(Action.RESTORE, new Change(lost.key(), lost.value(), 0), lost.isLeased(), out);
+          add(
+              Action.RESTORE,
+              Change.replacing(null, lost.key(), lost.value()),
+              lost.isLeased(),
+              out);
           continue;
         }
         KeyValue present = now.next();
@@ -73,13 +84,13 @@ final class RewindPlan {
         if (old == null && !keepsNew) {
           add(
               Action.DELETE,
-              new Change(present.key(), null, present.modRevision()),
+              Change.replacing(present, present.key(), null),
               present.lease() != 0,
               out);
         } else if (old != null && !old.value().equals(present.value())) {
           add(
               Action.REVERT,
-              new Change(old.key(), old.value(), present.modRevision()),
+              Change.replacing(present, old.key(), old.value()),
               old.isLeased() || present.lease() != 0,
               out);
         }
@@ -105,11 +116,53 @@ final class RewindPlan {
     return size;
   }
 
+  /** Asks the cluster whether it would accept all changes, and remembers why not. */
+  void check(Preflight preflight) throws IOException {
+    try {
+      forEach(preflight::add);
+      preflight.finish();
+    } catch (CommandFailed | PalisadeException | CompletionException e) {
+      obstacle = Failures.of(e);
+    }
+  }
+
+  /**
+   * @throws CommandFailed if the check has found an obstacle
+   */
+  void requirePossible() {
+    if (obstacle != null) {
+      throw new CommandFailed(
+          obstacle.exitCode(),
+          obstacle.getMessage() + "; nothing was changed",
+          obstacle.evidence());
+    }
+  }
+
+  /** What to say when the plan was only shown. */
+  String advice() {
+    return obstacle == null
+        ? "nothing was changed; --yes makes these changes\n"
+        : "nothing was changed, and --yes would fail: " + obstacle.getMessage() + "\n";
+  }
+
+  boolean isPossible() {
+    return obstacle == null;
+  }
+
+  /** Changes that free room come first, so a quota that holds the result holds every step. */
   void forEach(Consumer<Change> action) throws IOException {
+    forEach(change -> change.addedBytes() <= 0, action);
+    forEach(change -> change.addedBytes() > 0, action);
+  }
+
+  private void forEach(Predicate<Change> isWanted, Consumer<Change> action) throws IOException {
     try (DataInputStream in =
         new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
       for (long i = 0; i < size; i++) {
-        action.accept(Change.readFrom(in));
+        Change change = Change.readFrom(in);
+        if (isWanted.test(change)) {
+          action.accept(change);
+        }
       }
     }
   }
@@ -136,6 +189,7 @@ final class RewindPlan {
     Stream.of(Action.values())
         .forEach(each -> json.put(nameOf(each), counts.getOrDefault(each, 0L)));
     return json.put("leased_left_alone", leased)
+        .put("obstacle", obstacle == null ? null : obstacle.getMessage())
         .put(
             "changes",
             shown.stream()

@@ -3,6 +3,7 @@ package dev.palisade.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.cli.transfer.PairFields.Encoding;
 import dev.palisade.client.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,10 +26,16 @@ class PairReaderTest {
           new Pair(Bytes.of("ä"), Bytes.of("1"), false),
           new Pair(Bytes.of("b"), Bytes.EMPTY, false));
 
+  private final List<String> warnings = new ArrayList<>();
+
   @ParameterizedTest
   @ValueSource(
       strings = {
         LINES,
+        "{'key':'w6Q=','mod_revision':2,'value':'MQ=='}\n{'key':'Yg==','mod_revision':3}",
+        "[{'key':'w6Q=','modRevision':'2','value':'MQ=='},{'key':'Yg==','modRevision':'3'}]",
+        "{'key':'ä','mod_revision':2,'value':'1'}\n{'key':'b','mod_revision':3,'value':''}",
+        "{'count':2,'kvs':[{'value':'MQ==','key':'w6Q='},{'key':'Yg=='}],'header':{}}",
         "\ufeff" + LINES,
         "\r\n{\r\n 'value': '1',\r\n 'key': 'ä'\r\n}\r\n\r\n{'key':'b','value':'','note':[1]}",
         "{'header':{'revision':3},'kvs':[{'key':'w6Q=','version':1,'value':'MQ=='},{'key':'Yg=='}],'count':2}",
@@ -50,6 +58,8 @@ class PairReaderTest {
         "{'key':'a','value':'1','value':'2'}",
         "{'key':'a','value':'1'",
         "a=1",
+        "{'export_failed':true}",
+        "{'key':'YXBwL21vZGU=','mod_revision':2,'value':'decoded alone'}",
         "7",
         "[{'key':'a','value':'text'}]",
         "{'kvs':[]}"
@@ -66,6 +76,63 @@ class PairReaderTest {
         .hasMessageContaining("input, line");
   }
 
+  @Test
+  void aDumpThatIsCutAnywhereIsRefused() throws IOException {
+    byte[] dump = bytes("{'header':{},'kvs':[{'key':'YQ==','value':'MQ=='}],'count':1}");
+    for (byte[] whole : List.of(dump, gzip(dump), bytes("[{'key':'a','flags':0,'value':''}]"))) {
+      for (int length = 2; length < whole.length; length++) {
+        byte[] cut = Arrays.copyOf(whole, length);
+        assertThatThrownBy(() -> read(cut), "%d bytes", length).hasMessageContaining("input");
+      }
+    }
+  }
+
+  @Test
+  void wordsThatAreBase64TooNeedAnotherLineOrTheOption() throws IOException {
+    String unclear = "{'key':'app/mode','mod_revision':2,'value':'fast'}";
+    Pair text = new Pair(Bytes.of("app/mode"), Bytes.of("fast"), false);
+
+    assertThatThrownBy(() -> read(bytes(unclear))).hasMessageContaining("--encoding");
+    assertThat(read(bytes(unclear), Encoding.text)).containsExactly(text);
+    assertThat(read(bytes(unclear + unclear.replace("mode", "m")))).startsWith(text);
+    assertThat(read(bytes(unclear.replace("2,", "2,'hlc':'7',")))).containsExactly(text);
+    assertThat(read(bytes(unclear.replace("mod_revision", "version")))).containsExactly(text);
+  }
+
+  @Test
+  void base64WithoutEtcdsFieldsIsDecodedOnlyOnRequest() throws IOException {
+    byte[] lines = bytes("{'key':'w6Q=','value':'MQ=='}{'key':'Yg==','value':''}");
+
+    assertThat(read(lines, Encoding.base64)).isEqualTo(PAIRS);
+    assertThat(read(lines).getFirst().key()).isEqualTo(Bytes.of("w6Q="));
+    assertThat(warnings).singleElement().asString().contains("--encoding base64");
+  }
+
+  @Test
+  void aValueIsLackingOnlyIfItsOwnDumpHasNone() throws IOException {
+    String whole = "{'header':{},'kvs':[{'key':'YQ=='},{'key':'Yg==','value':'MQ=='}]}";
+    String keysOnly = "{'header':{},'kvs':[{'key':'Yw=='}]}";
+
+    assertThat(read(bytes(whole + keysOnly)))
+        .extracting(Pair::lacksValue)
+        .containsExactly(false, false, true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3304740253564472344", "3304740253564472300", "16210313421097356768"})
+  void locksOfConsulCountAsLeased(String flags) throws IOException {
+    assertThat(read(bytes("[{'key':'a/.lock','flags':" + flags + ",'value':''}]")))
+        .singleElement()
+        .matches(Pair::isLeased);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"namespace", "partition"})
+  void aScopeOfConsulGetsAWarning(String scope) throws IOException {
+    assertThat(read(bytes("[{'key':'a','flags':0,'value':'','" + scope + "':'team'}]"))).hasSize(1);
+    assertThat(warnings).singleElement().asString().contains(scope);
+  }
+
   private static byte[] bytes(String text) {
     return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
   }
@@ -78,9 +145,13 @@ class PairReaderTest {
     return packed.toByteArray();
   }
 
-  private static List<Pair> read(byte[] input) throws IOException {
+  private List<Pair> read(byte[] input) throws IOException {
+    return read(input, null);
+  }
+
+  private List<Pair> read(byte[] input, @Nullable Encoding encoding) throws IOException {
     List<Pair> pairs = new ArrayList<>();
-    PairReader.read(new ByteArrayInputStream(input), "input", pairs::add);
+    PairReader.read(new ByteArrayInputStream(input), "input", encoding, pairs::add, warnings::add);
     return pairs;
   }
 }

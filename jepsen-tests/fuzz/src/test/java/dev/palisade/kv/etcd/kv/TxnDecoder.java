@@ -19,7 +19,7 @@ import java.util.List;
  * runs as a call of its own. A refusal has a text, and an answer has a part for each operation.
  */
 public final class TxnDecoder implements Decoder {
-  private static final KvOperations OPERATIONS = new KvOperations(List.of(), 0);
+  private static final KvOperations OPERATIONS = new KvOperations(List.of(), 0, 0);
 
   @Override
   public boolean accepts(byte[] input) {

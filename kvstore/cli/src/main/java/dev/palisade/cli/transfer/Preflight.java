@@ -1,0 +1,135 @@
+package dev.palisade.cli.transfer;
+
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Failures;
+import dev.palisade.client.AccessDeniedException;
+import dev.palisade.client.Bytes;
+import dev.palisade.client.FenceToken;
+import dev.palisade.client.InvalidRequestException;
+import dev.palisade.client.KeyRange;
+import dev.palisade.client.OverloadedException;
+import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.RangeQuery;
+import dev.palisade.client.Txn;
+import dev.palisade.client.TxnResult;
+import dev.palisade.client.TxnStep;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether the cluster would accept changes, without making them. Its methods throw the
+ * refusal. Not thread-safe.
+ *
+ * <p>It sends the writes without their values, in transactions that also read a revision that never
+ * exists. The store checks room, rights, tokens and protected prefixes first, and then refuses the
+ * read, and with it the whole transaction. So the store's own rules decide, also for a caller who
+ * may not list them.
+ */
+final class Preflight {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** A node asks for so long a wait when it is full, not when it is busy. */
+  private static final Duration WAIT_WHEN_FULL = Duration.ofSeconds(10);
+
+  private final PalisadeClient client;
+  private final List<FenceToken> tokens;
+  private final Consumer<String> warnings;
+  private final BulkWriter probes = new BulkWriter(this::probe);
+  private final @Nullable QuotaForecast quotas;
+  private boolean addsBytes;
+  private boolean isGrowthExact = true;
+  private volatile boolean checkedOnlyRights;
+
+  Preflight(PalisadeClient client, List<FenceToken> tokens, Consumer<String> warnings) {
+    this.client = client;
+    this.tokens = tokens;
+    this.warnings = warnings;
+    quotas = quotasOf(client);
+  }
+
+  /** Whether {@link Change#addedBytes} matters for this key. */
+  boolean hasQuota(Bytes key) {
+    return quotas != null && quotas.counts(key);
+  }
+
+  /** A key may have been counted twice, so a quota that seems too small gets only a warning. */
+  void growthIsEstimated() {
+    isGrowthExact = false;
+  }
+
+  void add(Change change) {
+    addsBytes |= change.addedBytes() > 0;
+    if (quotas != null) {
+      quotas.add(change);
+    }
+    probes.add(
+        new Change(change.key(), change.value() == null ? null : Bytes.EMPTY, Change.ALWAYS, 0));
+  }
+
+  void finish() {
+    probes.finish();
+    if (checkedOnlyRights) {
+      warnings.accept(
+          "tokens and protected prefixes were not checked beforehand; that needs the verb read and feature level 4");
+    }
+    if (quotas != null) {
+      quotas.refusal().ifPresent(this::exceeded);
+    } else if (addsBytes) {
+      warnings.accept("quotas were not checked beforehand; that needs the verb admin");
+    }
+  }
+
+  private void exceeded(CommandFailed refusal) {
+    if (isGrowthExact) {
+      throw refusal;
+    }
+    warnings.accept("unless keys occur twice, " + refusal.getMessage());
+  }
+
+  private static @Nullable QuotaForecast quotasOf(PalisadeClient client) {
+    try {
+      return new QuotaForecast(client.quotas().list());
+    } catch (AccessDeniedException denied) {
+      if (!denied.isKnown()) {
+        throw denied;
+      }
+      return null;
+    }
+  }
+
+  private CompletableFuture<Boolean> probe(List<Change> changes) {
+    RangeQuery first = RangeQuery.over(KeyRange.key(changes.getFirst().key())).countOnly();
+    return BulkWriter.txnOf(client, tokens, changes)
+        .then(TxnStep.range(first, NEVER))
+        .commitAsync()
+        .thenApply(TxnResult::succeeded)
+        .exceptionallyCompose(
+            wrapped -> judge(Objects.requireNonNullElse(wrapped.getCause(), wrapped), changes));
+  }
+
+  private CompletableFuture<Boolean> judge(Throwable refusal, List<Change> changes) {
+    return switch (refusal) {
+      case InvalidRequestException e
+          when String.valueOf(e.getMessage()).contains("revision " + NEVER) ->
+          CompletableFuture.completedFuture(true);
+      case InvalidRequestException _ -> probeRights(changes);
+      case AccessDeniedException e when String.valueOf(e.getMessage()).contains("may not read") ->
+          probeRights(changes);
+      case OverloadedException e when e.retryAfter().compareTo(WAIT_WHEN_FULL) >= 0 ->
+          CompletableFuture.failedFuture(Failures.of(e));
+      default -> CompletableFuture.failedFuture(refusal);
+    };
+  }
+
+  /** A caller needs the rights for both branches, and without conditions the second never runs. */
+  private CompletableFuture<Boolean> probeRights(List<Change> changes) {
+    checkedOnlyRights = true;
+    Txn txn = client.txn();
+    changes.forEach(change -> txn.orElseDelete(KeyRange.key(change.key())));
+    return txn.commitAsync().thenApply(TxnResult::succeeded);
+  }
+}
