@@ -37,6 +37,10 @@
       <artifactId>palisade-raft-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

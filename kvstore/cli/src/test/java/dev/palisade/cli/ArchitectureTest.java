@@ -215,7 +215,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule backupsImportTheStoreAndTheLog =
-      room(BACKUP, RUNTIME, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
+      room(BACKUP, TLS, RUNTIME, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
 
   @ArchTest
   static final ArchRule archivesImportTheLog = room(ARCHIVE, STATE, RAFT, CLOCK, LOG, REPLICA);

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * Reads certificates, keys and revocation lists from the text of a file (RFC 7468), in which each
  * character is one byte. Text around the blocks, and blocks of other kinds, do not matter.
  */
-final class Pem {
+public final class Pem {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
 
   private record Block(String label, String body) {
@@ -34,7 +34,7 @@ final class Pem {
   private Pem() {}
 
   /** At least one certificate, in the order of the file. */
-  static List<X509Certificate> certificates(String file, String text) throws IOException {
+  public static List<X509Certificate> certificates(String file, String text) throws IOException {
     List<X509Certificate> found = new ArrayList<>();
     try {
       for (byte[] der : encoded(file, text, "(X509 )?CERTIFICATE|PKCS7")) {

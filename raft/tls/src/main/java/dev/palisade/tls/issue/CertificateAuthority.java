@@ -159,7 +159,8 @@ public final class CertificateAuthority {
     return signed(list, key);
   }
 
-  X509Certificate certificate() {
+  /** Its own certificate. */
+  public X509Certificate certificate() {
     return certificate;
   }
 

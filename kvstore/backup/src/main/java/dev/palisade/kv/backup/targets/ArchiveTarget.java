@@ -6,10 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A folder or a bucket. Each cluster that uses it has its archive in a folder of its own. */
+/**
+ * A folder or a bucket. Each cluster that uses it has its archive in a folder of its own.
+ * Thread-safe.
+ */
 public interface ArchiveTarget extends Archive {
   /** The names of the folders at its top. */
   List<String> folders() throws IOException;
+
+  /** Loads the code of a put, without using the target. */
+  default void warmUp() {}
 
   /** Whether this names a bucket, or is a mistaken attempt to. */
   static boolean isAddress(String target) {
@@ -21,7 +27,8 @@ public interface ArchiveTarget extends Archive {
    *
    * @param target the path of a folder, or as {@link S3Address} reads it
    * @param variables of the environment, for a bucket's credentials
-   * @throws IllegalArgumentException if it is neither
+   * @throws IllegalArgumentException if it is neither, or if a bucket lacks its credentials or its
+   *     CA
    */
   static ArchiveTarget open(String target, Map<String, String> variables) {
     return isAddress(target)

@@ -2,146 +2,166 @@ package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.utils.Md5Utils;
 
-/**
- * Objects in a bucket of a server with S3's API. It needs no conditional writes. One caller at a
- * time.
- */
+/** Objects in a bucket of a server with S3's API. It needs no conditional writes. Thread-safe. */
 final class BucketTarget implements ArchiveTarget {
-  private static final Duration SILENCE = Duration.ofSeconds(10);
-  private static final long CALL_SECONDS = 60;
-  private static final long LISTING_SECONDS = 900;
+  private static final Duration HEDGE_AFTER = Duration.ofSeconds(1);
+  private static final Duration MOST_SILENCE = Duration.ofSeconds(20);
+  private static final int PAGE_KEYS = 1_000;
 
   private final S3Address address;
+  private final BucketCredentials credentials;
   private final S3Client client;
+
+  // A server may write slowly and read fast.
+  private final HedgedCalls puts = new HedgedCalls(HEDGE_AFTER, MOST_SILENCE);
+  private final HedgedCalls others = new HedgedCalls(HEDGE_AFTER, MOST_SILENCE);
 
   BucketTarget(S3Address address, Map<String, String> variables) {
     this.address = address;
-    String usual = variables.getOrDefault("AWS_REGION", "us-east-1");
-    S3ClientBuilder builder =
-        S3Client.builder()
-            .defaultsMode(DefaultsMode.STANDARD)
-            .region(Region.of(Objects.requireNonNullElse(address.region(), usual)))
-            .credentialsProvider(credentials(variables))
-            // Many other servers know neither of these. Each object has its own checksum.
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(SILENCE)
-                    .socketTimeout(SILENCE));
-    if (address.endpoint() != null) {
-      builder.endpointOverride(address.endpoint()).forcePathStyle(true);
+    try {
+      credentials = BucketCredentials.of(address, variables);
+      client = S3Clients.open(address, credentials, variables);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
-    client = builder.build();
   }
 
-  private static AwsCredentialsProvider credentials(Map<String, String> variables) {
-    String id = variables.getOrDefault("AWS_ACCESS_KEY_ID", "").strip();
-    String secret = variables.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip();
-    String token = variables.getOrDefault("AWS_SESSION_TOKEN", "").strip();
-    if (id.isEmpty() || secret.isEmpty()) {
-      throw new IllegalArgumentException(
-          "a bucket needs credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+  @Override
+  public void warmUp() {
+    byte[] content = new byte[1];
+    PutObjectRequest request =
+        putOf("warm-up", content)
+            .overrideConfiguration(dry -> dry.putExecutionAttribute(S3Clients.DRY_RUN, true))
+            .build();
+    try {
+      client.putObject(request, bodyOf(content, () -> {}));
+    } catch (SdkException expected) {
+      // A dry run ends so.
     }
-    return StaticCredentialsProvider.create(
-        token.isEmpty()
-            ? AwsBasicCredentials.create(id, secret)
-            : AwsSessionCredentials.create(id, secret, token));
   }
 
   @Override
   public void put(String name, byte[] content) throws IOException {
-    RequestBody body =
-        RequestBody.fromContentProvider(
-            () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
-    call(
-        name,
-        CALL_SECONDS,
-        () -> client.putObject(put -> put.bucket(address.bucket()).key(keyOf(name)), body));
+    PutObjectRequest request = putOf(name, content).build();
+    call(name, puts, progress -> client.putObject(request, bodyOf(content, progress)));
+  }
+
+  /** Object Lock demands a checksum, and MD5 is the one that every server knows. */
+  private PutObjectRequest.Builder putOf(String name, byte[] content) {
+    return PutObjectRequest.builder()
+        .bucket(address.bucket())
+        .key(keyOf(name))
+        .contentMD5(Md5Utils.md5AsBase64(content));
+  }
+
+  private static RequestBody bodyOf(byte[] content, Runnable progress) {
+    return RequestBody.fromContentProvider(
+        () -> new ReportingStream(new ByteArrayInputStream(content), progress),
+        content.length,
+        "application/octet-stream");
   }
 
   @Override
   public byte[] get(String name) throws IOException {
-    return call(
-        name,
-        CALL_SECONDS,
-        () -> {
-          try (var in = client.getObject(get -> get.bucket(address.bucket()).key(keyOf(name)))) {
-            byte[] bytes = in.readNBytes(MOST_BYTES);
-            Long announced = in.response().contentLength();
-            if (announced != null && bytes.length < Math.min(announced, MOST_BYTES)) {
-              throw new IOException("the connection broke");
-            }
-            return bytes;
-          }
-        });
+    return call(name, others, progress -> download(name, progress));
+  }
+
+  private byte[] download(String name, Runnable progress) throws IOException {
+    try (var answer = client.getObject(get -> get.bucket(address.bucket()).key(keyOf(name)))) {
+      InputStream in = new ReportingStream(answer, progress);
+      Long announced = answer.response().contentLength();
+      if (announced == null) {
+        return in.readNBytes(MOST_BYTES);
+      }
+      byte[] bytes = new byte[Math.clamp(announced.longValue(), 0, MOST_BYTES)];
+      if (in.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+        throw new IOException("the connection broke");
+      }
+      return bytes;
+    }
   }
 
   @Override
   public List<Archive.Item> list(String folder, String after, int most) throws IOException {
-    return call(
+    return pages(
         folder,
-        LISTING_SECONDS,
-        () ->
-            client
-                .listObjectsV2Paginator(
-                    list ->
-                        list.bucket(address.bucket())
-                            .prefix(keyOf(folder))
-                            .startAfter(after.equals(folder) ? null : keyOf(after)))
-                .contents()
-                .stream()
-                .limit(most)
-                .map(each -> new Archive.Item(nameOf(each.key()), each.size()))
-                .toList());
+        ListObjectsV2Request.builder().startAfter(after.equals(folder) ? null : keyOf(after)),
+        most,
+        page ->
+            page.contents().stream()
+                .map(each -> new Archive.Item(nameOf(each.key()), each.size())));
   }
 
   @Override
   public List<String> folders() throws IOException {
-    return call(
+    return pages(
         "",
-        LISTING_SECONDS,
-        () ->
-            client
-                .listObjectsV2Paginator(
-                    list -> list.bucket(address.bucket()).prefix(address.prefix()).delimiter("/"))
-                .commonPrefixes()
-                .stream()
-                .map(each -> nameOf(each.prefix()).replace("/", ""))
-                .toList());
+        ListObjectsV2Request.builder().delimiter("/"),
+        Integer.MAX_VALUE,
+        page -> page.commonPrefixes().stream().map(each -> nameOf(each.prefix()).replace("/", "")));
   }
 
+  /** A page can be short or empty without being the last, as among many delete markers. */
+  private <T> List<T> pages(
+      String folder,
+      ListObjectsV2Request.Builder listing,
+      int most,
+      Function<ListObjectsV2Response, Stream<T>> rows)
+      throws IOException {
+    listing.bucket(address.bucket()).prefix(keyOf(folder));
+    List<T> found = new ArrayList<>();
+    while (found.size() < most) {
+      int wanted = most - found.size();
+      ListObjectsV2Request request = listing.maxKeys(Math.min(wanted, PAGE_KEYS)).build();
+      ListObjectsV2Response page = call(folder, others, _ -> client.listObjectsV2(request));
+      rows.apply(page).limit(wanted).forEach(found::add);
+      String next = Objects.requireNonNullElse(page.nextContinuationToken(), "");
+      if (found.size() == most
+          || !Objects.requireNonNullElse(page.isTruncated(), !next.isEmpty())) {
+        break;
+      }
+      if (next.isEmpty() || next.equals(request.continuationToken())) {
+        throw new IOException(
+            placeOf(folder)
+                + ": the server cannot continue a listing; it must support ListObjectsV2");
+      }
+      listing.continuationToken(next);
+    }
+    return found;
+  }
+
+  /** It names no version, so under Object Lock it succeeds too, and only hides the object. */
   @Override
   public void delete(String name) throws IOException {
-    call(
-        name,
-        CALL_SECONDS,
-        () -> client.deleteObject(delete -> delete.bucket(address.bucket()).key(keyOf(name))));
+    try {
+      call(
+          name,
+          others,
+          _ -> client.deleteObject(delete -> delete.bucket(address.bucket()).key(keyOf(name))));
+    } catch (Archive.DamagedException missing) {
+      // Unlike Amazon's, some servers report an object that is already gone.
+    }
   }
 
   private String keyOf(String name) {
@@ -152,33 +172,54 @@ final class BucketTarget implements ArchiveTarget {
     return key.substring(address.prefix().length());
   }
 
-  /**
-   * Only an interrupt ends a write to a socket that hangs. The caller also reads the log, whose
-   * files an interrupt would close, so each call has a thread of its own.
-   */
-  private <T> T call(String name, long seconds, Callable<T> request) throws IOException {
-    FutureTask<T> task = new FutureTask<>(request);
-    Thread.ofVirtual().name("bucket").start(task);
-    String place = "s3://" + address.bucket() + "/" + keyOf(name);
+  private String placeOf(String name) {
+    return "s3://" + address.bucket() + "/" + keyOf(name);
+  }
+
+  private <T> T call(String name, HedgedCalls calls, HedgedCalls.Request<T> request)
+      throws IOException {
     try {
-      return task.get(seconds, TimeUnit.SECONDS);
+      return calls.call(request);
     } catch (ExecutionException e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      throw cause instanceof NoSuchKeyException
-          ? new Archive.DamagedException(name, "is missing")
-          : new IOException(place + ": " + cause.getMessage());
+      throw failureOf(name, Objects.requireNonNullElse(e.getCause(), e), calls.equals(puts));
     } catch (TimeoutException e) {
-      throw new IOException(place + ": no answer within " + seconds + " s");
+      throw new IOException(placeOf(name) + ": " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException(place + ": interrupted", e);
-    } finally {
-      task.cancel(true);
+      throw new IOException(placeOf(name) + ": interrupted", e);
     }
+  }
+
+  private IOException failureOf(String name, Throwable cause, boolean isPut) {
+    if (cause instanceof NoSuchKeyException) {
+      return new Archive.DamagedException(name, "is missing");
+    }
+    String message = placeOf(name) + ": " + cause.getMessage();
+    if (BucketErrors.isFull(cause)) {
+      return new Archive.FullException(message);
+    }
+    String ofKeys = credentials.problem();
+    return new IOException(
+        message + BucketErrors.advice(cause, isPut) + (ofKeys.isEmpty() ? "" : "; " + ofKeys));
   }
 
   @Override
   public void close() {
     client.close();
+  }
+
+  private static final class ReportingStream extends FilterInputStream {
+    private final Runnable progress;
+
+    ReportingStream(InputStream in, Runnable progress) {
+      super(in);
+      this.progress = progress;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      progress.run();
+      return in.read(into, offset, length);
+    }
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The archive of one cluster within a target. It gives each object a version and a checksum, and
- * encrypts it if there is a key. docs/formats.md describes the bytes.
+ * encrypts it if there is a key. docs/formats.md describes the bytes. Thread-safe.
  */
 public final class ClusterArchive implements Archive {
   private static final long MAGIC = 0x50414c4953415243L; // "PALISARC"
@@ -28,11 +28,17 @@ public final class ClusterArchive implements Archive {
   private static final int TAG_BYTES = 16;
   private static final byte[] NO_SALT = new byte[HEADER_BYTES - SALT_AT];
 
+  /**
+   * The JVM uses the processor's instructions for AES only after thousands of calls. With one call
+   * for each object, it would encrypt many times slower for hours.
+   */
+  private static final int SLICE_BYTES = 1 << 10;
+
   private final SecureRandom random = new SecureRandom();
   private final ArchiveTarget target;
   private final String home;
   private final @Nullable BackupKey key;
-  private long clusterId;
+  private volatile long clusterId;
 
   private ClusterArchive(
       ArchiveTarget target, String home, long clusterId, @Nullable BackupKey key) {
@@ -79,8 +85,18 @@ public final class ClusterArchive implements Archive {
     return clusterId;
   }
 
+  /** Loads the code of a put without using the target, so that a new leader's first one is fast. */
+  public void warmUp() throws IOException {
+    seal("warm-up", new byte[SLICE_BYTES]);
+    target.warmUp();
+  }
+
   @Override
   public void put(String name, byte[] content) throws IOException {
+    target.put(home + name, seal(name, content));
+  }
+
+  private byte[] seal(String name, byte[] content) throws IOException {
     byte[] salt = NO_SALT.clone();
     ByteBuffer all =
         ByteBuffer.allocate(HEADER_BYTES + content.length + (key == null ? 0 : TAG_BYTES));
@@ -90,13 +106,21 @@ public final class ClusterArchive implements Archive {
     } else {
       random.nextBytes(salt);
       try {
-        cipher(Cipher.ENCRYPT_MODE, key, salt, name)
-            .doFinal(ByteBuffer.wrap(content), all.put(salt));
+        encrypt(cipher(Cipher.ENCRYPT_MODE, key, salt, name), content, all.put(salt).array());
       } catch (GeneralSecurityException e) {
         throw new IOException("cannot encrypt " + name, e);
       }
     }
-    target.put(home + name, all.putInt(CRC_AT, crc(name, all.array())).array());
+    return all.putInt(CRC_AT, crc(name, all.array())).array();
+  }
+
+  private static void encrypt(Cipher cipher, byte[] content, byte[] object)
+      throws GeneralSecurityException {
+    int end = HEADER_BYTES;
+    for (int at = 0; at < content.length; at += SLICE_BYTES) {
+      end += cipher.update(content, at, Math.min(SLICE_BYTES, content.length - at), object, end);
+    }
+    cipher.doFinal(object, end);
   }
 
   @Override
@@ -113,7 +137,9 @@ public final class ClusterArchive implements Archive {
           "%s has format %d, and this program reads %d; use a newer version"
               .formatted(home + name, all.getInt(VERSION_AT), VERSION));
     }
-    clusterId = clusterId == 0 ? all.getLong(CLUSTER_AT) : clusterId;
+    if (clusterId == 0) {
+      clusterId = all.getLong(CLUSTER_AT);
+    }
     byte[] salt = Arrays.copyOfRange(bytes, SALT_AT, HEADER_BYTES);
     if (Arrays.equals(salt, NO_SALT) != (key == null)) {
       throw new IOException(

@@ -2,6 +2,7 @@ package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.rocks.DurableFiles;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,24 +12,50 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Objects as files. It never creates its root, which would hide a volume that is not mounted. */
-record FolderTarget(Path root) implements ArchiveTarget {
+final class FolderTarget implements ArchiveTarget {
+  /** ENOSPC and EDQUOT, as glibc, musl and macOS word them. Java does not tell the number. */
+  private static final Pattern NO_ROOM =
+      Pattern.compile("No space left on device|[Qq]uota exceeded");
+
+  private final Path root;
+  private final Drafts drafts = new Drafts();
+
+  FolderTarget(Path root) {
+    this.root = root;
+  }
+
   @Override
   public void put(String name, byte[] content) throws IOException {
     requireRoot();
-    Path file = root.resolve(name);
+    try {
+      write(root.resolve(name), content);
+    } catch (IOException e) {
+      throw isFull(e, content.length) ? new Archive.FullException(root + ": " + e.getMessage()) : e;
+    }
+  }
+
+  /** The system may word its errors in another language, so the room that is left counts too. */
+  boolean isFull(IOException failure, long wantedBytes) {
+    File volume = root.toFile();
+    return NO_ROOM.matcher(String.valueOf(failure.getMessage())).find()
+        || (volume.getTotalSpace() > 0 && volume.getUsableSpace() <= wantedBytes);
+  }
+
+  private void write(Path file, byte[] content) throws IOException {
     Path folder = Objects.requireNonNull(file.getParent());
     DurableFiles.createFolder(folder);
-    Path draft = folder.resolve(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
+    Path draft = drafts.next(file);
     try {
       try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
         out.write(content);
-        out.getFD().sync();
+        out.getChannel().force(true); // NFS reports a quota only here, and sync() hides the reason.
       }
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
@@ -49,11 +76,35 @@ record FolderTarget(Path root) implements ArchiveTarget {
 
   @Override
   public List<Archive.Item> list(String folder, String after, int most) throws IOException {
+    List<Archive.Item> items = new ArrayList<>();
+    String from = after;
+    while (items.size() < most) {
+      int wanted = most - items.size();
+      List<String> names = names(folder, from, wanted);
+      for (String name : names) {
+        try {
+          items.add(new Archive.Item(name, Files.size(root.resolve(name))));
+        } catch (NoSuchFileException deleted) {
+          requireRoot(); // A later file takes its place: a short list would mean the folder's end.
+        }
+      }
+      if (names.size() < wanted) {
+        break;
+      }
+      from = names.getLast();
+    }
+    return items;
+  }
+
+  private List<String> names(String folder, String after, int most) throws IOException {
     TreeSet<String> first = new TreeSet<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
       for (Path file : files) {
         String name = folder + file.getFileName();
-        if (name.compareTo(after) > 0 && first.add(name) && first.size() > most) {
+        if (name.compareTo(after) > 0
+            && !Drafts.isDraft(name)
+            && first.add(name)
+            && first.size() > most) {
           first.pollLast();
         }
       }
@@ -62,9 +113,7 @@ record FolderTarget(Path root) implements ArchiveTarget {
     } catch (DirectoryIteratorException e) {
       throw new IOException("cannot list " + root.resolve(folder), e);
     }
-    return first.stream()
-        .map(name -> new Archive.Item(name, root.resolve(name).toFile().length()))
-        .toList();
+    return List.copyOf(first);
   }
 
   @Override

@@ -1,0 +1,58 @@
+package dev.palisade.kv.backup.targets;
+
+import java.util.Optional;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Says what the failure of a request means, in the dialects of the usual servers. */
+final class BucketErrors {
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  private BucketErrors() {}
+
+  /** Whether the server says that it has no room. */
+  static boolean isFull(Throwable failure) {
+    return failure instanceof S3Exception refusal
+        && (refusal.statusCode() == INSUFFICIENT_STORAGE
+            || codeOf(refusal).equals("QuotaExceeded") // Ceph
+            || codeOf(refusal).equals("XMinioAdminBucketQuotaExceeded")
+            || String.valueOf(refusal.getMessage()).contains("storage cap exceeded")); // B2
+  }
+
+  /** What the operator can do, with a leading semicolon; empty if the failure says it all. */
+  static String advice(Throwable failure, boolean isPut) {
+    if (failure instanceof S3Exception refusal) {
+      return switch (codeOf(refusal)) {
+        case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
+            "; add addressing=virtual to the address";
+        case "ExpiredToken" -> "; keep renewed credentials in the address's credentials-file";
+        // SeaweedFS has no code of its own for a quota or for full volumes.
+        case "InternalError", "AccessDenied" ->
+            isPut && isSeaweed(refusal) ? "; SeaweedFS also answers so when it is full" : "";
+        default -> "";
+      };
+    }
+    String message = String.valueOf(failure.getMessage());
+    if (message.contains("PKIX path building failed")) {
+      return "; if the server has a private CA, add ca-file=/PATH to the address";
+    }
+    return message.contains("Error writing request body")
+        ? "; some servers hang up on a large object when they are full or deny the write"
+        : "";
+  }
+
+  private static String codeOf(S3Exception refusal) {
+    return Optional.ofNullable(refusal.awsErrorDetails())
+        .map(AwsErrorDetails::errorCode)
+        .orElse("");
+  }
+
+  private static boolean isSeaweed(S3Exception refusal) {
+    return refusal
+        .awsErrorDetails()
+        .sdkHttpResponse()
+        .firstMatchingHeader("Server")
+        .orElse("")
+        .startsWith("SeaweedFS");
+  }
+}
