@@ -10,13 +10,19 @@ final class BucketErrors {
 
   private BucketErrors() {}
 
-  /** Whether the server says that it has no room. */
+  /**
+   * Whether the server refused a put for lack of room. SeaweedFS has no code for that, but without
+   * this guess its full bucket would never drain.
+   */
   static boolean isFull(Throwable failure) {
     return failure instanceof S3Exception refusal
-        && (refusal.statusCode() == INSUFFICIENT_STORAGE
-            || codeOf(refusal).equals("QuotaExceeded") // Ceph
-            || codeOf(refusal).equals("XMinioAdminBucketQuotaExceeded")
-            || String.valueOf(refusal.getMessage()).contains("storage cap exceeded")); // B2
+        && switch (codeOf(refusal)) {
+          case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" -> true; // Ceph, MinIO
+          case "InternalError" -> isSeaweed(refusal);
+          default ->
+              refusal.statusCode() == INSUFFICIENT_STORAGE
+                  || String.valueOf(refusal.getMessage()).contains("storage cap exceeded"); // B2
+        };
   }
 
   /** What the operator can do, with a leading semicolon; empty if the failure says it all. */
@@ -26,9 +32,11 @@ final class BucketErrors {
         case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
             "; add addressing=virtual to the address";
         case "ExpiredToken" -> "; keep renewed credentials in the address's credentials-file";
-        // SeaweedFS has no code of its own for a quota or for full volumes.
+
         case "InternalError", "AccessDenied" ->
-            isPut && isSeaweed(refusal) ? "; SeaweedFS also answers so when it is full" : "";
+            isPut && isSeaweed(refusal)
+                ? "; SeaweedFS answers so when it is full, but also for other faults: see its log"
+                : "";
         default -> "";
       };
     }

@@ -194,13 +194,12 @@ final class BucketTarget implements ArchiveTarget {
     if (cause instanceof NoSuchKeyException) {
       return new Archive.DamagedException(name, "is missing");
     }
-    String message = placeOf(name) + ": " + cause.getMessage();
-    if (BucketErrors.isFull(cause)) {
+    String message = placeOf(name) + ": " + cause.getMessage() + BucketErrors.advice(cause, isPut);
+    if (isPut && BucketErrors.isFull(cause)) {
       return new Archive.FullException(message);
     }
     String ofKeys = credentials.problem();
-    return new IOException(
-        message + BucketErrors.advice(cause, isPut) + (ofKeys.isEmpty() ? "" : "; " + ofKeys));
+    return new IOException(message + (ofKeys.isEmpty() ? "" : "; " + ofKeys));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
+import dev.palisade.kv.backup.archive.Names;
 import dev.palisade.kv.backup.file.BackupKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -85,10 +86,15 @@ public final class ClusterArchive implements Archive {
     return clusterId;
   }
 
-  /** Loads the code of a put without using the target, so that a new leader's first one is fast. */
-  public void warmUp() throws IOException {
-    seal("warm-up", new byte[SLICE_BYTES]);
-    target.warmUp();
+  /** Loads the code that a new leader needs for its first piece. It writes nothing. */
+  public void warmUp() {
+    try {
+      seal("warm-up", new byte[SLICE_BYTES]);
+      target.warmUp();
+      list(Names.BASES, Names.BASES, 1);
+    } catch (IOException e) {
+      // Those who need the target report what is wrong with it.
+    }
   }
 
   @Override

@@ -113,6 +113,21 @@ class BucketTargetTest {
   }
 
   @Test
+  void anInternalErrorMeansFullOnlyForAPutToSeaweedFs() {
+    refuse(500, "InternalError", "");
+    assertThatThrownBy(() -> open("").put("log/a", ABC)).isExactlyInstanceOf(IOException.class);
+
+    HttpHandler failing = handler;
+    handler =
+        request -> {
+          request.getResponseHeaders().add("Server", "SeaweedFS 30GB 4.18");
+          failing.handle(request);
+        };
+    assertThatThrownBy(() -> open("").put("log/a", ABC)).isInstanceOf(Archive.FullException.class);
+    assertThatThrownBy(() -> open("").get("log/a")).isExactlyInstanceOf(IOException.class);
+  }
+
+  @Test
   void aMissingObjectCanBeDeletedButNotRead() throws IOException {
     refuse(404, "NoSuchKey", "");
     ArchiveTarget target = open("");
