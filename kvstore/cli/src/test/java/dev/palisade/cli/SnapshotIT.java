@@ -18,6 +18,7 @@ import dev.palisade.client.PalisadeException;
 import dev.palisade.client.ReadOptions;
 import dev.palisade.client.TakenSnapshot;
 import dev.palisade.client.WriteOptions;
+import dev.palisade.kv.state.store.RevisionJump;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,7 +198,7 @@ class SnapshotIT {
         long next = client.put("after", "x").revision();
         assertThat(next)
             .as("above all that the old cluster can have made")
-            .isGreaterThan(Long.parseLong(revision) + 1_000_000_000_000L);
+            .isBetween(Long.parseLong(revision) + 1_000_000_000_000L, RevisionJump.SMALL_BELOW);
         FenceToken token = client.fences().grant("the-fence", "other");
         assertThat(token.token()).as("tokens go on rising").isEqualTo(next + 1);
         client.put("x", "y", WriteOptions.fencedBy(token));
@@ -256,7 +257,8 @@ class SnapshotIT {
           for (int i = 0; i < 500; i += 17) {
             assertThat(client.get("before-" + i).kv()).as("key %d", i).isPresent();
           }
-          assertThat(client.put("after", "x").revision()).isGreaterThan(1_000_000_000_000L);
+          assertThat(client.put("after", "x").revision())
+              .isBetween(1_000_000_000_000L, RevisionJump.SMALL_BELOW);
           assertThatExceptionOfType(FencedException.class)
               .as("a token of the old cluster")
               .isThrownBy(() -> client.put("x", "y", WriteOptions.fencedBy(oldToken)));

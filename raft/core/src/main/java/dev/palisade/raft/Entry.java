@@ -1,6 +1,7 @@
 package dev.palisade.raft;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,5 +19,12 @@ public record Entry(
   /** An entry without an origin. */
   public Entry(EntryId id, EntryKind kind, long hlc, ByteBuffer payload) {
     this(id, kind, hlc, payload, null);
+  }
+
+  /** The leader's wall clock, if the entry has it; see {@link StateMachine#needsWallClock}. */
+  public OptionalLong wallMillis() {
+    return kind == EntryKind.NO_OP && payload.remaining() == Long.BYTES
+        ? OptionalLong.of(payload.duplicate().getLong())
+        : OptionalLong.empty();
   }
 }

@@ -23,6 +23,15 @@ public interface StateMachine<R> {
   long lastHlc();
 
   /**
+   * Whether it needs the time of day, which timestamps do not show while they are ahead of the
+   * clocks. The replica asks at its start; if so, the first entry of each of its terms has {@link
+   * Entry#wallMillis}.
+   */
+  default boolean needsWallClock() {
+    return false;
+  }
+
+  /**
    * The hash of the state. It is equal on replicas that have applied the same entries, and on no
    * others. Empty if this state machine keeps no hash; then replicas do not compare their states.
    */

@@ -29,6 +29,7 @@ public final class Operator {
 
   private final Life life;
   private final Rng rng;
+  private final boolean reusesBackup;
   private @Nullable Backup backup;
   private @Nullable Hog hog;
   private long hogLeavesNanos;
@@ -37,6 +38,7 @@ public final class Operator {
   public Operator(Life life) {
     this.life = life;
     rng = life.rng();
+    reusesBackup = Rng.of(life.world().seed(), "one backup").chance(0.3);
   }
 
   public boolean isIdle() {
@@ -181,7 +183,7 @@ public final class Operator {
       beginChores();
       return;
     }
-    backup = null;
+    backup = reusesBackup ? earlier : null;
     life.restore(earlier);
     dropHog(this::beginChores);
   }

@@ -14,6 +14,8 @@ public enum Oracle {
   REVISION_ORDER("revisions rise by one with each change and with nothing else"),
   TIMESTAMP_ORDER("timestamps rise along the log, and those of one proposer across its restarts"),
   CLOCK_BOUND("no remote timestamp and no single wrong clock moves timestamps beyond their limit"),
+  REVISION_JUMP(
+      "a restore starts above all earlier clusters, and jumps as far as its backup needs"),
   FENCE_TOKENS("the tokens of a fence rise strictly"),
   FENCED_WRITES(
       "no write with a stale, unminted or missing token is applied, and no other refused"),

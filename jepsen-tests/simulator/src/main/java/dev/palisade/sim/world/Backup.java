@@ -3,7 +3,9 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
@@ -18,6 +20,8 @@ import java.io.UncheckedIOException;
 public final class Backup {
   private final byte[] image;
   private final EntryId applied;
+  private final int featureLevel;
+  private final long revision;
 
   /** Copies a state that the cluster has, or had. */
   public Backup(Store state) {
@@ -26,7 +30,12 @@ public final class Backup {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    applied = StateSummary.of(state).applied();
+    StateSummary summary = StateSummary.of(state);
+    applied = summary.applied();
+    revision = summary.revision();
+    MembershipRow membership = new MembershipRow(new StateHash(0, 0));
+    membership.load(state);
+    featureLevel = membership.featureLevel();
   }
 
   /** The state with which each node of the new cluster starts. */
@@ -51,6 +60,7 @@ public final class Backup {
     world.trace().note("the cluster is restored from a backup of " + applied);
     world.begun().forEach(SimNode::kill);
     world.replaceCluster(applied);
+    world.revisions().restored(featureLevel, revision);
     for (SimNode node : world.begun()) {
       try {
         replaceData(world, node);

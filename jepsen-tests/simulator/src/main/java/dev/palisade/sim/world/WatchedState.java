@@ -84,6 +84,11 @@ final class WatchedState implements StateMachine<Outcome> {
   }
 
   @Override
+  public boolean needsWallClock() {
+    return machine.needsWallClock();
+  }
+
+  @Override
   public List<Outcome> apply(List<Entry> entries) {
     Replica<Outcome> replica = process.replica();
     requireQuorum(entries.getLast().id(), replica.membership());
@@ -99,6 +104,7 @@ final class WatchedState implements StateMachine<Outcome> {
     byte[] hash = node.hardware().lacksRow() ? null : machine.stateHash();
     oracles.logs().appliedIn(replica.status().term(), applied.getLast().id().index());
     oracles.applied().applied(node.id(), applied, outcomes, hash);
+    node.world().revisions().reached(machine.revision());
     node.world()
         .trace()
         .note(3, machine.appliedIndex(), () -> node.id() + " applied " + machine.appliedIndex());

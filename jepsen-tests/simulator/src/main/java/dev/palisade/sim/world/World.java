@@ -14,6 +14,7 @@ import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.spi.SnapshotMessage;
 import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.sim.oracle.Oracles;
+import dev.palisade.sim.oracle.RestoredRevisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public final class World {
   private @Nullable SimArchive archive;
   private final Scheduler scheduler = new Scheduler();
   private final Trace trace;
+  private final RestoredRevisions revisions = new RestoredRevisions();
   private Oracles oracles = newOracles();
   private final Network network;
   private final Membership membership;
@@ -74,6 +76,10 @@ public final class World {
   private Oracles newOracles() {
     return new Oracles(
         2 * CoreConfig.Timeouts.DEFAULT.electionNanos() + 1_000_000_000, scheduler::nowNanos);
+  }
+
+  RestoredRevisions revisions() {
+    return revisions;
   }
 
   /** The id of the cluster that runs on the machines now. */

@@ -1,11 +1,15 @@
 package dev.palisade.cli.backup;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.kv.state.store.Continuation;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The option that makes a new cluster continue the revisions, tokens and sessions of the old one.
+ * The options that say how a new cluster continues the revisions, tokens and sessions of the old
+ * one.
  */
 final class KeepRevisions {
   @Option(
@@ -18,8 +22,28 @@ final class KeepRevisions {
       })
   private boolean kept;
 
+  @Option(
+      names = "--revision-jump",
+      paramLabel = "SIZE",
+      description = {
+        "small: revisions keep at most 14 digits, as clients in Lua need; the default for data of feature level 6 or later. large: they get 16 digits. Choose large if an earlier restore of this cluster made a large jump, or tokens would fall. Give all nodes the same."
+      })
+  private @Nullable String jump;
+
   Continuation continuation() {
-    return kept ? Continuation.SAME_EPOCH : Continuation.NEW_EPOCH;
+    if (jump == null) {
+      return kept ? Continuation.SAME_EPOCH : Continuation.NEW_EPOCH;
+    }
+    if (kept) {
+      throw new CommandFailed(ExitCode.USAGE, "give --keep-revisions or --revision-jump, not both");
+    }
+    return switch (jump) {
+      case "small" -> Continuation.SMALL_JUMP;
+      case "large" -> Continuation.LARGE_JUMP;
+      default ->
+          throw new CommandFailed(
+              ExitCode.USAGE, "invalid --revision-jump '" + jump + "'; expected small or large");
+    };
   }
 
   boolean isKept() {

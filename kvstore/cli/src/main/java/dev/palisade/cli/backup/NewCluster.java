@@ -5,9 +5,11 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.RevisionJump;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,14 +58,16 @@ final class NewCluster {
   }
 
   /** What happens to tokens, sessions and revisions of the old cluster, as text for the user. */
-  String fate() {
-    return switch (continuation) {
-      case NEW_EPOCH ->
-          "its revisions and tokens will start far above those of the old cluster, and it refuses"
-              + " tokens and sessions of the old one; raise the marks of external fences yourself";
-      case SAME_EPOCH ->
-          "its revisions, tokens and session ids will continue those of the old cluster";
-    };
+  String fate(Path folder) throws IOException {
+    RevisionJump jump = NewNode.jumpOf(folder);
+    if (jump == null) {
+      return "its revisions, tokens and session ids will continue those of the old cluster";
+    }
+    return "its revisions and tokens will start far above those of the old cluster, and it refuses"
+        + " tokens and sessions of the old one; raise the marks of external fences yourself\n"
+        + (jump == RevisionJump.SMALL
+            ? "the jump is small; if an earlier restore gave tokens of 16 digits, restore again with --revision-jump large"
+            : "the jump is large, to 16 digits, which clients in Lua round; see --revision-jump");
   }
 
   int size() {

@@ -105,6 +105,7 @@ public final class RecoverCommand implements Callable<Integer> {
     Path from = options.environment().path(data);
     Path to = options.environment().path(target);
     DisasterRecovery.Recovered recovered = DisasterRecovery.recover(from, to, cluster.node());
+    String fate = cluster.fate(to);
     EntryId applied = recovered.applied();
     options.show(
         () ->
@@ -129,7 +130,7 @@ public final class RecoverCommand implements Callable<Integer> {
                         applied,
                         recovered.source(),
                         recovered.replayed())
-                + cluster.fate()
+                + fate
                 + "%nnever start a node of the old cluster again; start the new one with:%n  "
                     .formatted()
                 + cluster.startLine(to)

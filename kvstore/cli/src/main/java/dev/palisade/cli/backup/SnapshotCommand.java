@@ -322,6 +322,7 @@ public final class SnapshotCommand implements Runnable {
             : fromFile(name, keyFile, past, cluster.node(), folder);
     StateSummary state = restored.state();
     warnOfClock(state.lastHlc());
+    String fate = cluster.fate(folder);
     options.show(
         () ->
             restored
@@ -334,7 +335,7 @@ public final class SnapshotCommand implements Runnable {
         () ->
             "restored revision %d (content hash %s) into %s%n"
                     .formatted(state.revision(), state.contentHash(), folder)
-                + cluster.fate()
+                + fate
                 + "%nwhen all nodes are restored, start it with:%n  ".formatted()
                 + cluster.startLine(folder)
                 + "\n");

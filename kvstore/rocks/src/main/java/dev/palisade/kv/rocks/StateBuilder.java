@@ -9,6 +9,7 @@ import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.StateFormatException;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;
@@ -188,6 +189,11 @@ public final class StateBuilder {
     new StatePointer(folder).write(StatePointer.database(1));
     try (RocksState state = RocksState.open(folder)) {
       KvStateMachine machine = new KvStateMachine(state.store());
+      if (machine.featureLevel() > FeatureLevel.newest()) {
+        throw new IOException(
+            "the data has feature level %d, and this program supports %d; use a newer version"
+                .formatted(machine.featureLevel(), FeatureLevel.newest()));
+      }
       machine.forgetMembership();
       machine.continueIn(continuation);
       return state.take(members);

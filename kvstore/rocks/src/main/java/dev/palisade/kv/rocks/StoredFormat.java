@@ -39,8 +39,8 @@ public final class StoredFormat {
    * @throws StateFormatException if it has another format
    */
   public static void requireCurrent(Path stateFolder) {
-    int format = ofState(stateFolder).orElse(StateFormat.CURRENT);
-    if (format != StateFormat.CURRENT) {
+    int format = ofState(stateFolder).orElse(StateFormat.NEWEST);
+    if (!StateFormat.isReadable(format)) {
       throw new StateFormatException(format);
     }
   }

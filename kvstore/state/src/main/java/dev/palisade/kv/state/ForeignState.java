@@ -82,12 +82,11 @@ public final class ForeignState {
   /** Writes the rest; the caller flushes the store. */
   public void finish() {
     leases.write(batch);
-    // Older levels know neither its long values nor its lease ids.
-    batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {FeatureLevel.ANY_NODE});
     byte[] imported = new byte[Long.BYTES];
     BigEndian.putLong(imported, 0, position.compactedRevision);
     batch.put(Layout.IMPORTED_KEY, imported);
-    batch.put(Layout.FORMAT_KEY, Layout.formatRow());
+    // Its long values, its lease ids and a small jump of its revisions need this level.
+    new MembershipRow(hash).inherit(FeatureLevel.ONE_HISTORY, batch);
     batch.put(Layout.POSITION_KEY, position.row(hash));
     store.write(batch);
   }

@@ -36,6 +36,7 @@ import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.kv.state.store.MembershipRow;
+import dev.palisade.kv.state.store.RevisionJump;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.TermStart;
@@ -46,6 +47,7 @@ import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.StateMachine;
+import dev.palisade.raft.clock.Hlc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -94,8 +96,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final MembershipRow membership;
   private final long importedRevision;
 
-  /** The state was restored, and the next entry begins an epoch. */
-  private volatile boolean restored;
+  /** Not null if the state was restored, and the next entry begins an epoch. */
+  private volatile @Nullable RevisionJump pendingJump;
 
   private Batch batch = new Batch();
 
@@ -154,7 +156,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     ownership.load(store);
     sessions.load(store);
     membership.load(store);
-    restored = store.get(Layout.RESTORED_KEY) != null;
+    pendingJump = RevisionJump.pendingIn(store);
     sweep = new Sweep(store, position, hash, epochs);
     if (position.isSweeping()) {
       sweep.run();
@@ -180,6 +182,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   @Override
   public long lastHlc() {
     return position.lastHlc;
+  }
+
+  @Override
+  public boolean needsWallClock() {
+    return pendingJump == RevisionJump.SMALL || pendingJump == RevisionJump.LARGE;
   }
 
   /** The newest revision; 1 for an empty store. */
@@ -293,7 +300,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The identity of the cluster; a restored state has none until its first entry. Any thread. */
   public Lineage lineage() {
-    return restored ? Lineage.UNKNOWN : epochs.lineage();
+    return pendingJump != null ? Lineage.UNKNOWN : epochs.lineage();
   }
 
   /** Where the newest terms began, the oldest first; empty below feature level 6. Any thread. */
@@ -394,8 +401,10 @@ public final class KvStateMachine implements StateMachine<Outcome> {
         "M3: timestamps rise: after %d comes %d",
         position.lastHlc,
         hlc);
-    if (restored) {
-      beginEpoch(hlc++); // Keeps P2: the changes of the entry are later than the restore.
+    RevisionJump jump = pendingJump;
+    if (jump != null) {
+      // Keeps P2: the changes of the entry are later than the restore.
+      beginEpoch(jump, entry, hlc++);
     }
     Outcome outcome = NO_COMMAND;
     if (entry.kind() == EntryKind.COMMAND) {
@@ -425,15 +434,17 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    * was restored, so they agree on the next revision. Tokens and sessions of the old cluster end
    * here, because the old cluster may have issued the same ones to other clients since.
    */
-  private void beginEpoch(long hlc) {
-    position.revision = epochs.begin(position.revision, hlc, batch).firstRevision();
+  private void beginEpoch(RevisionJump jump, Entry entry, long hlc) {
+    long wallMillis = entry.wallMillis().orElse(Hlc.millis(hlc));
+    long first = jump.firstRevision(position, hlc, wallMillis);
+    position.revision = epochs.begin(first, position.revision, hlc, batch).firstRevision();
     log.recent().jumpTo(position.revision);
     fences.endAll(position.revision, hlc);
     ownership.endPlaces();
     ownership.leases().ids().restored(position.lastHlc, hlc, batch);
     sessions.closeAll();
     batch.delete(Layout.RESTORED_KEY);
-    restored = false;
+    pendingJump = null;
   }
 
   /**
@@ -441,9 +452,13 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    * {@link #stateHash} stays the same until the next entry.
    */
   public void continueIn(Continuation continuation) {
-    restored = continuation == Continuation.NEW_EPOCH;
-    if (restored) {
-      batch.put(Layout.RESTORED_KEY, new byte[] {1});
+    RevisionJump jump = continuation.jumpOf(featureLevel(), position.revision);
+    pendingJump = jump;
+    if (jump == RevisionJump.SMALL && featureLevel() < FeatureLevel.ONE_HISTORY) {
+      membership.inherit(FeatureLevel.ONE_HISTORY, batch); // An older version would jump otherwise.
+    }
+    if (jump != null) {
+      batch.put(Layout.RESTORED_KEY, jump.row());
     } else {
       batch.delete(Layout.RESTORED_KEY);
     }

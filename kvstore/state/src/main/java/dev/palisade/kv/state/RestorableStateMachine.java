@@ -44,6 +44,11 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
   }
 
   @Override
+  public boolean needsWallClock() {
+    return machine.needsWallClock();
+  }
+
+  @Override
   public byte[] hash() {
     return machine.hash();
   }

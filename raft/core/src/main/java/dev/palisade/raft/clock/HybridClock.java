@@ -120,7 +120,7 @@ public final class HybridClock {
   }
 
   /** The wall clock, or the majority's time while the wall clock is quarantined. */
-  private long wallMillis() {
+  public synchronized long wallMillis() {
     long millis = time.wallMillis();
     if (agreedOriginMillis.isPresent()) {
       long agreed =

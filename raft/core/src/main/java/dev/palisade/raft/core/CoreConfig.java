@@ -6,9 +6,21 @@ import dev.palisade.raft.NodeId;
  * The settings of one replica, fixed at its start.
  *
  * @param self this replica
- * @param noOpStoredBytes size in the log of the record of a leader's first entry
+ * @param noOpStoredBytes size in the log of an empty entry
+ * @param firstStoredBytes size in the log of a leader's first entry
  */
-public record CoreConfig(NodeId self, Timeouts timeouts, Limits limits, int noOpStoredBytes) {
+public record CoreConfig(
+    NodeId self, Timeouts timeouts, Limits limits, int noOpStoredBytes, int firstStoredBytes) {
+
+  /** For a replica whose first entry as a leader is empty. */
+  public CoreConfig(NodeId self, Timeouts timeouts, Limits limits, int noOpStoredBytes) {
+    this(self, timeouts, limits, noOpStoredBytes, noOpStoredBytes);
+  }
+
+  /** The same with another size of a leader's first entry. */
+  public CoreConfig withFirstStoredBytes(int bytes) {
+    return new CoreConfig(self, timeouts, limits, noOpStoredBytes, bytes);
+  }
 
   /** Default values where they exist. */
   public static CoreConfig ofDefaults(NodeId self, int noOpStoredBytes) {

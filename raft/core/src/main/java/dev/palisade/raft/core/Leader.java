@@ -50,7 +50,7 @@ final class Leader implements Role {
     state.recogniseLeader(state.self());
     EntryId noOp = new EntryId(leader.firstIndexOfTerm, state.term());
     state.emit(new Effect.CreateNoOp(noOp));
-    leader.append(new int[] {state.config().noOpStoredBytes()});
+    leader.append(new int[] {state.config().firstStoredBytes()});
     return leader;
   }
 

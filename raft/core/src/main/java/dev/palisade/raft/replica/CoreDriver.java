@@ -111,7 +111,7 @@ final class CoreDriver<R> {
     keepLogBytes = parts.snapshotOptions().keepLogBytes();
     self = parts.config().self();
     receivedEntries = new ReceivedEntries(wal, clock, listener);
-    entries = new EntryMaker(wal, clock);
+    entries = new EntryMaker(wal, clock, parts.stateMachine().needsWallClock());
     audit = new StateComparer(self, parts.compareEveryNanos(), this::proposeOwn, listener);
     levels = new FeatureLevels(self, parts.featureLevel());
     stages =

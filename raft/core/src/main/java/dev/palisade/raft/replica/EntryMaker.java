@@ -25,12 +25,14 @@ final class EntryMaker {
 
   private final Wal wal;
   private final HybridClock clock;
+  private final boolean writesWallClock;
   private EntryBatch brought = EntryBatch.none(1);
   private long lastStamped;
 
-  EntryMaker(Wal wal, HybridClock clock) {
+  EntryMaker(Wal wal, HybridClock clock, boolean writesWallClock) {
     this.wal = wal;
     this.clock = clock;
+    this.writesWallClock = writesWallClock;
   }
 
   /** The timestamp of the last entry that this leader made; 0 for none. */
@@ -92,7 +94,9 @@ final class EntryMaker {
 
   /** Creates the first entry of a leader. */
   void makeNoOp(EntryId id) {
-    make(id, EntryKind.NO_OP, NOTHING, List.of());
+    ByteBuffer payload =
+        writesWallClock ? ByteBuffer.allocate(Long.BYTES).putLong(0, clock.wallMillis()) : NOTHING;
+    make(id, EntryKind.NO_OP, payload, List.of());
   }
 
   /** Creates the entry of a new configuration. */

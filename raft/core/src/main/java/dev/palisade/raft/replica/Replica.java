@@ -5,6 +5,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.clock.HybridClock;
+import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect.Outcome;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Event;
@@ -105,7 +106,11 @@ public final class Replica<R> {
                 this::restored,
                 report -> inbox.reported(self, report)),
             new Applier.Turns(parts.time(), signals.applier(), parts.listener()::turnEnded));
-    RaftCore core = new RaftCore(parts.config(), recovery.initial(), recovered, parts.seed());
+    CoreConfig config =
+        stateMachine.needsWallClock()
+            ? parts.config().withFirstStoredBytes(EntryCodec.storedBytes(Long.BYTES))
+            : parts.config();
+    RaftCore core = new RaftCore(config, recovery.initial(), recovered, parts.seed());
     driver =
         new CoreDriver<>(
             parts,

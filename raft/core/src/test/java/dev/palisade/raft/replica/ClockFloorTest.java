@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,6 +40,7 @@ class ClockFloorTest {
   private final List<Long> stamps = new ArrayList<>();
   private long wallMillis = 1_800_000_000_000L;
   private long monotonicNanos = 1;
+  private boolean needsWallClock;
 
   @Test
   void timestampsRiseThroughStepsOfAnHourAndThroughARestartWithTheClockAnHourBack()
@@ -89,6 +91,25 @@ class ClockFloorTest {
       assertThat(replica.status().role()).isEqualTo(RoleName.LEADER);
       EntryBatch first = wal.read(2, 3, 1_000).orElseThrow();
       assertThat(EntryCodec.decode(first.records().getFirst()).hlc()).isGreaterThan(ahead);
+    }
+  }
+
+  @Test
+  void aStateMachineThatAsksGetsTheWallClockWhileTimestampsAreAhead() throws Exception {
+    FaultDisk disk = new FaultDisk();
+    try (Wal wal = open(disk)) {
+      start(wal);
+    }
+    try (Wal wal = open(disk.afterPowerLoss(Loss.everything()))) {
+      wallMillis -= HOUR_MILLIS;
+      needsWallClock = true;
+      propose(start(wal));
+
+      List<Entry> log = EntryCodec.decodeAll(wal.read(1, 4, 1_000).orElseThrow());
+      assertThat(log)
+          .map(Entry::wallMillis)
+          .containsExactly(OptionalLong.empty(), OptionalLong.of(wallMillis), OptionalLong.empty());
+      assertThat(Hlc.millis(log.get(1).hlc())).isGreaterThanOrEqualTo(wallMillis + HOUR_MILLIS);
     }
   }
 
@@ -150,6 +171,11 @@ class ClockFloorTest {
     @Override
     public EntryId applied() {
       return applied;
+    }
+
+    @Override
+    public boolean needsWallClock() {
+      return needsWallClock;
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class ClusterConversion {
   private static void requireConvertible(List<StoppedNode> nodes) {
     StoppedNode node = nodes.getLast();
     int format = StoredFormat.ofState(node.data().resolve("state")).orElse(Format2State.FORMAT);
-    if (format == StateFormat.CURRENT) {
+    if (StateFormat.isReadable(format)) {
       throw new IllegalArgumentException(
           "%s has state format %d and needs no conversion; start its node on it"
               .formatted(node.data(), format));

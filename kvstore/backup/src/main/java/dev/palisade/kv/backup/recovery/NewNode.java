@@ -2,9 +2,12 @@ package dev.palisade.kv.backup.recovery;
 
 import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.rocks.StateInspection;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.RevisionJump;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.Membership;
@@ -18,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node of a new cluster that starts with an existing state.
@@ -86,6 +90,13 @@ public record NewNode(
       return backup.into(StateBuilder.in(folder.resolve("state")));
     } finally {
       DurableFiles.delete(folder);
+    }
+  }
+
+  /** The jump that the node in this new folder will make at its first start; null for none. */
+  public static @Nullable RevisionJump jumpOf(Path folder) throws IOException {
+    try (RocksStore view = RocksStore.view(StateInspection.database(folder))) {
+      return RevisionJump.pendingIn(view);
     }
   }
 }

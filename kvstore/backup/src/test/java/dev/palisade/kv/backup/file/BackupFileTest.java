@@ -104,6 +104,18 @@ class BackupFileTest {
   }
 
   @Test
+  void aStateOfANewerFeatureLevelBeginsNoCluster() throws IOException {
+    try (SourceState replica = new SourceState(temporary.resolve("replica"))) {
+      replica.atLevel(FeatureLevel.newest() + 1);
+    }
+    StateBuilder fresh = StateBuilder.in(temporary.resolve("new"));
+    fresh.copy(temporary.resolve("replica/db-1"));
+
+    assertThatThrownBy(() -> fresh.finish(OTHERS, Continuation.NEW_EPOCH))
+        .hasMessageContaining("use a newer version");
+  }
+
+  @Test
   void aFlippedBitAnywhereIsFound() throws IOException {
     byte[] whole = Files.readAllBytes(file);
     Random random = new Random(20_260_102);

@@ -1,11 +1,34 @@
 package dev.palisade.kv.state.store;
 
+import dev.palisade.raft.FeatureLevel;
+import org.jspecify.annotations.Nullable;
+
 /** How tokens, revisions and session ids continue after a restore. */
 public enum Continuation {
-  /** Above everything that the old cluster can have issued, which becomes invalid. */
+  /**
+   * Above everything that the old cluster can have issued, which becomes invalid. The jump is large
+   * if an older version can have restored the same state, and otherwise small.
+   */
   NEW_EPOCH,
+  /** A new epoch with a {@link RevisionJump#SMALL} jump, also for a state below feature level 6. */
+  SMALL_JUMP,
+  /** A new epoch above all earlier restores, also those that made a large jump. */
+  LARGE_JUMP,
   /**
    * Directly after the backup. The new cluster may issue again what the old one has issued since.
    */
-  SAME_EPOCH
+  SAME_EPOCH;
+
+  /** The jump of a state with this feature level and revision; null for none. */
+  public @Nullable RevisionJump jumpOf(int featureLevel, long revision) {
+    boolean isOld = featureLevel < FeatureLevel.ONE_HISTORY;
+    RevisionJump large = isOld ? RevisionJump.BY_TIMESTAMP : RevisionJump.LARGE;
+    RevisionJump smallest = revision < RevisionJump.SMALL_BELOW ? RevisionJump.SMALL : large;
+    return switch (this) {
+      case NEW_EPOCH -> isOld ? large : smallest;
+      case SMALL_JUMP -> smallest;
+      case LARGE_JUMP -> large;
+      case SAME_EPOCH -> null;
+    };
+  }
 }

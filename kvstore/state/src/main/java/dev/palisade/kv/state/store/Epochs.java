@@ -11,18 +11,9 @@ import org.jspecify.annotations.Nullable;
  * too. The revisions in between never exist. All epochs are in memory; a state has one row for each
  * restore. Each epoch has an identity of its own; see {@link Lineage}. Not thread-safe.
  *
- * <p>Example: a backup ends at revision 81,201. Restored at 2026-02-03T04:05:06Z, its first entry
- * makes revision 1,770,091,506,000,000, the microseconds since 1970, and the first put the next.
+ * <p>{@link RevisionJump} decides where an epoch begins.
  */
 public final class Epochs {
-  /**
-   * The size of the jump if the clock is unusable: 2<sup>40</sup>, which is some years of writes at
-   * full speed.
-   */
-  private static final long LEAST_LEAP = 1L << 40;
-
-  private static final long MICROS_PER_MILLI = 1_000;
-  private static final int HLC_COUNTER_BITS = 16;
 
   /**
    * One epoch.
@@ -107,19 +98,9 @@ public final class Epochs {
     lineage = new Lineage(identity, ancestors);
   }
 
-  /**
-   * The first revision of a state that is restored at this time. Microseconds rise faster than any
-   * cluster makes revisions. So each later restore starts higher, also if the backup comes from a
-   * cluster that was itself restored.
-   */
-  static long firstRevision(long lastBefore, long hlc) {
-    long micros = (hlc >>> HLC_COUNTER_BITS) * MICROS_PER_MILLI;
-    return micros > lastBefore + 1 ? micros : lastBefore + LEAST_LEAP;
-  }
-
-  /** Begins an epoch with the next revision of the state, at this time. */
-  public Epoch begin(long lastBefore, long hlc, Batch batch) {
-    Epoch epoch = new Epoch(firstRevision(lastBefore, hlc), lastBefore, hlc);
+  /** Begins an epoch with this revision, at this time. */
+  public Epoch begin(long firstRevision, long lastBefore, long hlc, Batch batch) {
+    Epoch epoch = new Epoch(firstRevision, lastBefore, hlc);
     Invariant.check(
         epoch.firstRevision > lastBefore,
         "revisions rise: %d after %d",

@@ -32,7 +32,7 @@ public final class Layout {
    */
   public static final byte TIMELINE = 8;
 
-  /** The version of this format; a store with another version is not opened. */
+  /** The version of this format in a new store; see {@link StateFormat}. */
   public static final int FORMAT_VERSION = 11;
 
   public static final byte[] FORMAT_KEY = {META, 0};
@@ -41,7 +41,7 @@ public final class Layout {
   /** The payload of the last entry that changed the membership, as it is in the log. */
   public static final byte[] MEMBERSHIP_KEY = {META, 3};
 
-  /** Exists after a restore until the first entry is applied. */
+  /** The {@link RevisionJump} of a restore, until the first entry is applied. */
   public static final byte[] RESTORED_KEY = {META, 4};
 
   /** The feature level of a restored state, until its new cluster has reached that level. */
@@ -68,8 +68,12 @@ public final class Layout {
 
   /** The row of {@link #FORMAT_KEY}. */
   public static byte[] formatRow() {
+    return formatRow(FORMAT_VERSION);
+  }
+
+  static byte[] formatRow(int format) {
     byte[] row = new byte[Integer.BYTES];
-    BigEndian.putInt(row, 0, FORMAT_VERSION);
+    BigEndian.putInt(row, 0, format);
     return row;
   }
 
@@ -89,7 +93,7 @@ public final class Layout {
    * @throws StateFormatException if it has another format
    */
   public static void requireFormat(byte[] row) {
-    if (formatOf(row) != FORMAT_VERSION) {
+    if (!StateFormat.isReadable(formatOf(row))) {
       throw new StateFormatException(formatOf(row));
     }
   }

@@ -21,7 +21,10 @@ public final class MembershipRow {
     byte[] inherited = store.get(Layout.INHERITED_LEVEL_KEY);
     if (inherited != null) {
       RowDamage.requireLength("the inherited feature level", inherited, 1);
-      inheritedLevel = inherited[0];
+      // 0.2.0 may have recovered this state from a newer log, without the rules of that log.
+      boolean isNewest = StateFormat.of(store).orElse(0) == StateFormat.NEWEST;
+      inheritedLevel =
+          isNewest ? inherited[0] : Math.min(inherited[0], FeatureLevel.ONE_TRANSACTION);
     }
     set(store.get(Layout.MEMBERSHIP_KEY));
   }
@@ -52,6 +55,15 @@ public final class MembershipRow {
       batch.delete(Layout.INHERITED_LEVEL_KEY);
     }
     set(bytes);
+    writeFormat(batch);
+  }
+
+  /** Applies the rules of this level until the new cluster has reached it. */
+  public void inherit(int level, Batch batch) {
+    inheritedLevel = level;
+    batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {(byte) level});
+    set(payload);
+    writeFormat(batch);
   }
 
   /**
@@ -60,12 +72,18 @@ public final class MembershipRow {
    */
   public void forget(Batch batch) {
     if (drains()) {
-      inheritedLevel = featureLevel;
-      batch.put(Layout.INHERITED_LEVEL_KEY, new byte[] {(byte) inheritedLevel});
+      inherit(featureLevel, batch);
     }
     unhash();
     batch.delete(Layout.MEMBERSHIP_KEY);
     set(null);
+  }
+
+  /** Older versions check the format of a backup, but not its level. */
+  private void writeFormat(Batch batch) {
+    if (featureLevel >= FeatureLevel.ONE_HISTORY) {
+      batch.put(Layout.FORMAT_KEY, Layout.formatRow(StateFormat.NEWEST));
+    }
   }
 
   private void set(byte @Nullable [] bytes) {

@@ -4,10 +4,15 @@ import java.util.OptionalInt;
 
 /** The version of the layout of a state; docs/formats-state.md describes each. */
 public final class StateFormat {
-  /** The format that this program reads and writes. */
-  public static final int CURRENT = Layout.FORMAT_VERSION;
+  /** The format from feature level 6 on. It only adds rows to that of a new store. */
+  public static final int NEWEST = 12;
 
   private StateFormat() {}
+
+  /** Whether this program opens a state of this format. */
+  public static boolean isReadable(int format) {
+    return format == Layout.FORMAT_VERSION || format == NEWEST;
+  }
 
   /**
    * The format of the state in a store; empty if nothing was written to it.

@@ -14,9 +14,10 @@ public final class StateFormatException extends IllegalStateException {
     super(
         String.format(
             Locale.ROOT,
-            "the store holds a state of format %s, but this program reads format %d; %s",
+            "the store holds a state of format %s, but this program reads format %d or %d; %s",
             Integer.toUnsignedString(format),
             Layout.FORMAT_VERSION,
+            StateFormat.NEWEST,
             format == CONVERTIBLE_FORMAT
                 ? "stop all nodes of its cluster, and convert their folders with 'palisade convert"
                     + " FOLDER... --to NEW_FOLDER'"
