@@ -42,7 +42,10 @@ import picocli.CommandLine.Command;
           + " and for each limit that is nearly reached.",
       "",
       "The last table shows how long each node waits for a processor, the election timeout that"
-          + " follows from busy or distant machines, and which members answer its probes."
+          + " follows from busy or distant machines, and which members answer its probes.",
+      "",
+      "With a continuous backup, the last lines show what it can restore, when that was last"
+          + " rehearsed, and its warnings. They do not change the exit code."
     })
 final class HealthCommand implements Callable<Integer> {
   private final GlobalOptions options;

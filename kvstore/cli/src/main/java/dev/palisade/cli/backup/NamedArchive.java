@@ -8,8 +8,10 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.Hlc;
 import dev.palisade.kv.backup.archive.Defects;
+import dev.palisade.kv.backup.archive.Listing;
 import dev.palisade.kv.backup.archive.OutOfReachException;
 import dev.palisade.kv.backup.archive.RestorePoint;
+import dev.palisade.kv.backup.archive.Span;
 import dev.palisade.kv.backup.archive.Survey;
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.restore.ArchiveRestore;
@@ -20,6 +22,7 @@ import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,17 +72,22 @@ public final class NamedArchive implements AutoCloseable {
 
   /** Fills an empty state with that of this moment. */
   public StateSummary restore(RestorePoint point, StateBuilder state) throws IOException {
-    options.progress("reading the archive …");
     Defects defects = new Defects();
+    StateSummary found = restore(point, state, defects);
+    if (!defects.texts().isEmpty()) {
+      options
+          .environment()
+          .err()
+          .println("warning: other objects gave the exact state, but " + some(defects.texts()));
+    }
+    return found;
+  }
+
+  private StateSummary restore(RestorePoint point, StateBuilder state, Defects defects)
+      throws IOException {
+    options.progress("reading the archive …");
     try {
-      StateSummary found = ArchiveRestore.into(state, archive, point, defects);
-      if (!defects.texts().isEmpty()) {
-        options
-            .environment()
-            .err()
-            .println("warning: other objects gave the exact state, but " + some(defects.texts()));
-      }
-      return found;
+      return ArchiveRestore.into(state, archive, point, defects);
     } catch (OutOfReachException e) {
       Survey sample = Survey.around(e.nearIndex(), archive, defects);
       throw failed(String.valueOf(e.getMessage()), e.gap(), sample, sampled(sample));
@@ -116,16 +124,50 @@ public final class NamedArchive implements AutoCloseable {
     Json json = json(survey);
     StringBuilder text = new StringBuilder("verified: " + reach(survey) + "\n");
     if (deep) {
-      try (Scratch scratch = new Scratch(options)) {
-        RestorePoint newest = RestorePoint.atIndex(survey.spans().getLast().lastIndex());
-        StateSummary state = restore(newest, StateBuilder.in(scratch.resolve("state")));
-        json.put("revision", state.revision()).put("content_hash", state.contentHash());
-        text.append(
-            "its newest moment has revision %d, content hash %s%n"
-                .formatted(state.revision(), state.contentHash()));
-      }
+      StateSummary state = tryRestore(survey.spans().getLast().lastIndex());
+      json.put("revision", state.revision()).put("content_hash", state.contentHash());
+      text.append(
+          "its newest moment has revision %d, content hash %s%n"
+              .formatted(state.revision(), state.contentHash()));
     }
     options.show(() -> json, text::toString);
+  }
+
+  /** The size of the newest whole snapshot. */
+  long newestBaseBytes() throws IOException {
+    Defects defects = new Defects();
+    Optional<Span> newest = Survey.newest(archive, defects);
+    if (newest.isEmpty()) {
+      Survey none = new Survey(List.of(), defects.texts());
+      throw failed("the archive is incomplete", Optional.empty(), none, reach(none));
+    }
+    return newest.get().base().read(archive).bytes();
+  }
+
+  /** Whether it has got this entry, or a later one. */
+  boolean hasReceived(long index) throws IOException {
+    return Listing.ofPieces(archive, index).next() != null
+        || Listing.ofBases(archive, index).next() != null;
+  }
+
+  /** Restores a recent entry in a temporary folder, and recomputes the hash from the rows. */
+  StateSummary tryRestore(long index) throws IOException {
+    try (Scratch scratch = new Scratch(options)) {
+      Path folder = scratch.resolve("state");
+      StateBuilder state = StateBuilder.in(folder);
+      long bytes = newestBaseBytes();
+      if (folder.toFile().getTotalSpace() > 0 && folder.toFile().getUsableSpace() < bytes) {
+        throw new IOException(
+            "the disk of %s has no room for a state of %,d bytes; set TMPDIR to a larger one"
+                .formatted(folder, bytes));
+      }
+      Defects defects = new Defects();
+      restore(RestorePoint.atIndex(index), state, defects);
+      if (!defects.texts().isEmpty()) {
+        throw new IOException("the archive still restores, but " + some(defects.texts()));
+      }
+      return state.checkRows();
+    }
   }
 
   private static CommandFailed failed(

@@ -269,6 +269,22 @@ public final class SnapshotCommand implements Runnable {
   }
 
   @Command(
+      name = "rehearse",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Restore the continuous backup as a test, and compare it with the running cluster.",
+        "",
+        "It notes the cluster's last entry and state hash, waits until the archive has that entry,"
+            + " restores it in $TMPDIR, and recomputes the hash from every row. It changes neither"
+            + " the cluster nor the archive. Exits with 1 if the hashes differ, or it meets damage."
+      })
+  int rehearse(@Mixin RehearseCommand rehearsal, @Mixin KeyFile keyFile)
+      throws IOException, InterruptedException {
+    rehearsal.run(options, keyFile);
+    return ExitCode.OK;
+  }
+
+  @Command(
       name = "restore",
       mixinStandardHelpOptions = true,
       description = {

@@ -49,9 +49,12 @@ final class ContinuousBackup implements AutoCloseable {
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final Duration LAST_TURN = Duration.ofSeconds(5);
 
+  /** A rehearsal closes its database at its next pause, unless it waits for the target. */
+  private static final Duration LAST_PAUSE = Duration.ofMillis(200);
+
   private static final int SNAPSHOTS_OF_A_BASE = 4;
 
-  private record Actors(Keeper keeper, LagWatch lag) {}
+  private record Actors(Keeper keeper, LagWatch lag, Optional<Rehearsals> rehearsals) {}
 
   private interface Turn {
     /** Returns whether the next one is due at once. */
@@ -64,6 +67,7 @@ final class ContinuousBackup implements AutoCloseable {
   private final ArchiveTarget target;
   private final long startedMillis = System.currentTimeMillis();
   private volatile @Nullable Thread thread;
+  private volatile @Nullable Thread rehearsing;
   private volatile @Nullable Actors actors;
   private final Map<Turn, String> crashes = new ConcurrentHashMap<>();
   private BackupState logged = BackupState.getDefaultInstance();
@@ -102,7 +106,9 @@ final class ContinuousBackup implements AutoCloseable {
     Source source =
         new ReplicaSource(
             replica, storage.snapshots(), state, snapshot -> hold(storage.storage(), snapshot));
-    thread = startThread("backup", () -> run(source, () -> state.get().lineage().identity()));
+    Rehearsals.Live live =
+        new Rehearsals.Live(config.data(), replica, state, storage.storage(), () -> isClosing);
+    thread = startThread("backup", () -> run(source, live));
   }
 
   private static Optional<Source.Held> hold(StateStorage storage, Snapshot snapshot) {
@@ -126,7 +132,8 @@ final class ContinuousBackup implements AutoCloseable {
     return now == null ? 0 : now.keeper.neededFrom();
   }
 
-  private void run(Source source, LongSupplier identity) {
+  private void run(Source source, Rehearsals.Live live) {
+    LongSupplier identity = () -> live.state().get().lineage().identity();
     try (target) {
       while (identity.getAsLong() == 0) {
         if (isClosing) {
@@ -134,8 +141,10 @@ final class ContinuousBackup implements AutoCloseable {
         }
         LockSupport.parkNanos(TURN_NANOS);
       }
-      Actors own = actorsOf(source, identity.getAsLong());
+      Actors own = actorsOf(source, live, identity.getAsLong());
       actors = own;
+      own.rehearsals.ifPresent(
+          each -> rehearsing = startThread("backup-rehearsal", () -> repeat(each::runOnce)));
       Thread keeping = startThread("backup-keeper", () -> repeat(own.keeper::runOnce));
       startThread(
           "backup-lag",
@@ -156,7 +165,7 @@ final class ContinuousBackup implements AutoCloseable {
     }
   }
 
-  private Actors actorsOf(Source source, long identity) {
+  private Actors actorsOf(Source source, Rehearsals.Live live, long identity) {
     TimeSource time = new SystemTime();
     Policy policy =
         new Policy(
@@ -165,14 +174,21 @@ final class ContinuousBackup implements AutoCloseable {
             Policy.INSPECT_MILLIS,
             1_000 * settings.checkSeconds());
     String name = "%x-%x-%x".formatted(config.clusterId(), identity, settings.target().hashCode());
+    ClusterArchive archive = ClusterArchive.of(target, config.clusterId(), identity, key);
+    startThread("backup-warm-up", archive::warmUp);
     Keeper keeper =
         new Keeper(
             source,
-            ClusterArchive.of(target, config.clusterId(), identity, key),
+            archive,
             time,
             policy,
             new NoteFile(config.data().resolve("archive-seen"), name));
-    return new Actors(keeper, new LagWatch(source, keeper, time, policy));
+    return new Actors(
+        keeper,
+        new LagWatch(source, keeper, time, policy),
+        settings.rehearseSeconds() == 0
+            ? Optional.empty()
+            : Optional.of(new Rehearsals(live, archive, keeper, settings.rehearseSeconds())));
   }
 
   private static Thread startThread(String name, Runnable work) {
@@ -228,6 +244,7 @@ final class ContinuousBackup implements AutoCloseable {
     Restorable restorable = now.keeper.restorable();
     state.addAllWarnings(now.keeper.warnings());
     now.lag.warning().ifPresent(state::addWarnings);
+    now.rehearsals.map(Rehearsals::state).ifPresent(state::setRehearsal);
     return state
         .setRestorableHlc(restorable.hlc())
         .setRestorableFromHlc(restorable.fromHlc())
@@ -244,6 +261,10 @@ final class ContinuousBackup implements AutoCloseable {
     Thread running = thread;
     LockSupport.unpark(running);
     try {
+      if (rehearsing instanceof Thread other) {
+        LockSupport.unpark(other);
+        var _ = other.join(LAST_PAUSE);
+      }
       if (running != null && !running.join(LAST_TURN)) {
         LOG.info("stopping without waiting for the target of the continuous backup");
       }

@@ -151,6 +151,7 @@ public final class PalisadeServer implements AutoCloseable {
     leadership.moved(replica.membership().addresses());
     PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
     edge = openEdge(new CallEvents(observers), peers);
+    Rehearsals.removeScratch(config.data()); // The log is locked, so no other process uses it.
     space = measureSpace();
     peers.serve(edge);
     canary = new Canary(edge, clients, events.canaries());

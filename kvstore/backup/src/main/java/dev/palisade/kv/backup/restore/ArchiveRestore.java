@@ -7,11 +7,11 @@ import dev.palisade.kv.backup.archive.OutOfReachException;
 import dev.palisade.kv.backup.archive.Replay;
 import dev.palisade.kv.backup.archive.RestorePoint;
 import dev.palisade.kv.rocks.DurableFiles;
-import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.Store;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ArchiveRestore implements Replay.Loader, AutoCloseable {
   private final Archive archive;
   private final StateBuilder state;
-  private @Nullable RocksStore store;
+  private @Nullable Store store;
 
   private ArchiveRestore(Archive archive, StateBuilder state) {
     this.archive = archive;
@@ -61,8 +61,8 @@ public final class ArchiveRestore implements Replay.Loader, AutoCloseable {
     state.drop();
     fetch(contents, state.database());
     state.check(manifest);
-    store = new RocksStore(state.database());
-    return new KvStateMachine(store);
+    store = state.open();
+    return state.machineOn(store);
   }
 
   private void fetch(Base.Contents contents, Path database) throws IOException {

@@ -106,6 +106,14 @@ public final class Keeper {
     return restorable().index();
   }
 
+  /** Whether this node leads and continues the archive, and has nothing left to repair. */
+  public boolean isInOrder() {
+    return source.leadingTerm() != 0
+        && shipper.isOwner()
+        && reported == null
+        && damage.warning().isEmpty();
+  }
+
   /** From this index on, the log may have to be sent, or sent again. */
   public long neededFrom() {
     return neededFrom;
