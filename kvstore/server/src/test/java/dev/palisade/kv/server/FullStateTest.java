@@ -11,7 +11,9 @@ import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.SnapshotsGrpc;
 import dev.palisade.proto.kv.StatusRequest;
+import dev.palisade.proto.kv.TakeSnapshotRequest;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -69,6 +71,8 @@ class FullStateTest {
                 return !accepts(put(KEYS, 1)) && isMeasured;
               });
 
+      // Into files: values that are only in memory would go with any flush.
+      SnapshotsGrpc.newBlockingStub(channel).take(TakeSnapshotRequest.getDefaultInstance());
       long revision = 0;
       for (int key = 1; key <= KEYS; key++) {
         revision = kv.delete(DeleteRequest.newBuilder().setKey(key(key)).build()).getRevision();
