@@ -126,7 +126,7 @@ final class ArchiveOracle {
         return;
       }
       require(!all.bases().isEmpty(), "its last base is gone");
-      long horizon = all.spans().getLast().lastHlc() - (KEEP_MILLIS << 16);
+      long horizon = world.oracles().applied().lastHlc() - (KEEP_MILLIS << 16);
       // A late request may bring back a base that has expired, without its files.
       int expired = (int) all.bases().stream().filter(base -> base.hlc() <= horizon).count();
       Catalog kept =

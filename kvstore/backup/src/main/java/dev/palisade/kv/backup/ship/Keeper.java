@@ -309,16 +309,10 @@ public final class Keeper {
     }
   }
 
-  /**
-   * Moments expire by the time of the archive's log, so one that gets nothing new loses nothing,
-   * unless it is full. A timestamp from the future does not count.
-   */
+  /** Moments also expire while writes fail, so a full target drains. Log and clock must agree. */
   private boolean expire() throws IOException {
-    boolean isFull = writes.isFull() || shipper.attempts().isFull();
-    long newest =
-        isFull ? log.hlcAt(source.appliedIndex()).orElse(0L) : inventory.restorable().hlc();
-    long now = Math.min(newest, time.wallMillis() << 16);
-    long next = isFull ? bases.nextIndex() : 0;
+    long now = Math.min(log.hlcAt(source.appliedIndex()).orElse(0L), time.wallMillis() << 16);
+    long next = writes.isFull() || shipper.attempts().isFull() ? bases.nextIndex() : 0;
     // An index of a later term could be that of the next leader's files.
     return expiry.step(now - (policy.keepMillis() << 16), source.leadingTerm() == term ? next : 0);
   }

@@ -223,7 +223,7 @@ public final class Shipper {
     do {
       page = LogPiece.listFrom(archive, last == null ? index : last.last(), LISTED);
       last = page.isEmpty() ? last : page.getLast();
-    } while (page.size() > LISTED / 2); // A page lacks the drafts of a folder.
+    } while (page.size() > LISTED / 2); // A page lacks objects with other names.
     return last;
   }
 
