@@ -2,6 +2,7 @@ package dev.palisade.sim.mutant;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.client.engine.ClientEngine;
+import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.model.NaiveModel;
@@ -75,6 +76,7 @@ public final class MutantCompiler {
             NaiveModel.class,
             Edge.class,
             EtcdNode.class,
+            Keeper.class,
             KVGrpc.class,
             Status.class,
             StreamObserver.class,

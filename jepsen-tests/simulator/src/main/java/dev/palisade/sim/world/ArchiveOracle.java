@@ -4,6 +4,8 @@ import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Base;
 import dev.palisade.kv.backup.archive.Catalog;
 import dev.palisade.kv.backup.archive.LogPiece;
+import dev.palisade.kv.backup.archive.Replay;
+import dev.palisade.kv.backup.archive.RestorePoint;
 import dev.palisade.kv.backup.ship.Restorable;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.Entry;
@@ -14,7 +16,6 @@ import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -72,43 +73,40 @@ final class ArchiveOracle {
     }
     long from = isChecked ? Math.max(moments.fromHlc(), horizon) : moments.hlc();
     try {
-      require(restores(from, moments.index()), node + " wrongly reports " + moments);
+      // What restores the last moment before a base also restores those since the one before it.
+      for (Base base : Base.list(archive)) {
+        if (base.hlc() > from && base.index() <= moments.index()) {
+          requireRestored(RestorePoint.atIndex(base.index() - 1));
+        }
+      }
+      requireRestored(RestorePoint.atIndex(moments.index()));
+      require(
+          Base.list(archive).getFirst().hlc() <= from,
+          node + " reports moments before any base: " + moments);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      require(false, node + " reports " + moments + ", but " + e.getMessage());
     }
     reachedIndex = Math.max(reachedIndex, moments.index());
   }
 
-  private boolean restores(long fromHlc, long lastIndex) throws IOException {
-    for (Base base : Base.list(archive).reversed()) {
-      try {
-        if (base.hlc() <= fromHlc && base.index() <= lastIndex) {
-          return replays(new KvStateMachine(StoreImage.restore(imageOf(base))), lastIndex);
-        }
-      } catch (Archive.DamagedException e) {
-        // An older one may do.
-      }
-    }
-    return false;
-  }
-
-  private boolean replays(KvStateMachine state, long lastIndex) throws IOException {
-    for (LogPiece piece : LogPiece.listFrom(archive, state.appliedIndex() + 1, Integer.MAX_VALUE)) {
-      try {
-        for (Entry entry : EntryCodec.decodeAll(piece.read(archive))) {
-          long index = entry.id().index();
-          if (index == state.appliedIndex() + 1 && index <= lastIndex) {
-            state.apply(List.of(entry));
-            require(
-                !world.oracles().applied().isOtherHash(index, state.stateHash()),
-                "it restores another state at " + entry.id());
+  /** Restores as a command does. */
+  private void requireRestored(RestorePoint point) throws IOException {
+    Replay.Loader loader =
+        new Replay.Loader() {
+          @Override
+          public long revisionOf(Base.Contents contents) throws IOException {
+            return load(contents).revision();
           }
-        }
-      } catch (Archive.DamagedException e) {
-        // Another piece may have its entries.
-      }
-    }
-    return state.appliedIndex() == lastIndex;
+
+          @Override
+          public KvStateMachine load(Base.Contents contents) throws IOException {
+            return new KvStateMachine(StoreImage.restore(imageOf(contents)));
+          }
+        };
+    KvStateMachine state = new Replay(archive, loader, _ -> {}).to(point);
+    require(
+        !world.oracles().applied().isOtherHash(state.appliedIndex(), state.stateHash()),
+        "it restores another state at " + state.applied());
   }
 
   void check() {
@@ -164,9 +162,9 @@ final class ArchiveOracle {
     }
   }
 
-  private byte[] imageOf(Base base) throws IOException {
+  private byte[] imageOf(Base.Contents contents) throws IOException {
     ByteArrayOutputStream image = new ByteArrayOutputStream();
-    for (Base.StoredFile file : base.read(archive).files()) {
+    for (Base.StoredFile file : contents.files()) {
       for (String chunk : file.chunks()) {
         image.write(archive.get(chunk));
       }
@@ -175,7 +173,7 @@ final class ArchiveOracle {
   }
 
   private void requireWhole(Base base) throws IOException {
-    byte[] image = imageOf(base);
+    byte[] image = imageOf(base.read(archive));
     if (checked.add(base.name())) {
       KvStateMachine state = new KvStateMachine(StoreImage.restore(image));
       require(

@@ -258,9 +258,9 @@ public final class Keeper {
         archive.get(object);
       } catch (Archive.DamagedException e) {
         damage.spoil(object);
-        scrub.beginAnew();
-        nextInspection.ring();
       }
+      scrub.beginAnew();
+      nextInspection.ring();
       suspects.remove();
     }
   }
@@ -312,7 +312,8 @@ public final class Keeper {
   /** Moments also expire while writes fail, so a full target drains. Log and clock must agree. */
   private boolean expire() throws IOException {
     long now = Math.min(log.hlcAt(source.appliedIndex()).orElse(0L), time.wallMillis() << 16);
-    long next = writes.isFull() || shipper.attempts().isFull() ? bases.nextIndex() : 0;
+    long next =
+        writes.isFull() || reports.isFull() || shipper.attempts().isFull() ? bases.nextIndex() : 0;
     // An index of a later term could be that of the next leader's files.
     return expiry.step(now - (policy.keepMillis() << 16), source.leadingTerm() == term ? next : 0);
   }

@@ -2,6 +2,7 @@ package dev.palisade.kv.backup.ship;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Base;
+import dev.palisade.kv.backup.archive.Listing;
 import dev.palisade.kv.backup.archive.LogPiece;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.log.format.EntryCodec;
@@ -23,8 +24,6 @@ public final class Shipper {
 
   /** After a longer pause, a copy of the cluster may have continued the archive. */
   private static final long TRUSTED_MILLIS = 3_000;
-
-  private static final int LISTED = 10_000;
 
   private final Source source;
   private final Archive archive;
@@ -218,12 +217,11 @@ public final class Shipper {
   }
 
   private @Nullable LogPiece lastPieceFrom(long index) throws IOException {
+    Listing<LogPiece> pieces = Listing.ofPieces(archive, index);
     LogPiece last = null;
-    List<LogPiece> page;
-    do {
-      page = LogPiece.listFrom(archive, last == null ? index : last.last(), LISTED);
-      last = page.isEmpty() ? last : page.getLast();
-    } while (page.size() > LISTED / 2); // A page lacks objects with other names.
+    for (LogPiece next = pieces.next(); next != null; next = pieces.next()) {
+      last = next;
+    }
     return last;
   }
 
