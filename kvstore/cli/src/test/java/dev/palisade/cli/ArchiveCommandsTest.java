@@ -87,6 +87,16 @@ class ArchiveCommandsTest {
   }
 
   @Test
+  void theListLeavesOutMomentsWhoseSnapshotHasACutFile() throws IOException {
+    Files.write(object("00000000a795f852"), new byte[200]);
+    assertThat(ok(run("list")))
+        .contains("every moment from 2026-12-28T06:49:16.173Z+0 to " + NEWEST);
+
+    Files.delete(object("000008.sst"));
+    assertThat(ok(run("list"))).contains("can restore nothing");
+  }
+
+  @Test
   void itNeedsItsKey() throws IOException {
     Files.writeString(folder.resolve("key"), "cd".repeat(32));
 

@@ -2,9 +2,10 @@ package dev.palisade.kv.backup.archive;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /** Reads and checks the chunks of a base's files. */
@@ -27,7 +28,13 @@ public final class Chunks {
     List<String> names = file.chunks();
     for (int number = 0; number < names.size(); number++) {
       byte[] chunk = archive.get(names.get(number));
-      requireSize(names.get(number), chunk.length, bytesOf(file, number));
+      long expected =
+          Math.min(Base.CHUNK_BYTES, file.part().bytes() - (long) number * Base.CHUNK_BYTES);
+      if (chunk.length != expected) {
+        throw new Archive.DamagedException(
+            names.get(number),
+            "is damaged: it has " + chunk.length + " bytes instead of " + expected);
+      }
       crc.update(chunk);
       out.write(chunk);
     }
@@ -38,45 +45,14 @@ public final class Chunks {
   }
 
   /**
-   * Checks names and sizes, with a listing for each origin.
+   * Checks names and sizes by listings.
    *
    * @throws Archive.DamagedException for the oldest chunk that is missing or cut
    */
-  static void requireListed(Archive archive, List<Base.StoredFile> files) throws IOException {
-    TreeMap<Long, TreeMap<String, Long>> byOrigin = new TreeMap<>();
-    for (Base.StoredFile file : files) {
-      List<String> names = file.chunks();
-      for (int number = 0; number < names.size(); number++) {
-        byOrigin
-            .computeIfAbsent(file.origin(), _ -> new TreeMap<>())
-            .put(names.get(number), bytesOf(file, number));
-      }
-    }
-    for (var origin : byOrigin.entrySet()) {
-      Listing<Archive.Item> listed =
-          new Listing<Archive.Item>(archive, Names.FILES, origin.getKey(), item -> item);
-      for (var chunk : origin.getValue().entrySet()) {
-        Archive.Item item = listed.next();
-        while (item != null && item.name().compareTo(chunk.getKey()) < 0) {
-          item = listed.next();
-        }
-        if (item == null || !item.name().equals(chunk.getKey())) {
-          throw new Archive.DamagedException(chunk.getKey(), "is missing");
-        }
-        requireSize(item.name(), item.bytes(), chunk.getValue());
-      }
-    }
-  }
-
-  private static long bytesOf(Base.StoredFile file, long number) {
-    return Math.min(Base.CHUNK_BYTES, file.part().bytes() - number * Base.CHUNK_BYTES);
-  }
-
-  private static void requireSize(String name, long bytes, long expected)
-      throws Archive.DamagedException {
-    if (bytes != expected) {
-      throw new Archive.DamagedException(
-          name, "is damaged: it has " + Math.max(0, bytes) + " bytes instead of " + expected);
+  static void requireListed(Archive archive, Base.Contents contents) throws IOException {
+    Set<String> lacking = contents.lackingChunks(archive);
+    if (!lacking.isEmpty()) {
+      throw new Archive.DamagedException(Collections.min(lacking), "is missing or cut");
     }
   }
 }

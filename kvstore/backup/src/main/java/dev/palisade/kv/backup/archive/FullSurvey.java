@@ -59,7 +59,7 @@ final class FullSurvey {
     List<Base.StoredFile> fresh =
         contents.files().stream().filter(file -> !checked.contains(file)).toList();
     if (!readsAll) {
-      Chunks.requireListed(archive, fresh);
+      Chunks.requireListed(archive, new Base.Contents(contents.description(), fresh));
     }
     for (Base.StoredFile file : fresh) {
       if (readsAll) {

@@ -56,10 +56,7 @@ public final class Replay {
     return switch (point) {
       case RestorePoint.Time(var hlc) -> from(bases.last(base -> base.hlc() <= hlc), point);
       case RestorePoint.Index(var index) -> from(bases.last(base -> base.index() <= index), point);
-      case RestorePoint.Revision wanted ->
-          wanted.keysOnly()
-              ? from(bases.last(base -> revisionOf(base) <= wanted.revision()), point)
-              : toEntryThatMade(wanted);
+      case RestorePoint.Revision wanted -> toEntryThatMade(wanted);
     };
   }
 
@@ -69,6 +66,11 @@ public final class Replay {
     try {
       return from(before, wanted);
     } catch (OutOfReachException unreached) {
+      if (wanted.keysOnly()
+          && bases.last(base -> revisionOf(base) <= wanted.revision()) instanceof Base same
+          && !same.equals(before)) {
+        return from(same, wanted);
+      }
       Base next = Listing.ofBases(archive, before == null ? 0 : before.index() + 1).next();
       try {
         if (next == null || revisionOf(next) != wanted.revision()) {

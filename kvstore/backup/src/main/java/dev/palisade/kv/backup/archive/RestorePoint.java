@@ -12,7 +12,8 @@ public sealed interface RestorePoint {
    * The state right after the entry that made this revision. Later entries can change leases, roles
    * or quotas without making a revision.
    *
-   * @param keysOnly whether any state with this revision will do, since all have the same keys
+   * @param keysOnly whether a later state with this revision will do if that entry is gone, since
+   *     it has the same keys
    */
   record Revision(long revision, boolean keysOnly) implements RestorePoint {}
 

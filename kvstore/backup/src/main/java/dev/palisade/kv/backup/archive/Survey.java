@@ -88,13 +88,16 @@ public record Survey(List<Span> spans, List<String> defects) {
     BaseSearch search = new BaseSearch(archive, damaged);
     for (Base base = search.before(index); base != null; ) {
       try {
-        List<Base.StoredFile> files = base.read(archive).files();
+        Base.Contents contents = base.read(archive);
         Optional<String> spoiled =
-            files.stream().flatMap(file -> file.chunks().stream()).filter(known::has).findFirst();
+            contents.files().stream()
+                .flatMap(file -> file.chunks().stream())
+                .filter(known::has)
+                .findFirst();
         if (spoiled.isPresent()) {
           throw new Archive.DamagedException(spoiled.get(), "is damaged");
         }
-        Chunks.requireListed(archive, files);
+        Chunks.requireListed(archive, contents);
         return base;
       } catch (Archive.DamagedException e) {
         damaged.accept(e);
