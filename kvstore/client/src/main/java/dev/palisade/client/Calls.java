@@ -229,7 +229,7 @@ final class Calls {
     protected void fill(Operation.Builder operation) {
       request.fill(operation);
       evictionKeys.note(operation);
-      origins.label(operation.setCluster(cluster));
+      origins.label(cluster == Origins.UNKNOWN ? operation : operation.setCluster(cluster));
       if (explained != null) {
         operation.setExplain(true);
       }

@@ -84,7 +84,7 @@ final class KvRequests {
     return new Request<>(Result.OutcomeCase.GET, kindOf(options), options.timeout(), get) {
       @Override
       void fill(Operation.Builder operation) {
-        operation.setGet(get);
+        operation.setGet(get).setCluster(options.clusterOrZero());
       }
 
       @Override
@@ -147,7 +147,7 @@ final class KvRequests {
     return new Request<>(Result.OutcomeCase.RANGE, kindOf(options), options.timeout(), range) {
       @Override
       void fill(Operation.Builder operation) {
-        operation.setRange(range);
+        operation.setRange(range).setCluster(options.clusterOrZero());
       }
 
       @Override

@@ -65,6 +65,24 @@ public final class Nodes {
     return answer.future;
   }
 
+  /** The terms of the entries that a node has applied. */
+  public Terms terms(String endpoint) {
+    Answer<StatusResponse, Terms> answer =
+        new Answer<>("status", endpoint, REPEATABLE, Nodes::termsOf);
+    stub(endpoint).status(StatusRequest.newBuilder().setWithTermStarts(true).build(), answer);
+    return calls.await(answer.future, "status", REPEATABLE);
+  }
+
+  private static Terms termsOf(StatusResponse status) {
+    return new Terms(
+        status.getTermStartsList().stream()
+            .map(
+                start ->
+                    new Terms.Start(start.getTerm(), start.getIndex(), new Hlc(start.getHlc())))
+            .toList(),
+        status.getAppliedIndex());
+  }
+
   /** The hash of a node's state, which the node updates with each write. */
   public StateHash stateHash(String endpoint) {
     return stateHash(endpoint, 0);

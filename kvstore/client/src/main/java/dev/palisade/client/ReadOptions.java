@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** Which state a read sees, under which condition, and how long its caller waits. Immutable. */
 public final class ReadOptions {
   /** The moment that a read sees; the newest one without any of these. */
-  private record Moment(long revision, long hlcBits, @Nullable FenceToken token) {
-    static final Moment NOW = new Moment(0, 0, null);
+  private record Moment(long revision, long cluster, long hlcBits, @Nullable FenceToken token) {
+    static final Moment NOW = new Moment(0, 0, 0, null);
   }
 
   private static final ReadOptions LINEARIZABLE =
@@ -78,10 +78,19 @@ public final class ReadOptions {
    * @throws IllegalArgumentException if it is less than 1
    */
   public ReadOptions atRevision(long revision) {
+    return atRevision(revision, Origins.UNKNOWN);
+  }
+
+  /**
+   * The same for a revision of the cluster with this identity, or 0 if that is unknown. Unless that
+   * cluster answers, or one that was restored from it with this revision, the read ends in a {@link
+   * CompactedException} whose revision is 0.
+   */
+  public ReadOptions atRevision(long revision, long cluster) {
     if (revision < 1) {
       throw new IllegalArgumentException("revision must be at least 1, was " + revision);
     }
-    return at(new Moment(revision, 0, null));
+    return at(new Moment(revision, cluster, 0, null));
   }
 
   /**
@@ -92,7 +101,7 @@ public final class ReadOptions {
    * <p>A timestamp too far ahead of the node's clock ends in a {@link ClockSkewException}.
    */
   public ReadOptions atHlc(Hlc hlc) {
-    return at(new Moment(0, hlc.bits(), null));
+    return at(new Moment(0, 0, hlc.bits(), null));
   }
 
   /**
@@ -101,7 +110,7 @@ public final class ReadOptions {
    * The store remembers the newest 16 tokens of each fence.
    */
   public ReadOptions asOfToken(FenceToken token) {
-    return at(new Moment(0, 0, token));
+    return at(new Moment(0, 0, 0, token));
   }
 
   private ReadOptions at(Moment other) {
@@ -134,6 +143,10 @@ public final class ReadOptions {
 
   long revisionOrZero() {
     return moment.revision();
+  }
+
+  long clusterOrZero() {
+    return moment.cluster();
   }
 
   long hlcBitsOrZero() {

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,6 +54,11 @@ public final class RewindCommand implements Callable<Integer> {
       paramLabel = "ARCHIVE",
       description = "Read the moment from this folder or bucket. Default: the cluster's history.")
   private @Nullable String archive;
+
+  @Option(
+      names = "--allow-foreign",
+      description = "Accept a moment of the archive that is not in this cluster's past.")
+  private boolean allowsForeign;
 
   @Option(names = "--keep-new", description = "Do not delete keys that were created since.")
   private boolean keepsNew;
@@ -93,6 +99,9 @@ public final class RewindCommand implements Callable<Integer> {
         }
         try (RocksStore store = RocksStore.view(state.database());
             StoredKeys keys = new StoredKeys(store, prefix.toByteArray())) {
+          if (!allowsForeign) {
+            requireOwnPast(new Ancestry(client, options.endpoints(), prefix, store));
+          }
           plan.compare(
               Iterators.transform(
                   keys,
@@ -114,6 +123,17 @@ public final class RewindCommand implements Callable<Integer> {
       }
       options.show(() -> plan.json().put("changed", 0), plan::advice);
       return ExitCode.OK;
+    }
+  }
+
+  private static void requireOwnPast(Ancestry ancestry) {
+    Optional<String> objection = ancestry.objection();
+    if (objection.isPresent()) {
+      throw new CommandFailed(
+          ExitCode.ERROR,
+          "this moment of the archive is not in the cluster's past: "
+              + objection.get()
+              + "; nothing was changed; check --archive and the moment, or take its keys anyway with --allow-foreign");
     }
   }
 

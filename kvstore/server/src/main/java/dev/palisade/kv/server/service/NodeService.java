@@ -72,7 +72,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   /** By the network that the calls come from. */
   private final Shares<String> waitingHashes = new Shares<>(MOST_WAITING_HASHES);
 
-  private final StatusCalls statusCalls = new StatusCalls();
+  private final StatusCalls statusCalls;
   private final Semaphore recomputing = new Semaphore(1);
   private final String version;
   private final ServerFigures figures;
@@ -98,6 +98,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     this.config = config;
     this.replica = replica;
     this.state = state;
+    statusCalls = new StatusCalls(() -> state.machine().termStarts());
     this.leadership = leadership;
     timer = helpers.timer();
     clients = helpers.clients();
@@ -111,7 +112,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-    if (statusCalls.add(new LoopObserver<>(caller, clients))) {
+    if (statusCalls.add(new LoopObserver<>(caller, clients), request.getWithTermStarts())) {
       look(statusCalls, () -> statusCalls.onNext(statusNow()));
     }
   }

@@ -1,37 +1,57 @@
 package dev.palisade.kv.server.service;
 
+import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.proto.kv.StatusResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Calls that wait for this node's status. They all get the same one, so that the applying thread
  * builds one status between two batches, however many calls there are. Thread-safe.
  */
 final class StatusCalls implements StreamObserver<StatusResponse> {
-  private List<LoopObserver<StatusResponse>> waiting = new ArrayList<>();
+  private record Call(LoopObserver<StatusResponse> observer, boolean wantsTerms) {}
+
+  private final Supplier<List<TermStart>> termStarts;
+  private List<Call> waiting = new ArrayList<>();
+
+  StatusCalls(Supplier<List<TermStart>> termStarts) {
+    this.termStarts = termStarts;
+  }
 
   /** Adds a call; returns true if it is the first one, which must ask for the status. */
-  synchronized boolean add(LoopObserver<StatusResponse> call) {
-    waiting.add(call);
+  synchronized boolean add(LoopObserver<StatusResponse> call, boolean wantsTerms) {
+    waiting.add(new Call(call, wantsTerms));
     return waiting.size() == 1;
   }
 
-  private synchronized List<LoopObserver<StatusResponse>> take() {
-    List<LoopObserver<StatusResponse>> calls = waiting;
+  private synchronized List<Call> take() {
+    List<Call> calls = waiting;
     waiting = new ArrayList<>();
     return calls;
   }
 
   @Override
   public void onNext(StatusResponse status) {
-    take().forEach(call -> call.answer(status));
+    List<Call> calls = take();
+    StatusResponse withTerms =
+        calls.stream().anyMatch(Call::wantsTerms) ? withTerms(status) : status;
+    calls.forEach(call -> call.observer.answer(call.wantsTerms ? withTerms : status));
+  }
+
+  private StatusResponse withTerms(StatusResponse status) {
+    StatusResponse.Builder more = status.toBuilder();
+    for (TermStart start : termStarts.get()) {
+      more.addTermStartsBuilder().setTerm(start.term()).setIndex(start.index()).setHlc(start.hlc());
+    }
+    return more.build();
   }
 
   @Override
   public void onError(Throwable why) {
-    take().forEach(call -> call.onError(why));
+    take().forEach(call -> call.observer.onError(why));
   }
 
   @Override
