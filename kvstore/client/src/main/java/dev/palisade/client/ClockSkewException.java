@@ -2,7 +2,10 @@ package dev.palisade.client;
 
 import java.time.Duration;
 
-/** A timestamp in the request is too far ahead of the node's clock. */
+/**
+ * A timestamp in the request is too far ahead of the node's clock, or a clock was wrong at the time
+ * that it names.
+ */
 public final class ClockSkewException extends RefusedException {
   private static final long serialVersionUID = 1L;
 

@@ -98,7 +98,9 @@ public final class ReadOptions {
    * of it agree. A stale read waits until its node has applied that much, and may end in a {@link
    * TimedOutException}.
    *
-   * <p>A timestamp too far ahead of the node's clock ends in a {@link ClockSkewException}.
+   * <p>A timestamp too far ahead of the node's clock ends in a {@link ClockSkewException}. So does
+   * {@link Hlc#startOf} or {@link Hlc#endOf} a time at which a clock of the cluster is known to
+   * have been wrong.
    */
   public ReadOptions atHlc(Hlc hlc) {
     return at(new Moment(0, 0, hlc.bits(), null));

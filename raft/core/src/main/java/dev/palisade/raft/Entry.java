@@ -21,7 +21,10 @@ public record Entry(
     this(id, kind, hlc, payload, null);
   }
 
-  /** The leader's wall clock, if the entry has it; see {@link StateMachine#needsWallClock}. */
+  /**
+   * The leader's wall clock, if the entry has it: for {@link StateMachine#needsWallClock}, or
+   * because timestamps are far ahead of it.
+   */
   public OptionalLong wallMillis() {
     return kind == EntryKind.NO_OP && payload.remaining() == Long.BYTES
         ? OptionalLong.of(payload.duplicate().getLong())

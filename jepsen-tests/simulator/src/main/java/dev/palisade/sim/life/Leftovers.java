@@ -58,8 +58,8 @@ public final class Leftovers {
       case TERMS -> TermStarts.KEPT;
       // The operator's session may not have ended when the rows were counted.
       case SESSIONS -> 0;
-      // The first lease adds the row of the last id.
-      case META -> before.getOrDefault(table, 0L) + 1;
+      // The first lease adds the row of the last id, and the first pause that of the clocks.
+      case META -> before.getOrDefault(table, 0L) + 2;
       // A compaction keeps its own revision, in which the operator deleted one key.
       case CHANGES, VERSIONS_OF_KEYS -> 1;
       default -> before.getOrDefault(table, 0L);

@@ -4,6 +4,7 @@ import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.backup.ship.Source;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -102,6 +103,11 @@ final class SimCopy implements Source, Archive {
   @Override
   public List<TermStart> termStarts() {
     return termStarts;
+  }
+
+  @Override
+  public List<ClockFault> clockFaults() {
+    return List.of(new ClockFault(1, 2));
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.palisade.cli.output.Table;
 import dev.palisade.client.Hlc;
 import dev.palisade.kv.backup.archive.Defects;
 import dev.palisade.kv.backup.archive.Listing;
+import dev.palisade.kv.backup.archive.LogPiece;
 import dev.palisade.kv.backup.archive.OutOfReachException;
 import dev.palisade.kv.backup.archive.RestorePoint;
 import dev.palisade.kv.backup.archive.Span;
@@ -23,6 +24,7 @@ import dev.palisade.kv.state.StateSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,9 @@ import java.util.stream.Stream;
 /** The archive that a command names. Whatever fails, it says what can still be restored. */
 public final class NamedArchive implements AutoCloseable {
   private static final int DEFECTS_SHOWN = 5;
+
+  /** More than an idle cluster puts into one piece of its log. */
+  private static final long FUTURE_MILLIS = 60_000;
 
   private final GlobalOptions options;
   private final ClusterArchive archive;
@@ -74,6 +79,9 @@ public final class NamedArchive implements AutoCloseable {
   public StateSummary restore(RestorePoint point, StateBuilder state) throws IOException {
     Defects defects = new Defects();
     StateSummary found = restore(point, state, defects);
+    if (point instanceof RestorePoint.Time time && time.isOfClock()) {
+      requireNoJumpAhead(time, found);
+    }
     if (!defects.texts().isEmpty()) {
       options
           .environment()
@@ -91,6 +99,20 @@ public final class NamedArchive implements AutoCloseable {
     } catch (OutOfReachException e) {
       Survey sample = Survey.around(e.nearIndex(), archive, defects);
       throw failed(String.valueOf(e.getMessage()), e.gap(), sample, sampled(sample));
+    }
+  }
+
+  /**
+   * Shows a wrong clock that no leader has recorded, as long as its timestamps are in the future.
+   */
+  private void requireNoJumpAhead(RestorePoint.Time time, StateSummary state) throws IOException {
+    long future = Hlc.endOf(Instant.now().plusMillis(FUTURE_MILLIS)).bits();
+    LogPiece next = Listing.ofPieces(archive, state.applied().index() + 1).next();
+    if (next != null && time.hlc() <= future && next.hlc() > future) {
+      throw new CommandFailed(
+          ExitCode.ERROR,
+          "the state at this time is unknown, because the archive jumps from %s to %s, which is ahead of this machine's clock; name a revision, or one of these timestamps"
+              .formatted(exact(state.lastHlc()), exact(next.hlc())));
     }
   }
 

@@ -31,6 +31,7 @@ import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.kv.state.session.Sessions;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.ClockFaults;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
@@ -84,6 +85,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final RevisionLog log;
   private final Epochs epochs;
   private final TermStarts termStarts;
+  private final ClockFaults clockFaults;
   private final RevisionHistory history;
   private final Fences fences;
   private final Protections protections;
@@ -134,6 +136,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
             : Keyspace.cachingValues(store, hash, log);
     epochs = new Epochs(hash);
     termStarts = new TermStarts(hash);
+    clockFaults = new ClockFaults(hash);
     history = new RevisionHistory(store, position, epochs);
     fences = new Fences(store, hash, bounds.fences());
     protections = new Protections(hash, bounds);
@@ -147,6 +150,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     reads = new Reads(store, fences, executor.liveTokens());
     epochs.load(store);
     termStarts.load(store);
+    clockFaults.load(store);
     fences.load();
     importedRevision = ForeignState.revisionOf(store);
     keyspace.quotas().load(store);
@@ -308,6 +312,20 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return termStarts.all();
   }
 
+  /** The periods whose timestamps do not tell the time; none below feature level 6. */
+  public ClockFaults clockFaults() {
+    return clockFaults;
+  }
+
+  /**
+   * Whether a revision in the history has exactly this timestamp. Called by the applying thread.
+   */
+  public boolean hasRevisionStamped(long hlc) {
+    return !history
+        .resolve(new Query.At.Hlc(hlc))
+        .equals(history.resolve(new Query.At.Hlc(hlc - 1)));
+  }
+
   /** The roles and principals after the last command. Any thread. */
   public Policy policy() {
     return access.policy();
@@ -417,6 +435,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     }
     if (featureLevel() >= FeatureLevel.ONE_HISTORY) {
       termStarts.note(entry, batch);
+      clockFaults.note(entry, position.lastHlc, hlc, batch);
     }
     position.lastHlc = hlc;
     position.appliedIndex = entry.id().index();

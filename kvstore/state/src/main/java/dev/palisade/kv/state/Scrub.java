@@ -91,7 +91,12 @@ public final class Scrub {
     addHistory();
     checkQuotas();
     addChanges();
-    for (byte[] key : List.of(Layout.MEMBERSHIP_KEY, Layout.CLUSTER_KEY, Layout.LAST_LEASE_KEY)) {
+    for (byte[] key :
+        List.of(
+            Layout.MEMBERSHIP_KEY,
+            Layout.CLUSTER_KEY,
+            Layout.LAST_LEASE_KEY,
+            Layout.CLOCK_FAULTS_KEY)) {
       byte[] row = store.get(key);
       if (row != null) {
         hash.add(Layout.META, key, row);

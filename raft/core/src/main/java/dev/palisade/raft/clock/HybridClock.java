@@ -24,6 +24,9 @@ public final class HybridClock {
   /** How far ahead another replica's clock may be: 500 ms. */
   public static final long DEFAULT_MAX_OFFSET_MILLIS = 500;
 
+  /** Timestamps that are further ahead of the clock no longer tell the time. */
+  public static final long TOLERANCE_MILLIS = 5_000;
+
   private final TimeSource time;
   private final long maxOffsetMillis;
   // The highest timestamp issued or merged.
@@ -100,6 +103,23 @@ public final class HybridClock {
    */
   public synchronized void raise(long floor) {
     last = Math.max(last, floor);
+  }
+
+  /**
+   * Skips some timestamps, depending on the wall clock, if they are far ahead of it. Two copies of
+   * a log would otherwise count on with the same ones, and they identify terms and clusters.
+   */
+  public synchronized void skipIfFarAhead() {
+    if (isFarAhead(last)) {
+      last += wallMillis() % Hlc.MAX_COUNTER;
+    }
+  }
+
+  /**
+   * Whether a timestamp is further ahead than the allowed offsets explain, so some clock was wrong.
+   */
+  public synchronized boolean isFarAhead(long hlc) {
+    return Hlc.millis(hlc) - wallMillis() > Math.max(TOLERANCE_MILLIS, 2 * maxOffsetMillis);
   }
 
   /**

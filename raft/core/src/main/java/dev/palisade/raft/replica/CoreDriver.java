@@ -75,6 +75,9 @@ final class CoreDriver<R> {
   private boolean isInstalling;
   private long appliedTold;
 
+  /** How far the timestamps are still ahead, if this leader has put that into the log; else 0. */
+  private long notedAheadMillis;
+
   /** A snapshot that was taken, and may be ahead of what the core knows to be applied. */
   private @Nullable Snapshot taken;
 
@@ -185,6 +188,7 @@ final class CoreDriver<R> {
     worked |= tellTaken();
     worked |= audit();
     worked |= raiseFeatureLevel();
+    worked |= proposeWallClock();
     worked |= proposeWaiting();
     worked |= askWaitingReads();
     worked |= proposeFloor();
@@ -391,11 +395,40 @@ final class CoreDriver<R> {
     if (!isWanted || status.role() != RoleName.LEADER) {
       return false;
     }
-    proposedCalls =
-        List.of(new InternalProposal<>(EntryKind.NO_OP, EntryMaker.NOTHING, time.monotonicNanos()));
-    step(new Event.Proposed(new int[] {Replica.NO_OP_STORED_BYTES}, membership.members()));
-    proposedCalls = List.of();
+    proposeNoOp(EntryMaker.NOTHING);
     return entries.lastStamped() >= reads.latestAsOf();
+  }
+
+  /** Timestamps never go back, so only the wall clock in an entry shows that they are far ahead. */
+  private boolean proposeWallClock() {
+    long stamped = entries.lastStamped();
+    if (status.role() != RoleName.LEADER
+        || membership.featureLevel() < FeatureLevel.ONE_HISTORY
+        || !clock.isFarAhead(stamped)) {
+      notedAheadMillis = 0;
+      return false;
+    }
+    long aheadMillis = clock.aheadMillis();
+    notedAheadMillis = Math.min(notedAheadMillis, aheadMillis);
+    if (aheadMillis <= notedAheadMillis + HybridClock.TOLERANCE_MILLIS) {
+      return false;
+    }
+    proposeNoOp(entries.wallClock());
+    if (entries.lastStamped() <= stamped) {
+      return false;
+    }
+    notedAheadMillis = aheadMillis;
+    listener.timestampsAhead(aheadMillis);
+    return true;
+  }
+
+  private void proposeNoOp(ByteBuffer payload) {
+    proposedCalls =
+        List.of(new InternalProposal<>(EntryKind.NO_OP, payload, time.monotonicNanos()));
+    step(
+        new Event.Proposed(
+            new int[] {EntryCodec.storedBytes(payload.remaining())}, membership.members()));
+    proposedCalls = List.of();
   }
 
   /** Proposes an entry of the replica itself; nobody waits for its outcome. */
@@ -473,9 +506,11 @@ final class CoreDriver<R> {
       // New timestamps must be higher than all in its log, including those that it once refused to
       // merge, and those that it issued itself and lost in a power failure.
       clock.raise(Math.max(wal.hlcFloor(), applier.lastHlc()));
+      clock.skipIfFarAhead();
     } else {
       reads.leadershipLost();
       entries.leadershipLost();
+      notedAheadMillis = 0;
       pending.leadershipLost(status.commitIndex());
       stages.leadershipLost();
     }

@@ -94,9 +94,12 @@ final class EntryMaker {
 
   /** Creates the first entry of a leader. */
   void makeNoOp(EntryId id) {
-    ByteBuffer payload =
-        writesWallClock ? ByteBuffer.allocate(Long.BYTES).putLong(0, clock.wallMillis()) : NOTHING;
-    make(id, EntryKind.NO_OP, payload, List.of());
+    make(id, EntryKind.NO_OP, writesWallClock ? wallClock() : NOTHING, List.of());
+  }
+
+  /** The payload for {@link Entry#wallMillis}. */
+  ByteBuffer wallClock() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(0, clock.wallMillis());
   }
 
   /** Creates the entry of a new configuration. */

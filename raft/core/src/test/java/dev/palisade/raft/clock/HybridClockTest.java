@@ -55,6 +55,19 @@ class HybridClockTest {
   }
 
   @Test
+  void twoCopiesOfALogThatIsFarAheadContinueWithDifferentTimestamps() {
+    long ahead = Hlc.of(1_000_000 + HOUR_MILLIS, 3);
+    HybridClock one = new HybridClock(time, 500, ahead);
+    HybridClock other = new HybridClock(time, 500, ahead);
+
+    one.skipIfFarAhead();
+    time.millis++;
+    other.skipIfFarAhead();
+
+    assertThat(one.now()).isGreaterThan(ahead).isNotEqualTo(other.now());
+  }
+
+  @Test
   void aFullCounterCarriesIntoTheMilliseconds() {
     HybridClock clock = new HybridClock(time, 500, Hlc.of(1_000_000, Hlc.MAX_COUNTER));
     assertThat(clock.now()).isEqualTo(Hlc.of(1_000_001, 0));

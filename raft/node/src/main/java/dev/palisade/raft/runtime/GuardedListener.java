@@ -88,6 +88,11 @@ final class GuardedListener implements ReplicaListener {
   }
 
   @Override
+  public void timestampsAhead(long aheadMillis) {
+    guarded("timestampsAhead", () -> to.timestampsAhead(aheadMillis));
+  }
+
+  @Override
   public void tracedEntryDurable(TracedEntry entry, long tookNanos) {
     guarded("tracedEntryDurable", () -> to.tracedEntryDurable(entry, tookNanos));
   }

@@ -6,9 +6,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Each name in a folder of an archive begins with a log index, so that listings are in order. */
+/**
+ * Each name in a folder of an archive begins with a log index or a timestamp, so that listings are
+ * in order.
+ */
 public final class Names {
   public static final String BASES = "bases/";
+  public static final String CLOCK = "clock/";
   public static final String FILES = "files/";
   public static final String LOG = "log/";
   public static final String TERMS = "terms/";

@@ -1,7 +1,7 @@
 package dev.palisade.kv.backup.archive;
 
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.clock.Hlc;
@@ -9,6 +9,7 @@ import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,23 @@ public final class Replay {
    */
   public KvStateMachine to(RestorePoint point) throws IOException {
     return switch (point) {
-      case RestorePoint.Time(var hlc) -> from(bases.last(base -> base.hlc() <= hlc), point);
+      case RestorePoint.Time time -> toTime(time);
       case RestorePoint.Index(var index) -> from(bases.last(base -> base.index() <= index), point);
       case RestorePoint.Revision wanted -> toEntryThatMade(wanted);
     };
+  }
+
+  private KvStateMachine toTime(RestorePoint.Time time) throws IOException {
+    KvStateMachine machine = from(bases.last(base -> base.hlc() <= time.hlc()), time);
+    if (time.isOfClock() && machine.lastHlc() != time.hlc()) {
+      Optional<ClockFault> fault =
+          ClockMarks.covering(time.hlc(), archive)
+              .or(() -> machine.clockFaults().covering(time.hlc()));
+      if (fault.isPresent()) {
+        throw new OutOfReachException(fault.get().refusal(), machine.appliedIndex());
+      }
+    }
+    return machine;
   }
 
   /** A base that has the revision may have later entries too, so it serves only if it has none. */
@@ -77,7 +91,7 @@ public final class Replay {
           throw unreached;
         }
         KvStateMachine machine = loader.load(next.read(archive));
-        if (lastEntryMadeRevision(machine)) {
+        if (machine.hasRevisionStamped(machine.lastHlc())) {
           return machine;
         }
         throw new OutOfReachException(
@@ -91,12 +105,6 @@ public final class Replay {
         throw unreached;
       }
     }
-  }
-
-  private static boolean lastEntryMadeRevision(KvStateMachine machine) {
-    Query justBefore = new Query.Get(new byte[1], new Query.At.Hlc(machine.lastHlc() - 1));
-    return machine.read(justBefore) instanceof Query.Answer.Got(_, var revision)
-        && revision < machine.revision();
   }
 
   private long revisionOf(Base base) throws IOException {

@@ -1,9 +1,18 @@
 package dev.palisade.kv.backup.archive;
 
+import dev.palisade.raft.clock.Hlc;
+
 /** A moment of a cluster. */
 public sealed interface RestorePoint {
   /** The state after the last entry up to this timestamp. */
-  record Time(long hlc) implements RestorePoint {}
+  record Time(long hlc) implements RestorePoint {
+    /**
+     * The end of a millisecond stands for a time of day; any other timestamp is a place in the log.
+     */
+    public boolean isOfClock() {
+      return Hlc.counter(hlc) == Hlc.MAX_COUNTER;
+    }
+  }
 
   /** The state after this entry. */
   record Index(long index) implements RestorePoint {}

@@ -1,6 +1,7 @@
 package dev.palisade.kv.backup.ship;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -52,6 +53,11 @@ public record ReplicaSource(
   @Override
   public List<TermStart> termStarts() {
     return state.get().termStarts();
+  }
+
+  @Override
+  public List<ClockFault> clockFaults() {
+    return state.get().clockFaults().all();
   }
 
   @Override

@@ -2,8 +2,10 @@ package dev.palisade.kv.backup.ship;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Base;
+import dev.palisade.kv.backup.archive.ClockMarks;
 import dev.palisade.kv.backup.archive.Listing;
 import dev.palisade.kv.backup.archive.LogPiece;
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.log.format.EntryCodec;
 import java.io.IOException;
@@ -39,8 +41,10 @@ public final class Shipper {
 
   private final Timer nextLook;
   private final Timer leaderless;
+  private final Timer nextClockMarks;
   private long term;
   private String mark = "";
+  private List<ClockFault> markedFaults = List.of();
   private boolean hasKey;
   private volatile boolean isOwner;
   private volatile long sentIndex;
@@ -57,6 +61,7 @@ public final class Shipper {
     nextPiece = new Timer(time);
     nextIdlePiece = new Timer(time);
     nextLook = new Timer(time);
+    nextClockMarks = new Timer(time);
     leaderless = new Timer(time);
     leaderless.set(TRUSTED_MILLIS);
   }
@@ -172,6 +177,7 @@ public final class Shipper {
     nextLook.ring(); // A put that fails may still take effect.
     ByteBuffer last = records.getLast();
     markTermOf(EntryCodec.index(last, last.position()));
+    markClockFaults();
     LogPiece piece = LogPiece.write(archive, records);
     keeper.sent(piece);
     sentIndex = piece.last();
@@ -185,6 +191,16 @@ public final class Shipper {
     if (!needed.equals(mark)) {
       archive.put(needed, new byte[0]);
       mark = needed;
+    }
+  }
+
+  /** Also looks at times whether the target has lost one. */
+  private void markClockFaults() throws IOException {
+    List<ClockFault> faults = source.clockFaults();
+    if (!faults.equals(markedFaults) || nextClockMarks.isDue()) {
+      ClockMarks.write(archive, faults);
+      markedFaults = faults;
+      nextClockMarks.set(policy.inspectMillis());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.palisade.kv.backup.ship;
 
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -33,6 +34,9 @@ public interface Source {
 
   /** Where the terms of its history began, the oldest first. */
   List<TermStart> termStarts();
+
+  /** The periods in which its timestamps did not tell the time. */
+  List<ClockFault> clockFaults();
 
   /** The answer comes on another thread, and is empty if the snapshot is gone already. */
   void takeSnapshot(Consumer<Optional<Held>> taken);

@@ -10,6 +10,7 @@ import static dev.palisade.kv.backup.archive.LongArchive.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.state.store.ClockFault;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,6 +151,17 @@ class ReplayTest {
     assertThatThrownBy(() -> restore(point))
         .hasMessageEndingWith("name the time 1970-01-01T01:00:00Z+0");
     assertThat(restore(point.forKeys())).isEqualTo(HOUR);
+  }
+
+  @Test
+  void aTimeOfAWrongClockIsRefusedButATimestampIsNot() throws IOException {
+    ClockMarks.write(archive, List.of(new ClockFault(timeOf(BASE + 5), timeOf(BASE + DAY))));
+
+    assertThatThrownBy(() -> restore(RestorePoint.atTime(timeOf(BASE + 9) - 1)))
+        .hasMessageContaining("a clock of the cluster was wrong");
+    assertThat(restore(RestorePoint.atTime(timeOf(BASE + 9)))).isEqualTo(BASE + 9);
+    assertThat(restore(RestorePoint.atTime(timeOf(BASE + 5) - 1))).isEqualTo(BASE + 4);
+    assertThat(restore(RestorePoint.atTime(timeOf(BASE + DAY + 1) - 1))).isEqualTo(BASE + DAY);
   }
 
   private long restore(RestorePoint point) throws IOException {

@@ -3,6 +3,7 @@ package dev.palisade.kv.backup.ship;
 import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -30,6 +31,7 @@ final class FakeNode implements Source, LastSeen.Memory {
           new Request(null, new Command.Put(new byte[1], new byte[1], List.of(), false)));
 
   final TreeMap<Long, ByteBuffer> log;
+  List<ClockFault> clockFaults = List.of();
   private final List<TermStart> termStarts;
   private final FakeTarget target;
   private final TimeSource time;
@@ -128,6 +130,11 @@ final class FakeNode implements Source, LastSeen.Memory {
   @Override
   public List<TermStart> termStarts() {
     return termStarts;
+  }
+
+  @Override
+  public List<ClockFault> clockFaults() {
+    return clockFaults;
   }
 
   @Override

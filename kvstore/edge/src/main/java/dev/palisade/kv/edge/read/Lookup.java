@@ -95,6 +95,11 @@ final class Lookup extends Reading {
       end(lookups.refused(refusal));
       return;
     }
+    Error unknownTime = asOfHlc() == 0 ? null : lookups.refusalOfTime(asOfHlc());
+    if (unknownTime != null) {
+      end(unknownTime);
+      return;
+    }
     if (lookup.query() instanceof Query.Txn(var root)) {
       noteEnded(root.allTokens());
     }

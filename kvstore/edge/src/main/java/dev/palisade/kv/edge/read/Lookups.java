@@ -7,12 +7,17 @@ import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireQueries;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.clock.Hlc;
+import dev.palisade.raft.clock.HybridClock;
+import org.jspecify.annotations.Nullable;
 
 /** Admits the reads of keys, fences and roles, and runs the long ones aside. Thread-safe. */
 public final class Lookups {
@@ -71,5 +76,29 @@ public final class Lookups {
   /** The error for a read as of a time that is this far ahead of the clock. */
   Error clockSkew(long aheadMillis) {
     return WireErrors.clockSkew(aheadMillis, maxClockOffsetMillis);
+  }
+
+  /**
+   * Why the state at a time is unknown, or null. The first and the last timestamp of a millisecond
+   * stand for a time; any other, and that of a revision, is a place in the log whatever the clocks
+   * showed. Only for the applying thread.
+   */
+  @Nullable Error refusalOfTime(long hlc) {
+    if (Hlc.counter(hlc) != 0 && Hlc.counter(hlc) != Hlc.MAX_COUNTER) {
+      return null;
+    }
+    KvStateMachine state = reads.state();
+    HybridClock clock = calls.routing().replica().clock();
+    long aheadMillis = Math.max(0, Hlc.millis(state.lastHlc()) - clock.wallMillis());
+    String why = state.clockFaults().covering(hlc).map(ClockFault::refusal).orElse(null);
+    if (why == null && !state.clockFaults().isOngoing() && clock.isFarAhead(state.lastHlc())) {
+      // The log does not say since when: not yet, or not at this feature level.
+      why =
+          "the state at this time is unknown, because timestamps are %,d ms ahead of this node's clock; name a revision"
+              .formatted(aheadMillis);
+    }
+    return why == null || state.hasRevisionStamped(hlc)
+        ? null
+        : WireErrors.clockSkew(why, aheadMillis, maxClockOffsetMillis);
   }
 }

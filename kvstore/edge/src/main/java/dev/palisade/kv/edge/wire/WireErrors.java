@@ -202,10 +202,15 @@ public final class WireErrors {
   }
 
   public static Error clockSkew(long aheadMillis, long limitMillis) {
-    return refused(
-            ErrorCode.CLOCK_SKEW,
-            "the timestamp is %,d ms ahead of this node's clock, more than %,d ms; check the clocks"
-                .formatted(aheadMillis, limitMillis))
+    return clockSkew(
+        "the timestamp is %,d ms ahead of this node's clock, more than %,d ms; check the clocks"
+            .formatted(aheadMillis, limitMillis),
+        aheadMillis,
+        limitMillis);
+  }
+
+  public static Error clockSkew(String message, long aheadMillis, long limitMillis) {
+    return refused(ErrorCode.CLOCK_SKEW, message)
         .setClockSkew(
             ClockSkewDetail.newBuilder().setAheadMillis(aheadMillis).setLimitMillis(limitMillis))
         .build();

@@ -179,6 +179,13 @@ public final class NodeEvents implements ReplicaListener {
   }
 
   @Override
+  public void timestampsAhead(long aheadMillis) {
+    LOG.atWarn()
+        .addKeyValue("aheadMillis", aheadMillis)
+        .log("the timestamps of the log are {} ms ahead of this clock", aheadMillis);
+  }
+
+  @Override
   public void clockRefused(NodeId from, long aheadMillis) {
     counts.clockRefused();
     clockRefusals.note(

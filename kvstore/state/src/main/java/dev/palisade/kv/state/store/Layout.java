@@ -56,6 +56,9 @@ public final class Layout {
   /** The last lease id that the store has picked, from feature level 5 on. */
   public static final byte[] LAST_LEASE_KEY = {META, 6};
 
+  /** See {@link ClockFaults}; from feature level 6 on. */
+  public static final byte[] CLOCK_FAULTS_KEY = {META, 17};
+
   /** Bytes of revision and sub-number at the end of a row's key. */
   static final int STAMP_BYTES = Long.BYTES + Integer.BYTES;
 

@@ -57,6 +57,9 @@ public interface ReplicaListener {
   /** Entries from a peer have timestamps this far ahead of the local clock; they are not merged. */
   default void clockRefused(NodeId from, long aheadMillis) {}
 
+  /** This replica leads, and the timestamps of the log are this far ahead of its clock. */
+  default void timestampsAhead(long aheadMillis) {}
+
   /** This follower has on disk what a traced call waits for, this long after it heard of it. */
   default void tracedEntryDurable(TracedEntry entry, long tookNanos) {}
 
