@@ -2,6 +2,7 @@ package dev.palisade.kv.backup.targets;
 
 import java.util.Optional;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Says what the failure of a request means, in the dialects of the usual servers. */
@@ -56,11 +57,10 @@ final class BucketErrors {
   }
 
   private static boolean isSeaweed(S3Exception refusal) {
-    return refusal
-        .awsErrorDetails()
-        .sdkHttpResponse()
-        .firstMatchingHeader("Server")
-        .orElse("")
-        .startsWith("SeaweedFS");
+    return isSeaweed(refusal.awsErrorDetails().sdkHttpResponse());
+  }
+
+  static boolean isSeaweed(SdkHttpResponse answer) {
+    return answer.firstMatchingHeader("Server").orElse("").startsWith("SeaweedFS");
   }
 }

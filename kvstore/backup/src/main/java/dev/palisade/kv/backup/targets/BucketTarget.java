@@ -6,19 +6,15 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -27,11 +23,11 @@ import software.amazon.awssdk.utils.Md5Utils;
 final class BucketTarget implements ArchiveTarget {
   private static final Duration HEDGE_AFTER = Duration.ofSeconds(1);
   private static final Duration MOST_SILENCE = Duration.ofSeconds(20);
-  private static final int PAGE_KEYS = 1_000;
 
   private final S3Address address;
   private final BucketCredentials credentials;
   private final S3Client client;
+  private final BucketListings listings;
 
   // A server may write slowly and read fast.
   private final HedgedCalls puts = new HedgedCalls(HEDGE_AFTER, MOST_SILENCE);
@@ -45,6 +41,7 @@ final class BucketTarget implements ArchiveTarget {
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
+    listings = new BucketListings(address, this::ask);
   }
 
   @Override
@@ -104,51 +101,12 @@ final class BucketTarget implements ArchiveTarget {
 
   @Override
   public List<Archive.Item> list(String folder, String after, int most) throws IOException {
-    return pages(
-        folder,
-        ListObjectsV2Request.builder().startAfter(after.equals(folder) ? null : keyOf(after)),
-        most,
-        page ->
-            page.contents().stream()
-                .map(each -> new Archive.Item(nameOf(each.key()), each.size())));
+    return listings.objects(folder, after, most);
   }
 
   @Override
   public List<String> folders() throws IOException {
-    return pages(
-        "",
-        ListObjectsV2Request.builder().delimiter("/"),
-        Integer.MAX_VALUE,
-        page -> page.commonPrefixes().stream().map(each -> nameOf(each.prefix()).replace("/", "")));
-  }
-
-  /** A page can be short or empty without being the last, as among many delete markers. */
-  private <T> List<T> pages(
-      String folder,
-      ListObjectsV2Request.Builder listing,
-      int most,
-      Function<ListObjectsV2Response, Stream<T>> rows)
-      throws IOException {
-    listing.bucket(address.bucket()).prefix(keyOf(folder));
-    List<T> found = new ArrayList<>();
-    while (found.size() < most) {
-      int wanted = most - found.size();
-      ListObjectsV2Request request = listing.maxKeys(Math.min(wanted, PAGE_KEYS)).build();
-      ListObjectsV2Response page = call(folder, others, _ -> client.listObjectsV2(request));
-      rows.apply(page).limit(wanted).forEach(found::add);
-      String next = Objects.requireNonNullElse(page.nextContinuationToken(), "");
-      if (found.size() == most
-          || !Objects.requireNonNullElse(page.isTruncated(), !next.isEmpty())) {
-        break;
-      }
-      if (next.isEmpty() || next.equals(request.continuationToken())) {
-        throw new IOException(
-            placeOf(folder)
-                + ": the server cannot continue a listing; it must support ListObjectsV2");
-      }
-      listing.continuationToken(next);
-    }
-    return found;
+    return listings.folders();
   }
 
   /** It names no version, so under Object Lock it succeeds too, and only hides the object. */
@@ -168,12 +126,12 @@ final class BucketTarget implements ArchiveTarget {
     return address.prefix() + name;
   }
 
-  private String nameOf(String key) {
-    return key.substring(address.prefix().length());
-  }
-
   private String placeOf(String name) {
     return "s3://" + address.bucket() + "/" + keyOf(name);
+  }
+
+  private <T> T ask(String name, Function<S3Client, T> request) throws IOException {
+    return call(name, others, _ -> request.apply(client));
   }
 
   private <T> T call(String name, HedgedCalls calls, HedgedCalls.Request<T> request)

@@ -76,13 +76,23 @@ final class S3Clients {
                 settings -> {
                   settings.addExecutionInterceptor(new DryRun());
                   if (credentials.areFromFile()) {
-                    // The SDK would read the file too, and fail on forms that it does not know.
+                    // The SDK must not read the file again, and fail while it is being renewed.
                     settings.defaultProfileFile(ProfileFile.aggregator().build());
                   }
                 })
             .httpClientBuilder(http);
     address.endpoint().ifPresent(builder::endpointOverride);
-    return builder.build();
+    try {
+      return builder.build();
+    } catch (IllegalArgumentException e) {
+      // The SDK parses its standard files whatever it is told, and names neither.
+      throw new IOException(
+          "cannot set up the S3 client: "
+              + e.getMessage()
+              + "; check ~/.aws and the files that AWS_SHARED_CREDENTIALS_FILE and AWS_CONFIG_FILE"
+              + " name: each needs a [profile] line, in UTF-8 without a byte order mark",
+          e);
+    }
   }
 
   /** Trusts the certificates of this file, and those that Java trusts anyway. */

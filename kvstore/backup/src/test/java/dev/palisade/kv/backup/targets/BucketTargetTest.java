@@ -167,6 +167,31 @@ class BucketTargetTest {
   }
 
   @Test
+  void aListingThatSeaweedFsEndsEarlyContinuesWithTheVersions() throws IOException {
+    String version = "<Version><Key>p/log/%s</Key><Size>1</Size><IsLatest>%b</IsLatest></Version>";
+    handler =
+        request -> {
+          request.getResponseHeaders().add("Server", "SeaweedFS 30GB 4.18");
+          String query = request.getRequestURI().getQuery();
+          if (query.contains("versioning")) {
+            answer(request, 200, "<Result><Status>Enabled</Status></Result>");
+          } else if (query.contains("versions")) {
+            answer(
+                request,
+                200,
+                "<Result>"
+                    + version.formatted("c", false)
+                    + version.formatted("d", true)
+                    + "</Result>");
+          } else {
+            answer(request, 200, page("", "a", "b").replace("true", "false"));
+          }
+        };
+
+    assertThat(open("").list("log/", "log/b", 3)).map(Archive.Item::name).containsExactly("log/d");
+  }
+
+  @Test
   void aPutThatIsNeverAnsweredIsOvertaken() throws IOException {
     handler =
         request -> {
