@@ -124,6 +124,16 @@ class TransferIT {
   }
 
   @Test
+  void theCheckOfAFileLeavesTheKeysBetweenItsOwnAlone() throws IOException {
+    Files.writeString(folder.resolve("o.jsonl"), lines("o/", 3));
+    client.put("o/1-between", "mine");
+
+    ok(run("import", "o.jsonl"));
+    assertThat(content("o/")).hasSize(4);
+    assertThat(client.get("o/2").kv().orElseThrow().version()).isOne();
+  }
+
+  @Test
   void aPipeWritesEverythingBeforeItsFirstBadLine() {
     assertThat(pipe(lines("j/", 250) + "{\"key\":\"j/", "import").err())
         .contains("line 251", "cut off", "wrote 250 keys");

@@ -141,7 +141,7 @@ final class EtcdMove {
       return "; stop the programs that write to etcd or compact it, and run the command again";
     }
     return message.matches(".*(user name|permission denied).*")
-        ? "; give --user-file for a user with the role root"
+        ? "; give --user-file for a user that may read all keys"
         : "";
   }
 

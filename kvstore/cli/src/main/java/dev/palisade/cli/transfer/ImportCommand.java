@@ -63,6 +63,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   private final Set<String> warnings = new TreeSet<>();
   private long leased;
+  private boolean hasDoubtfulPairs;
   private boolean followsValues;
 
   public ImportCommand(GlobalOptions options) {
@@ -72,13 +73,19 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (PalisadeClient client = Connection.open(options)) {
-      if (isDry) {
-        ImportCheck check = check(client);
-        show(check.written(), check.existing());
-        return ExitCode.OK;
-      }
-      if (!isPipe()) {
-        check(client);
+      try {
+        if (isDry) {
+          ImportCheck check = checkEachKey(client);
+          show(check.written(), check.existing());
+          return ExitCode.OK;
+        }
+        if (!isPipe() && !isClearlyAccepted(client)) {
+          checkEachKey(client);
+        }
+      } catch (IOException | CommandFailed | PalisadeException | CompletionException e) {
+        CommandFailed bad = Failures.of(e);
+        throw new CommandFailed(
+            bad.exitCode(), bad.getMessage() + "; nothing was written", bad.evidence());
       }
       BulkWriter writer = new BulkWriter(client, fences.tokens());
       try {
@@ -97,18 +104,28 @@ public final class ImportCommand implements Callable<Integer> {
             .isOther();
   }
 
-  private ImportCheck check(PalisadeClient client) {
-    try {
-      ImportCheck check =
-          new ImportCheck(client, rules, new Preflight(client, fences.tokens(), this::warn), isDry);
-      read("checked", check::add);
-      check.finish();
-      return check;
-    } catch (IOException | CommandFailed | PalisadeException | CompletionException e) {
-      CommandFailed bad = Failures.of(e);
-      throw new CommandFailed(
-          bad.exitCode(), bad.getMessage() + "; nothing was written", bad.evidence());
+  /** Checks the input as if all its keys were new, which needs no call for each of them. */
+  private boolean isClearlyAccepted(PalisadeClient client) throws IOException {
+    Preflight preflight = new Preflight(client, fences.tokens(), this::warn);
+    read(
+        "checked",
+        pair -> {
+          hasDoubtfulPairs |= rules.isDoubtful(pair);
+          preflight.count(rules.changeOf(pair, StoredSizes.ABSENT));
+        });
+    if (hasDoubtfulPairs || !preflight.acceptsWholeRange()) {
+      return false;
     }
+    preflight.finish();
+    return true;
+  }
+
+  private ImportCheck checkEachKey(PalisadeClient client) throws IOException {
+    ImportCheck check =
+        new ImportCheck(client, rules, new Preflight(client, fences.tokens(), this::warn), isDry);
+    read("compared", check::add);
+    check.finish();
+    return check;
   }
 
   private void write(PalisadeClient client, BulkWriter writer) throws IOException {

@@ -10,6 +10,7 @@ import dev.palisade.client.KeyRange;
 import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
+import dev.palisade.client.RefusedException;
 import dev.palisade.client.Txn;
 import dev.palisade.client.TxnResult;
 import dev.palisade.client.TxnStep;
@@ -40,6 +41,8 @@ final class Preflight {
   private final Consumer<String> warnings;
   private final BulkWriter probes = new BulkWriter(this::probe);
   private final @Nullable QuotaForecast quotas;
+  private @Nullable Bytes lowest;
+  private Bytes highest = Bytes.EMPTY;
   private boolean addsBytes;
   private boolean isGrowthExact = true;
   private volatile boolean checkedOnlyRights;
@@ -61,11 +64,46 @@ final class Preflight {
     isGrowthExact = false;
   }
 
-  void add(Change change) {
+  /** Counts a change without asking the cluster, for {@link #acceptsWholeRange}. */
+  void count(Change change) {
     addsBytes |= change.addedBytes() > 0;
     if (quotas != null) {
       quotas.add(change);
     }
+    if (lowest == null || change.key().compareTo(lowest) < 0) {
+      lowest = change.key();
+    }
+    if (change.key().compareTo(highest) > 0) {
+      highest = change.key();
+    }
+  }
+
+  /**
+   * Whether the counted changes fit the quotas, and the caller may read and write every key from
+   * their lowest to their highest. That takes one call. If not, the changes may still be possible.
+   */
+  boolean acceptsWholeRange() {
+    if (lowest == null
+        || lowest.equals(highest)
+        || (quotas != null && quotas.refusal().isPresent())) {
+      return false;
+    }
+    KeyRange below = KeyRange.between(lowest, highest);
+    Txn txn = client.txn().then(impossibleRead(below));
+    tokens.forEach(txn::withFence);
+    try {
+      return txn.thenDelete(below)
+          .thenGet(highest)
+          .thenPut(highest, Bytes.EMPTY)
+          .commit()
+          .succeeded();
+    } catch (RefusedException refusal) {
+      return refusesOnlyTheRead(refusal);
+    }
+  }
+
+  void add(Change change) {
+    count(change);
     probes.add(
         new Change(change.key(), change.value() == null ? null : Bytes.EMPTY, Change.ALWAYS, 0));
   }
@@ -102,9 +140,9 @@ final class Preflight {
   }
 
   private CompletableFuture<Boolean> probe(List<Change> changes) {
-    RangeQuery first = RangeQuery.over(KeyRange.key(changes.getFirst().key())).countOnly();
+
     return BulkWriter.txnOf(client, tokens, changes)
-        .then(TxnStep.range(first, NEVER))
+        .then(impossibleRead(KeyRange.key(changes.getFirst().key())))
         .commitAsync()
         .thenApply(TxnResult::succeeded)
         .exceptionallyCompose(
@@ -113,8 +151,7 @@ final class Preflight {
 
   private CompletableFuture<Boolean> judge(Throwable refusal, List<Change> changes) {
     return switch (refusal) {
-      case InvalidRequestException e
-          when String.valueOf(e.getMessage()).contains("revision " + NEVER) ->
+      case InvalidRequestException e when refusesOnlyTheRead(e) ->
           CompletableFuture.completedFuture(true);
       case InvalidRequestException _ -> probeRights(changes);
       case AccessDeniedException e when String.valueOf(e.getMessage()).contains("may not read") ->
@@ -131,5 +168,14 @@ final class Preflight {
     Txn txn = client.txn();
     changes.forEach(change -> txn.orElseDelete(KeyRange.key(change.key())));
     return txn.commitAsync().thenApply(TxnResult::succeeded);
+  }
+
+  private static TxnStep impossibleRead(KeyRange keys) {
+    return TxnStep.range(RangeQuery.over(keys).countOnly(), NEVER);
+  }
+
+  private static boolean refusesOnlyTheRead(RefusedException refusal) {
+    return refusal instanceof InvalidRequestException
+        && String.valueOf(refusal.getMessage()).contains("revision " + NEVER);
   }
 }
