@@ -9,10 +9,10 @@ import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The fields of one JSON object, before they are decoded.
@@ -29,6 +29,8 @@ record PairFields(String source, int line, long number, Map<String, String> text
   /** The flags of Consul's locks and semaphores, rounded as jq may have done. */
   private static final Set<Double> LOCK_FLAGS = Set.of(0x2ddccbc058a50c18p0, 0xe0f69a2baa414de0p0);
 
+  private static final Pattern UNSET = Pattern.compile("|0(\\.0+)?|null|false");
+
   boolean has(String name) {
     return texts.containsKey(name);
   }
@@ -38,7 +40,7 @@ record PairFields(String source, int line, long number, Map<String, String> text
   }
 
   boolean isSet(String name) {
-    return !List.of("", "0", "null", "false").contains(text(name));
+    return has(name) && !UNSET.matcher(text(name)).matches();
   }
 
   /** Palisade's own commands print revisions too, but with a timestamp, and their keys as text. */

@@ -37,7 +37,7 @@ class PairReaderTest {
         "{'key':'ä','mod_revision':2,'value':'1'}\n{'key':'b','mod_revision':3,'value':''}",
         "{'count':2,'kvs':[{'value':'MQ==','key':'w6Q='},{'key':'Yg=='}],'header':{}}",
         "\ufeff" + LINES,
-        "\r\n{\r\n 'value': '1',\r\n 'key': 'ä'\r\n}\r\n\r\n{'key':'b','value':'','note':[1]}",
+        "\r\n{\r\n 'value': '1',\r\n 'key': 'ä'\r\n}\r\n\r\n{'key':'b','value':'','note':[1],'lease':0.0}",
         "{'header':{'revision':3},'kvs':[{'key':'w6Q=','version':1,'value':'MQ=='},{'key':'Yg=='}],'count':2}",
         "[\n\t{'key':'ä','flags':0,'value':'MQ=='},\n\t{'key':'b','flags':0,'value':''}\n]"
       })
