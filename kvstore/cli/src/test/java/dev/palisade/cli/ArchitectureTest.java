@@ -222,7 +222,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule shippingKnowsNoStorageEngine =
-      room(SHIP, ARCHIVE, STATE, RAFT, CORE, LOG, REPLICA);
+      room(SHIP, ARCHIVE, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
 
   @ArchTest
   static final ArchRule rehearsalsKnowNoStorageEngine = room(REHEARSAL, ARCHIVE, RAFT, CLOCK);

@@ -134,7 +134,7 @@ public final class SimArchive implements Archive {
     world
         .scheduler()
         .after(
-            rng.around(3 * SECOND),
+            rng.around(2 * SECOND),
             () -> {
               if (isFaulty()) {
                 misbehave();
@@ -145,12 +145,13 @@ public final class SimArchive implements Archive {
 
   /** It spares single marks of terms: without mark and log, only an operator knows the owner. */
   private void misbehave() {
-    List<String> names =
-        objects.keySet().stream().filter(name -> !name.startsWith(Names.TERMS)).toList();
+    String folder =
+        rng.pick(List.of(Names.LOG, Names.LOG, Names.FILES, Names.FILES, Names.BASES, "reports/"));
+    List<String> names = List.copyOf(objects.subMap(folder, folder + "~").keySet());
     if (names.isEmpty()) {
       return;
     }
-    String name = rng.pick(names);
+    String name = rng.chance(0.5) ? names.getLast() : rng.pick(names);
     byte[] content = Objects.requireNonNull(objects.get(name));
     Mishap mishap =
         rng.chance(0.05)

@@ -11,6 +11,9 @@ final class Attempts {
 
   private static final long PAUSE_MILLIS = 250;
 
+  /** A copy of the cluster may be refused for months, and requests cost money. */
+  private static final int QUICK_REFUSALS = 60;
+
   interface Work {
     /** Returns whether more is due at once. */
     boolean step() throws IOException;
@@ -18,6 +21,7 @@ final class Attempts {
 
   private final Timer pause;
   private int failures;
+  private long refusals;
   private volatile String problem = "";
   private volatile boolean isFull;
 
@@ -37,7 +41,8 @@ final class Attempts {
     } catch (IOException e) {
       isFull = e instanceof Archive.FullException;
       failures = Math.min(failures, QUIET_FAILURES) + 1;
-      pause.set(failures * PAUSE_MILLIS);
+      refusals = e instanceof Ownership.RefusedException ? refusals + 1 : 0;
+      pause.set(refusals > QUICK_REFUSALS ? Policy.INSPECT_MILLIS : failures * PAUSE_MILLIS);
       if (failures > QUIET_FAILURES) {
         problem = describe(e);
       }
@@ -46,6 +51,8 @@ final class Attempts {
   }
 
   void reset() {
+    pause.ring();
+    refusals = 0;
     failures = 0;
     problem = "";
     isFull = false;
@@ -70,7 +77,7 @@ final class Attempts {
       return "the target is full; give it more room, or shorten backup-keep-seconds: "
           + failure.getMessage();
     }
-    return failure.getClass() == IOException.class
+    return failure.getClass() == IOException.class || failure instanceof Ownership.RefusedException
         ? String.valueOf(failure.getMessage())
         : failure.toString();
   }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Expiry {
   private final Ownership ownership;
   private final Inspection inspection;
+  private final Inventory inventory;
   private @Nullable Pruning pruning;
 
   /** The last base that was considered as the oldest to keep. */
@@ -17,7 +18,8 @@ final class Expiry {
   /** Once each time that the target fills. */
   private boolean hasSwept;
 
-  Expiry(Ownership ownership, Inspection inspection) {
+  Expiry(Ownership ownership, Inspection inspection, Inventory inventory) {
+    this.inventory = inventory;
     this.ownership = ownership;
     this.inspection = inspection;
   }
@@ -60,6 +62,7 @@ final class Expiry {
       considered = oldestKept;
       if (found != null && found.broken().isEmpty()) { // Or an older one must stand in for it.
         bases.headSet(oldestKept).clear();
+        inventory.reachesBackTo(Math.max(oldestKept.hlc(), inventory.restorable().fromHlc()));
         return Pruning.before(oldestKept, found.contents(), ownership.markOf(oldestKept.index()));
       }
     }

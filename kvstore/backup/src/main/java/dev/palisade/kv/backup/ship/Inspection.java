@@ -111,24 +111,21 @@ final class Inspection {
     Base last = bases.isEmpty() ? null : bases.last();
     noticeAMissingBase();
     Base whole = newestWhole();
-    long from = whole != null ? whole.index() : last != null ? last.index() : 0;
+    long from = whole != null ? firstToList(whole) : last != null ? last.index() : 0;
     List<LogPiece> expected = inventory.pieces(); // Before the listing: the shipper goes on.
     List<LogPiece> listed = LogPiece.listFrom(archive, from, Inventory.MOST_PIECES);
     LogPiece tail = listed.isEmpty() ? null : listed.getLast();
     endIndex = Math.max(last == null ? 0 : last.index(), tail == null ? 0 : tail.last());
     String objection = ownership.objection(last, tail);
     if (objection != null) {
-      inventory.clear();
-      damage.forget();
-      forget();
       return objection;
     }
     foreign.addAll(ownership.foreignMarks(from, endIndex));
-    inventory.restOn(whole);
     if (whole != null) {
       lastSeen.saw(whole);
       compare(expected, listed, from);
     }
+    inventory.restOn(whole);
     return null;
   }
 
@@ -189,6 +186,14 @@ final class Inspection {
     List<Base> all = Base.list(archive);
     bases.clear();
     bases.addAll(all);
+  }
+
+  /** The log that leads to a new base gets a last look. */
+  private long firstToList(Base whole) {
+    Base known = inventory.base();
+    return known != null && whole.index() <= inventory.restorable().index()
+        ? Math.min(known.index(), whole.index())
+        : whole.index();
   }
 
   private void noticeAMissingBase() throws IOException {

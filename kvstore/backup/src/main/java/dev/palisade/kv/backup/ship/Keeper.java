@@ -78,7 +78,7 @@ public final class Keeper {
     inspection = new Inspection(ownership, inventory, damage, lastSeen);
     repair = new LogRepair(log, archive, inventory, damage);
     bases = new BaseSender(source, archive, time, policy, inspection, damage);
-    expiry = new Expiry(ownership, inspection);
+    expiry = new Expiry(ownership, inspection, inventory);
     scrub = new Scrub(inspection, repair, time, policy);
     nextInspection = new Timer(time);
     nextReading = new Timer(time);
@@ -119,7 +119,7 @@ public final class Keeper {
     return neededFrom;
   }
 
-  /** Null before the first one. */
+  /** Null before the first one, and while the archive has entries that this node lacks. */
   public @Nullable Look look() {
     return look;
   }
@@ -193,7 +193,7 @@ public final class Keeper {
     inspection.forget();
     damage.forget();
     scrub.adopt(scrub.progress());
-    Stream.of(deletions, writes, reports, scrubs).forEach(Attempts::reset);
+    Stream.of(checks, deletions, writes, reports, scrubs).forEach(Attempts::reset);
     nextInspection.ring();
     nextReading.ring();
   }
@@ -207,10 +207,7 @@ public final class Keeper {
     if (report != null
         && Math.abs(time.wallMillis() - report.writtenMillis()) < policy.inspectMillis() * 3 / 2
         && lastSeen.warning().isEmpty()) {
-      reported = report.restorable();
-      inventory.clear();
-      inspection.forget();
-      damage.forget();
+      relyOn(report.restorable());
       lastSeen.saw(report.base());
       neededFrom = report.restorable().index();
       look = new Look(time.monotonicNanos(), neededFrom, report.scrub().passedIndex());
@@ -219,8 +216,8 @@ public final class Keeper {
       long applied = source.appliedIndex();
       String objection = inspect(report);
       if (objection != null && inspection.endIndex() <= applied) {
-        nextInspection.ring();
-        throw new IOException(objection);
+        relyOn(Restorable.NOTHING);
+        throw new Ownership.RefusedException(objection);
       }
     }
     nextReading.set(policy.inspectMillis() / 3);
@@ -230,7 +227,8 @@ public final class Keeper {
   private boolean check() throws IOException {
     readSuspects();
     if (!nextInspection.isDue()) {
-      return inspection.readNext();
+      // A new base is there sooner than the log of an older one is read.
+      return inspection.isNewestBaseWhole() && inspection.readNext();
     }
     long sent = shipper.sentIndex();
     String objection = inspect(reported == null ? null : readReport());
@@ -238,13 +236,22 @@ public final class Keeper {
       shipper.lookAgain();
     }
     if (objection != null) {
-      reported = Restorable.NOTHING;
-      bases.forget();
-      nextInspection.ring();
-      throw new IOException(objection);
+      if (!checks.problem().isEmpty()) { // Until then, this leader may only lag behind the last.
+        relyOn(Restorable.NOTHING);
+      }
+      throw new Ownership.RefusedException(objection);
     }
     isReportDue = true;
     return true;
+  }
+
+  /** Forgets what this node has found itself. */
+  private void relyOn(Restorable moments) {
+    reported = moments;
+    inventory.clear();
+    inspection.forget();
+    damage.forget();
+    bases.forget();
   }
 
   private void readSuspects() throws IOException {
@@ -290,19 +297,23 @@ public final class Keeper {
       }
       Restorable before = inventory.restorable();
       String objection = inspection.run();
+      nextInspection.postpone(policy.inspectMillis());
+      if (objection != null) {
+        look = null;
+        nextInspection.ring();
+        return objection;
+      }
       Restorable after = inventory.restorable();
       if (after.fromHlc() != before.fromHlc()) {
         scrub.beginAnew();
       }
       reported = null;
-      if (objection == null) {
-        neededFrom =
-            after.index() == 0
-                ? inspection.endIndex()
-                : Math.min(after.index(), inspection.endIndex());
-      }
+      neededFrom =
+          after.index() == 0
+              ? inspection.endIndex()
+              : Math.min(after.index(), inspection.endIndex());
       look = new Look(nanos, inspection.endIndex(), scrub.progress().passedIndex());
-      return objection;
+      return null;
     } catch (IOException e) {
       nextInspection.ring();
       throw e;
@@ -319,7 +330,7 @@ public final class Keeper {
   }
 
   private boolean write() throws IOException {
-    if (repair.step()) {
+    if (!inspection.hasUnread() && repair.step()) {
       return true;
     }
     if (damage.exists() && inspection.isNewestBaseWhole() && inventory.endOfGap() == 0) {

@@ -65,7 +65,8 @@ public final class LagWatch {
       restorableHlc = hlc;
       advancedNanos = now;
     }
-    if (source.leadingTerm() == 0) {
+    // A node without a leader sends the log itself, once it has found the archive.
+    if (source.leadingTerm() == 0 && (source.knowsLeader() || keeper.shipper().sentIndex() == 0)) {
       firstLook.set(FIRST_LOOK_MILLIS);
       warning =
           missesWhatTheLeaderSends()
@@ -102,8 +103,11 @@ public final class LagWatch {
       return false;
     }
     // Damage has a warning of its own.
-    boolean hasBase = keeper.restorableIndex() > 0 || !firstLook.isDue();
-    long safe = shipper.isOwner() && hasBase ? shipper.sentIndex() : keeper.restorableIndex();
+    long restorable = keeper.restorableIndex();
+    boolean hasBase =
+        restorable >= shipper.skippedIndex() && (restorable > 0 || !firstLook.isDue());
+    boolean countsSent = source.leadingTerm() == 0 || (shipper.isOwner() && hasBase);
+    long safe = countsSent ? Math.max(restorable, shipper.sentIndex()) : restorable;
     harmlessIndex = Math.max(harmlessIndex, safe);
     if (waitingIndex <= harmlessIndex && harmlessIndex < overdue) {
       List<ByteBuffer> next = new OwnLog(source).records(harmlessIndex + 1, overdue, 1);

@@ -17,6 +17,15 @@ import org.jspecify.annotations.Nullable;
 record Ownership(Source source, Archive archive) {
   private static final int LISTED = 1_000;
 
+  /** This node may not continue the archive. */
+  static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    RefusedException(String objection) {
+      super(objection);
+    }
+  }
+
   /** Why this node may not continue an archive that ends with these; null if it may. */
   @Nullable String objection(@Nullable Base base, @Nullable LogPiece piece) throws IOException {
     if (piece != null && (base == null || piece.last() >= base.index())) {

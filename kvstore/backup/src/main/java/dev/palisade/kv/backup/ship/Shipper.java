@@ -27,6 +27,11 @@ public final class Shipper {
   /** After a longer pause, a copy of the cluster may have continued the archive. */
   private static final long TRUSTED_MILLIS = 3_000;
 
+  /**
+   * Or it begins in the same instant, so the end is looked up until so many pieces were on time.
+   */
+  private static final int WARY_PIECES = 3;
+
   private final Source source;
   private final Archive archive;
   private final Policy policy;
@@ -43,12 +48,14 @@ public final class Shipper {
   private final Timer leaderless;
   private final Timer nextClockMarks;
   private long term;
+  private int waryPieces;
   private String mark = "";
   private List<ClockFault> markedFaults = List.of();
   private boolean hasKey;
   private volatile boolean isOwner;
   private volatile long sentIndex;
   private volatile long wantedIndex;
+  private volatile long skippedIndex;
 
   Shipper(Source source, Archive archive, TimeSource time, Policy policy, Keeper keeper) {
     this.source = source;
@@ -71,6 +78,7 @@ public final class Shipper {
     long leading = source.leadingTerm();
     if (leading != term) {
       term = leading;
+      attempts.reset();
       lookAgain();
       nextPiece.ring();
     }
@@ -115,6 +123,11 @@ public final class Shipper {
     isOwner = false;
   }
 
+  /** The last entry that it left out, which only a base can bring. Any thread. */
+  long skippedIndex() {
+    return skippedIndex;
+  }
+
   Attempts attempts() {
     return attempts;
   }
@@ -134,9 +147,12 @@ public final class Shipper {
       return false;
     }
     if (!isOwner || nextLook.isDue() || !hasMark()) {
+      waryPieces = WARY_PIECES;
+    }
+    if (waryPieces > 0) {
       String objection = locate();
       if (objection != null) {
-        throw new IOException(objection);
+        throw new Ownership.RefusedException(objection);
       }
     }
     if (sentIndex != after) {
@@ -146,10 +162,13 @@ public final class Shipper {
     }
     if (sentIndex < applied && (sentIndex == 0 || records.isEmpty())) {
       // The archive is new, or the log no longer has what it lacks. A base will follow.
+      skippedIndex = applied - 1;
       records = log.records(applied, applied, OwnLog.PIECE_BYTES);
     }
     if (send(records) && sentIndex < applied) {
       nextPiece.ring();
+    } else if (waryPieces > 0) {
+      waryPieces--;
     }
     return nextPiece.isDue();
   }

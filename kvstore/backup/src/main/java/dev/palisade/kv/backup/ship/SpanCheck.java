@@ -74,7 +74,9 @@ final class SpanCheck {
       contents.files().stream()
           .filter(file -> file.part().bytes() > 0 && !known.contains(file))
           .forEach(files::add);
+      // It can be read, but its state is wrong. A restore would use it, so its span is lost.
       isBaseBroken = damage.isSpoiled(base.name());
+      isDone = isBaseBroken;
     } catch (Archive.DamagedException e) {
       damage.spoil(e.object());
       isBaseBroken = true;
@@ -122,8 +124,12 @@ final class SpanCheck {
       return true;
     } catch (Archive.DamagedException e) {
       damage.spoil(piece.name());
+      if (repair.rewrite(piece).isEmpty()) {
+        repair.inventory().remove(List.of(piece));
+        return false;
+      }
       damage.found(String.valueOf(e.getMessage()));
-      return repair.rewrite(piece).isPresent();
+      return true;
     }
   }
 }

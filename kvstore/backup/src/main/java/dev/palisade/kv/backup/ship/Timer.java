@@ -20,6 +20,11 @@ final class Timer {
   /** Makes it due after this time. */
   void set(long millis) {
     hasRung = false;
+    postpone(millis);
+  }
+
+  /** The same, unless it has rung. */
+  void postpone(long millis) {
     dueNanos = time.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 

@@ -77,4 +77,12 @@ class ExpiryTest extends BackupRig {
     assertThat(target.names("bases/")).hasSizeGreaterThan(5);
     assertThat(leader.keeper.restorableIndex()).isEqualTo(leader.appliedIndex());
   }
+
+  @Test
+  void theReportNamesNoMomentThatWasDeleted() throws IOException {
+    write(KEEP_SECONDS * 3 / 2 + 60, leader);
+
+    assertThat(Report.read(target).restorable().fromHlc())
+        .isEqualTo(Base.list(target).getFirst().hlc());
+  }
 }

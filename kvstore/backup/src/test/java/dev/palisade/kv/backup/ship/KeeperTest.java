@@ -86,6 +86,7 @@ class KeeperTest extends BackupRig {
     write(SCRUB_SECONDS / 2, leader);
 
     assertSaid("has lost moments before");
+    assertThat(leader.keeper.repairs()).isZero();
     assertThat(leader.keeper.restorable().fromHlc()).isEqualTo(Base.list(target).get(1).hlc());
   }
 
@@ -142,6 +143,29 @@ class KeeperTest extends BackupRig {
     assertThat(target.requests).filteredOn(each -> each.startsWith("get log/")).hasSizeLessThan(32);
     assertThat(said).isEmpty();
     assertRestores(follower);
+  }
+
+  @Test
+  void aBrokenBaseIsReplacedWithoutReadingTheLogOfTheOneBefore() throws IOException {
+    write(KEEP_SECONDS / 2 + 10, leader);
+    damage("lose", "-own" + Base.list(target).getLast().index(), leader);
+    target.requests.clear();
+
+    write(35, leader);
+
+    assertThat(target.requests.stream().takeWhile(each -> !each.startsWith("put bases/")))
+        .noneMatch(each -> each.startsWith("get log/"));
+    assertRestores(leader);
+  }
+
+  @Test
+  void aPieceThatIsLostJustBeforeABaseIsSentAgain() throws IOException {
+    write(KEEP_SECONDS / 2 - 15, leader);
+    String piece = damage("lose", target.names("log/").getLast(), leader);
+
+    write(35, leader);
+
+    assertThat(target.objects).containsKey(piece);
   }
 
   private String damage(String how, String what, FakeNode rehearsing) {

@@ -68,4 +68,16 @@ class LagWatchTest extends BackupRig {
 
     assertThat(leader.lag.ageMillis(leader.keeper.restorable())).isBetween(60_000L, 61_000L);
   }
+
+  @Test
+  void theWarningOutlastsTheQuorum() throws IOException {
+    target.isAway = true;
+    write(7, leader);
+    leader.leads = false;
+    leader.knowsLeader = false;
+
+    pass(1, leader);
+
+    assertThat(leader.lag.warning()).get().asString().contains("more than 5 s");
+  }
 }

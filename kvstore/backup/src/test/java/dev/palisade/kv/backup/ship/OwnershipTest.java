@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OwnershipTest extends BackupRig {
@@ -45,14 +46,18 @@ class OwnershipTest extends BackupRig {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 7})
-  void ofTwoCopiesThatWriteInTheSameInstantOneGoesOn(int lead) throws IOException {
+  @CsvSource({"0,0,35", "1,0,35", "7,0,35", "0,4,6", "1,4,6", "7,4,6"})
+  void ofTwoCopiesThatWriteInTheSameInstantOneGoesOn(int lead, int pauseSeconds, int noticeSeconds)
+      throws IOException {
+    pass(pauseSeconds, leader);
     FakeNode copy = leader.copy();
     copy.lead();
     IntStream.range(0, lead).forEach(_ -> copy.write());
     copy.aheadMillis = 1;
     target.beforeNextPut = copy.keeper.shipper()::runOnce;
 
+    write(noticeSeconds, leader, copy);
+    assertSaid("belongs to a copy");
     write(100, leader, copy);
 
     boolean hasCopyWon = copy.keeper.problem().isEmpty();
