@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
@@ -40,11 +41,13 @@ class LockedBucketIT {
                     + keys,
                 Map.of())) {
       createLockedBucket(admin);
-      assertThatThrownBy(() -> target.put("log/0", new byte[1])).hasMessageContaining("403");
+      assertThatThrownBy(() -> target.put("reports/a", new byte[1])).hasMessageContaining("403");
       Files.writeString(keys, form + "only-for-tests");
 
       for (int i = 0; i < 9; i++) {
-        target.put("log/" + i, new byte[1]);
+        // Not by the target: a put that it has sent twice can arrive again after the delete.
+        String key = "p/log/" + i;
+        admin.putObject(put -> put.bucket("locked").key(key), RequestBody.fromString("a"));
       }
       for (int i = 0; i < 5; i++) {
         target.delete("log/" + i);

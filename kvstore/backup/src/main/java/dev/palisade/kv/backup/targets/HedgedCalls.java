@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a request again if it makes no progress, without ending the first attempt, and takes the
- * first outcome. So a connection that hangs costs a moment, and a slow one still finishes.
- * Thread-safe.
+ * first outcome. So a connection that hangs costs a moment, and a slow one still finishes. As with
+ * any retry, an attempt that lost may still take effect later. Thread-safe.
  *
  * <p>Only an interrupt ends a write to a socket that hangs. The caller also reads the log, whose
  * files an interrupt would close, so each attempt has a thread of its own.
