@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Base;
-import dev.palisade.kv.backup.archive.Catalog;
 import dev.palisade.kv.backup.archive.RestorePoint;
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.rehearsal.RehearsingNode.Result;
@@ -99,7 +98,7 @@ class ScratchRestoreTest {
   @Test
   void aSnapshotWithTheFilesOfAnotherIsUnusableAlthoughEachObjectIsIntact() throws IOException {
     Archive archive = archive();
-    List<Base> bases = Catalog.of(archive).bases();
+    List<Base> bases = Base.list(archive);
     bases
         .getLast()
         .write(

@@ -2,7 +2,6 @@ package dev.palisade.sim.world;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.archive.Base;
-import dev.palisade.kv.backup.archive.Catalog;
 import dev.palisade.kv.backup.archive.LogPiece;
 import dev.palisade.kv.backup.archive.Replay;
 import dev.palisade.kv.backup.archive.RestorePoint;

@@ -1,38 +1,42 @@
-package dev.palisade.kv.backup.archive;
+package dev.palisade.sim.world;
 
+import dev.palisade.kv.backup.archive.Archive;
+import dev.palisade.kv.backup.archive.Base;
+import dev.palisade.kv.backup.archive.LogPiece;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * What an archive holds, by the names of its objects.
+ * What an archive holds, by the names of its objects. It lists them all, which only an oracle can
+ * afford.
  *
  * @param bases the oldest first
  * @param pieces by their ends
  */
-public record Catalog(List<Base> bases, List<LogPiece> pieces) {
+record Catalog(List<Base> bases, List<LogPiece> pieces) {
   /** Every moment from a base to the end of the log that follows it can be restored. */
-  public record Span(Base base, List<LogPiece> log) {
-    public long lastIndex() {
+  record Span(Base base, List<LogPiece> log) {
+    long lastIndex() {
       return log.isEmpty() ? base.index() : log.getLast().last();
     }
 
-    public long lastHlc() {
+    long lastHlc() {
       return log.isEmpty() ? base.hlc() : log.getLast().hlc();
     }
   }
 
-  public static Catalog of(Archive archive) throws IOException {
+  static Catalog of(Archive archive) throws IOException {
     return new Catalog(Base.list(archive), LogPiece.listFrom(archive, 0, Integer.MAX_VALUE));
   }
 
-  public Span from(Base base) {
+  Span from(Base base) {
     return new Span(base, LogPiece.following(base.index(), pieces));
   }
 
   /** The longest spans, the oldest first. */
-  public List<Span> spans() {
+  List<Span> spans() {
     List<Span> spans = new ArrayList<>();
     for (Base base : bases) {
       if (spans.isEmpty() || base.index() > spans.getLast().lastIndex()) {
@@ -43,7 +47,7 @@ public record Catalog(List<Base> bases, List<LogPiece> pieces) {
   }
 
   /** Names the entries that are missing after each span. */
-  public List<String> gaps() {
+  List<String> gaps() {
     List<String> gaps = new ArrayList<>();
     for (Span span : spans()) {
       long first = span.lastIndex() + 1;

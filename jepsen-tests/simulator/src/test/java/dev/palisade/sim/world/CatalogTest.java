@@ -1,7 +1,9 @@
-package dev.palisade.kv.backup.archive;
+package dev.palisade.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.backup.archive.Base;
+import dev.palisade.kv.backup.archive.LogPiece;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
