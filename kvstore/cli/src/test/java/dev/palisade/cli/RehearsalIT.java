@@ -8,12 +8,14 @@ import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.kv.backup.archive.Archive;
+import dev.palisade.kv.backup.archive.Base;
 import dev.palisade.kv.backup.archive.Listing;
 import dev.palisade.kv.backup.archive.Span;
 import dev.palisade.kv.backup.archive.Survey;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +69,13 @@ class RehearsalIT {
                         .containsPattern("rehearsal of a restore failed: .*" + object));
         awaitSuccess(client, cluster);
       }
+      forgeNewestBase(archive);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(logs(cluster))
+                      .containsPattern("its rows say .* sends a new snapshot"));
+      awaitSuccess(client, cluster);
       assertThat(Clusters.ok(run(cluster, "snapshot", "rehearse", "target")))
           .contains("equals the cluster's");
       assertThat(run(cluster, "health").out()).contains("repairs: ", "rehearsal: last succeeded");
@@ -123,6 +132,19 @@ class RehearsalIT {
     byte[] bytes = Files.readAllBytes(object);
     bytes[bytes.length - 1] ^= 1;
     Files.write(object, bytes, StandardOpenOption.WRITE);
+  }
+
+  /** Every checksum matches afterwards, but the rows are not those that the base describes. */
+  private static void forgeNewestBase(Archive archive) throws IOException {
+    Base base = Survey.newest(archive, _ -> {}).orElseThrow().base();
+    Base.Contents contents = base.read(archive);
+    SnapshotManifest real = SnapshotManifest.decode(contents.description());
+    SnapshotManifest.State other =
+        new SnapshotManifest.State(real.state().revision(), real.state().hlc(), "ab".repeat(16));
+    base.write(
+        archive,
+        new Base.Contents(
+            new SnapshotManifest(real.snapshot(), other, real.parts()).encode(), contents.files()));
   }
 
   private static String logs(LocalCluster cluster) throws IOException {
