@@ -46,7 +46,8 @@ class RehearsalIT {
           "backup-to=" + target,
           "backup-check-seconds=0",
           "backup-rehearse-seconds=2",
-          "canary-seconds=0");
+          "canary-seconds=0",
+          "compare-states-seconds=0");
       LocalCluster cluster = Clusters.start(temporary);
       awaitSuccess(client, cluster);
       awaitSuccess(client, cluster); // The first write may be in the snapshot, and in no piece.

@@ -63,6 +63,8 @@ export function health(isLost) {
       `A hundredth of its syncs takes ${duration(slow.seconds)} or longer. Check the disk, and what ` +
         "else uses it.");
   }
+  const backup = backupProblem(leads, all);
+  if (backup) return warn("The backup needs attention", `${capital(backup)}. The cluster still works.`);
   const leadership = leaderships().find((each) => each.term === Number(leads.status.term));
   return {
     level: "good",
@@ -71,6 +73,13 @@ export function health(isLost) {
       (leadership ? `, for ${duration((now() - leadership.from) / 1000)}` : "") +
       `. All ${all.length} nodes answer; ${spare === 0 ? "none" : spare} of them may fail.`,
   };
+}
+
+/** The leader's comes first. Followers learn late how a rehearsal ended. */
+function backupProblem(leads, all) {
+  const problems = [leads, ...all].flatMap(({ id, status: { backup } }) =>
+    [backup?.problem, ...(backup?.warnings ?? [])].filter(Boolean).map((each) => `node ${id}: ${each}`));
+  return problems[0] ?? leads.status.backup?.rehearsal?.problem;
 }
 
 const isLate = (node) => node.problem === "no answer in time";
