@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Named objects outside the cluster; a port. A name has parts that slashes separate. A call that
- * fails may still take effect, even much later.
+ * fails may still take effect, even much later, and one that succeeds may take effect again.
  */
 public interface Archive extends AutoCloseable {
   /** No object is larger. */
