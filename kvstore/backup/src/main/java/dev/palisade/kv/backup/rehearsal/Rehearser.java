@@ -33,6 +33,9 @@ public final class Rehearser {
   /** What this node last read or wrote. Its schedule is ahead of that while writes fail. */
   private RehearsalReport stored = RehearsalReport.NONE;
 
+  /** The report before the last that this node made. Its put may take effect again later. */
+  private RehearsalReport replaced = RehearsalReport.NONE;
+
   private OptionalLong readAtMillis = OptionalLong.empty();
   private long pollAtMillis;
   private String suspected = "";
@@ -85,7 +88,9 @@ public final class Rehearser {
     long began = nowMillis();
     pollAtMillis = began + schedule.pollMillis();
     RehearsalReport found = RehearsalReport.read(archive);
-    if (!found.isSame(stored)) {
+    if (found.isRunning() && found.isSame(replaced)) {
+      save();
+    } else if (!found.isSame(stored)) {
       long now = nowMillis();
       OptionalLong mostAge =
           readAtMillis.isEmpty() ? readAtMillis : OptionalLong.of(now - readAtMillis.getAsLong());
@@ -171,6 +176,7 @@ public final class Rehearser {
             attempts,
             isRunning,
             failure);
+    replaced = schedule.report();
     schedule = new RehearsalSchedule(schedule.intervalMillis(), next, nowMillis());
     save();
   }

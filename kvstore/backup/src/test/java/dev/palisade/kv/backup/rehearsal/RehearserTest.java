@@ -155,6 +155,18 @@ class RehearserTest {
   }
 
   @Test
+  void aPutThatArrivesAgainLateDoesNotUndoTheResult() throws IOException {
+    List<byte[]> seen = new ArrayList<>();
+    eachSecond =
+        () -> Optional.ofNullable(archive.objects.get(RehearsalReport.NAME)).ifPresent(seen::add);
+    pass(320);
+    archive.put(RehearsalReport.NAME, seen.getFirst());
+    pass(HOUR);
+    assertThat(begun).hasSize(1);
+    assertThat(nodes.get(1).rehearser.success().index()).isEqualTo(300);
+  }
+
+  @Test
   void anUnreadableReportIsReplaced() throws IOException {
     archive.put(RehearsalReport.NAME, new byte[7]);
     pass(HOUR);
@@ -204,6 +216,7 @@ class RehearserTest {
 
     @Override
     public Result restore(long index, Runnable progress) {
+      assertThat(nodes).as("one rehearsal at a time").noneMatch(node -> node.isRestoring);
       begun.add(second);
       isRestoring = true;
       for (int i = 0; i < takesSeconds; i++) {
