@@ -279,8 +279,8 @@ public final class Simulation {
             archive ->
                 await(
                     Oracle.ARCHIVE,
-                    40 * SECOND,
-                    "the archive has everything",
+                    120 * SECOND, // Two full checks of a long archive.
+                    "the archive has everything, and has passed a full check",
                     () -> archive.reaches(last)));
   }
 

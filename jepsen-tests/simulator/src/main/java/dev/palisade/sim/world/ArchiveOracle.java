@@ -23,10 +23,10 @@ import java.util.TreeSet;
  * has damaged nothing, and whenever a node says what it can restore.
  */
 final class ArchiveOracle {
-  static final long KEEP_MILLIS = 6_000;
 
   private final World world;
   private final Archive archive;
+  private final long keepMillis;
   private final TreeSet<String> checked = new TreeSet<>();
   private List<Catalog.Span> before = List.of();
 
@@ -39,7 +39,11 @@ final class ArchiveOracle {
   private boolean wasFlipped;
   private long reachedIndex;
 
-  ArchiveOracle(World world, Archive archive) {
+  /** The entries that were restored since the last damage. */
+  private final TreeSet<Long> restored = new TreeSet<>();
+
+  ArchiveOracle(World world, Archive archive, long keepMillis) {
+    this.keepMillis = keepMillis;
     this.world = world;
     this.archive = archive;
   }
@@ -55,6 +59,7 @@ final class ArchiveOracle {
     damagedIndex = world.oracles().applied().lastIndex();
     wasFlipped |= isFlip;
     reachedIndex = 0;
+    restored.clear();
   }
 
   /**
@@ -63,7 +68,7 @@ final class ArchiveOracle {
    * @param scrubbedIndex the applied index when the last full check began
    */
   void reported(NodeId node, Restorable moments, long scrubbedIndex, boolean hasListed) {
-    long horizon = world.oracles().applied().lastHlc() - (KEEP_MILLIS << 16);
+    long horizon = world.oracles().applied().lastHlc() - (keepMillis << 16);
     boolean isChecked = scrubbedIndex > damagedIndex;
     if (moments.hlc() < horizon
         || moments.index() == 0
@@ -74,7 +79,9 @@ final class ArchiveOracle {
     try {
       // What restores the last moment before a base also restores those since the one before it.
       for (Base base : Base.list(archive)) {
-        if (base.hlc() > from && base.index() <= moments.index()) {
+        if (base.hlc() > from
+            && base.index() <= moments.index()
+            && restored.add(base.index() - 1)) {
           requireRestored(RestorePoint.atIndex(base.index() - 1));
         }
       }
@@ -85,7 +92,9 @@ final class ArchiveOracle {
     } catch (IOException e) {
       require(false, node + " reports " + moments + ", but " + e.getMessage());
     }
-    reachedIndex = Math.max(reachedIndex, moments.index());
+    if (isChecked) {
+      reachedIndex = Math.max(reachedIndex, moments.index());
+    }
   }
 
   /** Restores as a command does. */
@@ -123,7 +132,7 @@ final class ArchiveOracle {
         return;
       }
       require(!all.bases().isEmpty(), "its last base is gone");
-      long horizon = world.oracles().applied().lastHlc() - (KEEP_MILLIS << 16);
+      long horizon = world.oracles().applied().lastHlc() - (keepMillis << 16);
       // A late request may bring back a base that has expired, without its files.
       int expired = (int) all.bases().stream().filter(base -> base.hlc() <= horizon).count();
       Catalog kept =

@@ -25,7 +25,10 @@ public final class SimArchive implements Archive {
   private static final long SECOND = 1_000_000_000L;
 
   /** A run lasts for seconds, not for days. */
-  static final Policy POLICY = new Policy(ArchiveOracle.KEEP_MILLIS, 4_096, 1_500, 2_000);
+  static final Policy POLICY = new Policy(6_000, 4_096, 1_500, 2_000);
+
+  /** Damage does not expire before a full check meets it. */
+  private static final Policy LONG_KEPT = new Policy(600_000, 32_768, 1_500, 2_000);
 
   private enum Mishap {
     LOST,
@@ -40,6 +43,7 @@ public final class SimArchive implements Archive {
   private final Rng rng;
   private final long faultyUntilNanos;
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
+  private final Policy policy;
   private final ArchiveOracle oracle;
   private final TreeMap<String, byte[]> hidden = new TreeMap<>();
 
@@ -55,8 +59,10 @@ public final class SimArchive implements Archive {
     this.world = world;
     this.faultyUntilNanos = faultyUntilNanos;
     rng = Rng.of(world.seed(), "archive");
-    oracle = new ArchiveOracle(world, this);
-    if (rng.chance(0.5)) {
+    boolean misbehaves = rng.chance(0.5);
+    policy = misbehaves && Rng.of(world.seed(), "retention").chance(0.5) ? LONG_KEPT : POLICY;
+    oracle = new ArchiveOracle(world, this, policy.keepMillis());
+    if (misbehaves) {
       misbehaveSometimes();
     } else {
       world
@@ -90,7 +96,7 @@ public final class SimArchive implements Archive {
             source,
             this,
             node.hardware().clock(),
-            POLICY,
+            policy,
             notes.computeIfAbsent(node.id(), _ -> new SimNote()));
     process
         .replica()
@@ -198,7 +204,7 @@ public final class SimArchive implements Archive {
     return objects.values().stream().mapToLong(content -> content.length).sum();
   }
 
-  /** Whether a node has reported this entry as restorable since the last damage, and rightly so. */
+  /** Whether a node has reported this entry as restorable after a full check, and rightly so. */
   public boolean reaches(long index) {
     return oracle.reachedIndex() >= index;
   }
