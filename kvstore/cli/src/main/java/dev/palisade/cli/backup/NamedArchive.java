@@ -7,6 +7,7 @@ import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.Hlc;
+import dev.palisade.kv.backup.archive.Base;
 import dev.palisade.kv.backup.archive.Defects;
 import dev.palisade.kv.backup.archive.Listing;
 import dev.palisade.kv.backup.archive.LogPiece;
@@ -77,6 +78,23 @@ public final class NamedArchive implements AutoCloseable {
 
   /** Fills an empty state with that of this moment. */
   public StateSummary restore(RestorePoint point, StateBuilder state) throws IOException {
+    StateSummary found = restoreKeys(point, state);
+    long index = found.applied().index();
+    if (point instanceof RestorePoint.Revision
+        && Listing.ofBases(archive, index).next() instanceof Base base
+        && base.index() == index) {
+      options
+          .environment()
+          .err()
+          .println(
+              "warning: this revision comes from a snapshot, and may name a later state once that has expired; restore the other nodes with --at-time "
+                  + exact(base.hlc()));
+    }
+    return found;
+  }
+
+  /** The same for a caller that reads only keys, which all states of one revision share. */
+  public StateSummary restoreKeys(RestorePoint point, StateBuilder state) throws IOException {
     Defects defects = new Defects();
     StateSummary found = restore(point, state, defects);
     if (point instanceof RestorePoint.Time time && time.isOfClock()) {

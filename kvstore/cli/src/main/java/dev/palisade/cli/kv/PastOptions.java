@@ -43,7 +43,7 @@ public final class PastOptions {
     return point()
         .map(
             at ->
-                at instanceof RestorePoint.Revision(var number, _)
+                at instanceof RestorePoint.Revision(var number)
                     ? newest.atRevision(number)
                     : newest.atHlc(Objects.requireNonNull(time)))
         .orElse(newest);

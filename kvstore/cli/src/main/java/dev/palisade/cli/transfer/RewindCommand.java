@@ -95,7 +95,7 @@ public final class RewindCommand implements Callable<Integer> {
       } else {
         StateBuilder state = StateBuilder.in(scratch.resolve("state"));
         try (NamedArchive named = new NamedArchive(options, archive, keyFile)) {
-          named.restore(point.forKeys(), state);
+          named.restoreKeys(point, state);
         }
         try (RocksStore store = RocksStore.view(state.database());
             StoredKeys keys = new StoredKeys(store, prefix.toByteArray())) {

@@ -4,7 +4,6 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.store.ClockFault;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.clock.Hlc;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
 import java.io.IOException;
@@ -74,36 +73,27 @@ public final class Replay {
     return machine;
   }
 
-  /** A base that has the revision may have later entries too, so it serves only if it has none. */
+  /**
+   * A base that has the revision may have later entries too, so it serves only if the log does not.
+   * Then the oldest one does, which no new base changes.
+   */
   private KvStateMachine toEntryThatMade(RestorePoint.Revision wanted) throws IOException {
     Base before = bases.last(base -> revisionOf(base) < wanted.revision());
     try {
       return from(before, wanted);
     } catch (OutOfReachException unreached) {
-      if (wanted.keysOnly()
-          && bases.last(base -> revisionOf(base) <= wanted.revision()) instanceof Base same
-          && !same.equals(before)) {
-        return from(same, wanted);
-      }
-      Base next = Listing.ofBases(archive, before == null ? 0 : before.index() + 1).next();
-      try {
-        if (next == null || revisionOf(next) != wanted.revision()) {
-          throw unreached;
+      Listing<Base> later = Listing.ofBases(archive, before == null ? 0 : before.index() + 1);
+      for (Base next = later.next(); next != null; next = later.next()) {
+        try {
+          if (revisionOf(next) != wanted.revision()) {
+            break;
+          }
+          return loader.load(next.read(archive));
+        } catch (Archive.DamagedException e) {
+          damaged.accept(e);
         }
-        KvStateMachine machine = loader.load(next.read(archive));
-        if (machine.hasRevisionStamped(machine.lastHlc())) {
-          return machine;
-        }
-        throw new OutOfReachException(
-            "the archive cannot restore the entry that made revision "
-                + wanted.revision()
-                + "; for a later state with the same keys, name the time "
-                + Hlc.format(next.hlc()),
-            next.index());
-      } catch (Archive.DamagedException e) {
-        damaged.accept(e);
-        throw unreached;
       }
+      throw unreached;
     }
   }
 
@@ -160,7 +150,7 @@ public final class Replay {
         damaged.accept(e);
       }
     }
-    if (point instanceof RestorePoint.Revision(var revision, _) && machine.revision() != revision) {
+    if (point instanceof RestorePoint.Revision(var revision) && machine.revision() != revision) {
       throw new OutOfReachException(
           "one command made this revision and those up to "
               + machine.revision()

@@ -19,12 +19,10 @@ public sealed interface RestorePoint {
 
   /**
    * The state right after the entry that made this revision. Later entries can change leases, roles
-   * or quotas without making a revision.
-   *
-   * @param keysOnly whether a later state with this revision will do if that entry is gone, since
-   *     it has the same keys
+   * or quotas without making a revision. If that entry is gone, it is the oldest base with this
+   * revision.
    */
-  record Revision(long revision, boolean keysOnly) implements RestorePoint {}
+  record Revision(long revision) implements RestorePoint {}
 
   static RestorePoint atTime(long hlc) {
     return new Time(hlc);
@@ -35,11 +33,6 @@ public sealed interface RestorePoint {
   }
 
   static RestorePoint atRevision(long revision) {
-    return new Revision(revision, false);
-  }
-
-  /** The same moment, for a caller that reads only its keys. */
-  default RestorePoint forKeys() {
-    return this instanceof Revision(var revision, _) ? new Revision(revision, true) : this;
+    return new Revision(revision);
   }
 }

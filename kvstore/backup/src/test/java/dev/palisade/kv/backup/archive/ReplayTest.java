@@ -145,12 +145,10 @@ class ReplayTest {
   }
 
   @Test
-  void aRevisionWhoseEntryHasExpiredGivesOnlyItsKeys() throws IOException {
+  void aRevisionWhoseEntryHasExpiredGivesTheOldestBaseThatHasIt() throws IOException {
     RestorePoint point = RestorePoint.atRevision(revisionAt(HOUR));
 
-    assertThatThrownBy(() -> restore(point))
-        .hasMessageEndingWith("name the time 1970-01-01T01:00:00Z+0");
-    assertThat(restore(point.forKeys())).isEqualTo(HOUR);
+    assertThat(restore(point)).isEqualTo(HOUR);
   }
 
   @Test
