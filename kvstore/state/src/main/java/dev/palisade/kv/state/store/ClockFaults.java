@@ -23,6 +23,7 @@ import java.util.Optional;
 public final class ClockFaults {
   private static final int MOST_JUMPS = 32;
   private static final int MOST_FAULTS = 64;
+  private static final long DRIFT_MILLIS = 60_000;
   private static final int PAIR_BYTES = 2 * Long.BYTES;
 
   /** Two adjacent entries that are far apart: the cluster was down or idle, or a clock jumped. */
@@ -114,6 +115,9 @@ public final class ClockFaults {
     long unexplained = aheadMillis;
     for (Jump jump : jumps.reversed()) {
       unexplained -= jump.millis();
+      if (aheadMillis <= DRIFT_MILLIS && unexplained < -DRIFT_MILLIS && jump.toHlc <= now) {
+        return begin; // An outage of long ago is no reason for a small step.
+      }
       if (jump.fromHlc <= now && unexplained <= HybridClock.TOLERANCE_MILLIS) {
         return jump.fromHlc;
       }

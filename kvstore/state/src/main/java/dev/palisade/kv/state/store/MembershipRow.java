@@ -24,7 +24,9 @@ public final class MembershipRow {
       // 0.2.0 may have recovered this state from a newer log, without the rules of that log.
       boolean isNewest = StateFormat.of(store).orElse(0) == StateFormat.NEWEST;
       inheritedLevel =
-          isNewest ? inherited[0] : Math.min(inherited[0], FeatureLevel.ONE_TRANSACTION);
+          isNewest || inherited[0] < FeatureLevel.ONE_HISTORY
+              ? inherited[0]
+              : FeatureLevel.ANY_NODE;
     }
     set(store.get(Layout.MEMBERSHIP_KEY));
   }

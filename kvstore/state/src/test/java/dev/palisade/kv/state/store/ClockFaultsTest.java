@@ -47,6 +47,19 @@ class ClockFaultsTest {
     assertThat(state.machine.clockFaults().covering(Hlc.of(24 * HOUR + 5, 0))).isPresent();
   }
 
+  @Test
+  void aSmallCorrectionIsNotBlamedOnAnEarlierOutage() {
+    entryAt(10 * HOUR);
+    for (long millis = 11 * HOUR; millis <= 11 * HOUR + 60_000; millis += 4_000) {
+      entryAt(millis);
+    }
+    clockShows(11 * HOUR + 54_000);
+
+    assertThat(state.machine.clockFaults().all())
+        .extracting(ClockFault::afterHlc)
+        .containsExactly(Hlc.of(11 * HOUR + 54_000, 0));
+  }
+
   private void entryAt(long millis) {
     apply(Hlc.of(millis, 0), ByteBuffer.allocate(0));
   }

@@ -60,7 +60,7 @@ class RevisionJumpTest {
 
     state.reopen();
 
-    assertThat(state.machine.featureLevel()).isEqualTo(FeatureLevel.ONE_TRANSACTION);
+    assertThat(state.machine.featureLevel()).isEqualTo(FeatureLevel.ANY_NODE);
   }
 
   @Test
