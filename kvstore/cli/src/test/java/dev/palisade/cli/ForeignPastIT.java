@@ -74,13 +74,13 @@ class ForeignPastIT {
   }
 
   @Test
-  void aRestoredClusterHasThePastOfItsAncestorUpToTheFork() throws Exception {
+  void aRestoredClusterHasThePastOfItsAncestorAlsoAfterTheFork() throws Exception {
     try (TemporaryCluster child = TemporaryCluster.create(1)) {
       Clusters.restore(Run.in(folder), child.cluster(), "archive", "--at-revision=" + beforeFork);
       try (PalisadeClient client = Clusters.client(Clusters.start(child))) {
         client.put("app/mode", "own");
-        assertThat(rewind(child, afterFork).err())
-            .contains("nor restored from it with that revision");
+        ok(rewind(child, afterFork));
+        assertThat(mode(child)).isEqualTo("foreign");
         ok(rewind(child, beforeFork));
 
         client.compact(client.put("app/mode", "own").revision());

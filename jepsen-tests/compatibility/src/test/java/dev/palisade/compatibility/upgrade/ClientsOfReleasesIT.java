@@ -73,6 +73,13 @@ class ClientsOfReleasesIT {
           () -> client.txn().ifLease(keys, Txn.Operator.EQUAL, 0).commit().succeeded(),
           () -> client.txn().thenRange(byValue).asRead().commit().succeeded(),
           () -> client.txn().ifLive(token).then(TxnStep.nested(client.txn())).commit().succeeded());
+      // Import and rewind try their writes out like this.
+      Txn trial =
+          client
+              .txn()
+              .then(TxnStep.range(RangeQuery.over(keys).countOnly(), Long.MAX_VALUE))
+              .thenDelete(keys);
+      assertThatThrownBy(trial::commit).isInstanceOf(InvalidRequestException.class);
       long lease = client.leases().grantUnrenewed(PATIENCE);
       holdOrAreRefused(
           level >= 5,

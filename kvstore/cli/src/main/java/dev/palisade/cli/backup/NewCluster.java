@@ -2,6 +2,7 @@ package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.state.store.Continuation;
@@ -17,6 +18,9 @@ import java.util.TreeMap;
 
 /** The options of a command that describe a new cluster and the node to create. */
 final class NewCluster {
+  private static final String SMALL_JUMP =
+      "the jump is small; if an earlier restore gave tokens of 16 digits, restore again with --revision-jump large";
+
   private final long clusterId;
   private final NodeId self;
   private final String membersText;
@@ -66,8 +70,15 @@ final class NewCluster {
     return "its revisions and tokens will start far above those of the old cluster, and it refuses"
         + " tokens and sessions of the old one; raise the marks of external fences yourself\n"
         + (jump == RevisionJump.SMALL
-            ? "the jump is small; if an earlier restore gave tokens of 16 digits, restore again with --revision-jump large"
+            ? SMALL_JUMP
             : "the jump is large, to 16 digits, which clients in Lua round; see --revision-jump");
+  }
+
+  /** A script that reads JSON does not see the {@link #fate}. */
+  void warnOfSmallJump(Path folder, GlobalOptions options) throws IOException {
+    if (options.wantsJson() && NewNode.jumpOf(folder) == RevisionJump.SMALL) {
+      options.warn(SMALL_JUMP);
+    }
   }
 
   int size() {

@@ -106,6 +106,7 @@ public final class RecoverCommand implements Callable<Integer> {
     Path to = options.environment().path(target);
     DisasterRecovery.Recovered recovered = DisasterRecovery.recover(from, to, cluster.node());
     String fate = cluster.fate(to);
+    cluster.warnOfSmallJump(to, options);
     EntryId applied = recovered.applied();
     options.show(
         () ->

@@ -339,6 +339,7 @@ public final class SnapshotCommand implements Runnable {
     StateSummary state = restored.state();
     warnOfClock(state.lastHlc());
     String fate = cluster.fate(folder);
+    cluster.warnOfSmallJump(folder, options);
     options.show(
         () ->
             restored

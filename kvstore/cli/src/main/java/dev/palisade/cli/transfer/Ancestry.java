@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * Checks that a restored state is a past of the running cluster, with no other right than to read
- * the prefix. The cluster judges the identity. A copy of a disk has the same identity, and shows in
- * the history, or else in its terms or keys.
+ * Checks that a restored state is a past of the running cluster or of an ancestor, with no other
+ * right than to read the prefix. The cluster judges the identity. A copy of a disk has the same
+ * identity, and shows in the history, or else in its terms or keys.
  */
 final class Ancestry {
   private static final String COPY = "it comes from a copy of this cluster that has diverged: ";
@@ -35,6 +35,7 @@ final class Ancestry {
   private final Bytes prefix;
   private final Store past;
   private final StateSummary summary;
+  private final long identity;
 
   Ancestry(PalisadeClient client, List<String> endpoints, Bytes prefix, Store past) {
     this.client = client;
@@ -42,13 +43,14 @@ final class Ancestry {
     this.prefix = prefix;
     this.past = past;
     summary = StateSummary.of(past);
+    Epochs epochs = new Epochs(new StateHash(0, 0));
+    epochs.load(past);
+    identity = epochs.lineage().identity();
   }
 
   /** Why the state is not a past of the cluster; empty if nothing shows that. */
   Optional<String> objection() {
-    Epochs epochs = new Epochs(new StateHash(0, 0));
-    epochs.load(past);
-    long identity = epochs.lineage().identity();
+
     try (StoredKeys keys = new StoredKeys(past, prefix.toByteArray())) {
       Pages history =
           new Pages(
@@ -62,10 +64,13 @@ final class Ancestry {
       }
       return Optional.of(COPY + "this one has not reached revision " + summary.revision());
     } catch (CompactedException e) {
-      return e.compactedRevision() > 0
-          ? withoutHistory()
+      if (e.compactedRevision() > 0) {
+        return withoutHistory();
+      }
+      return isOfAncestor()
+          ? Optional.empty()
           : Optional.of(
-              "it is revision %d of cluster %s, and this cluster is neither that one nor restored from it with that revision"
+              "it is revision %d of cluster %s, and this cluster is neither that one nor restored from it"
                   .formatted(summary.revision(), Long.toUnsignedString(identity)));
     } catch (CompletionException e) {
       if (e.getCause() instanceof CompactedException) {
@@ -76,7 +81,7 @@ final class Ancestry {
   }
 
   private Optional<String> withoutHistory() {
-    if (hasOtherTerms()) {
+    if (!isOfAncestor() && hasOtherTerms()) {
       return Optional.of(COPY + "the two have elected different leaders");
     }
     try (StoredKeys keys = new StoredKeys(past, prefix.toByteArray())) {
@@ -85,6 +90,22 @@ final class Ancestry {
               summary.revision(),
               new Pages(client, prefix, ReadOptions.linearizable()))
           .map(key -> COPY + "the key '" + key + "' has another past here");
+    }
+  }
+
+  /** Only an ancestor shares its first revision with this cluster, and not all later ones. */
+  private boolean isOfAncestor() {
+    return shares(1) && !shares(Long.MAX_VALUE);
+  }
+
+  private boolean shares(long revision) {
+    try {
+      var _ = new Pages(client, prefix, ReadOptions.linearizable().atRevision(revision, identity));
+      return true;
+    } catch (InvalidRequestException e) {
+      return true; // It has not reached it yet.
+    } catch (CompactedException e) {
+      return e.compactedRevision() > 0;
     }
   }
 

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class EtcdDump {
   private static final int MOST_WAITING_BYTES = 8 << 20;
   private static final int OVERHEAD_BYTES = 512;
+  private static final String TAKEN_AS_TEXT =
+      "some pairs could be base64, but are taken as text; --encoding base64 decodes them";
 
   private final Consumer<Pair> each;
   private final Consumer<String> warnings;
@@ -59,7 +61,8 @@ final class EtcdDump {
     while (!waiting.isEmpty()) {
       PairFields fields = waiting.removeFirst();
       if (encoding == null) {
-        throw unclear(fields);
+        encoding = Encoding.text;
+        warnings.accept(TAKEN_AS_TEXT);
       }
       if (!hasValues) {
         warnings.accept("a dump has keys without values, as with etcdctl's --keys-only");
@@ -75,6 +78,8 @@ final class EtcdDump {
         throw unclear(fields);
       }
       settle(Encoding.text, fields);
+    } else if (fields.looksLikeBase64("key") && encoding == Encoding.text) {
+      warnings.accept(TAKEN_AS_TEXT);
     } else if (fields.looksLikeBase64("key")) {
       settle(Encoding.base64, fields);
     }

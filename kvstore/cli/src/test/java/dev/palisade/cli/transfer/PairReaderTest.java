@@ -88,11 +88,12 @@ class PairReaderTest {
   }
 
   @Test
-  void wordsThatAreBase64TooNeedAnotherLineOrTheOption() throws IOException {
+  void wordsThatAreBase64TooStayText() throws IOException {
     String unclear = "{'key':'app/mode','mod_revision':2,'value':'fast'}";
     Pair text = new Pair(Bytes.of("app/mode"), Bytes.of("fast"), false);
 
-    assertThatThrownBy(() -> read(bytes(unclear))).hasMessageContaining("--encoding");
+    assertThat(read(bytes(unclear))).containsExactly(text);
+    assertThat(warnings).anyMatch(warning -> warning.contains("--encoding base64"));
     assertThat(read(bytes(unclear), Encoding.text)).containsExactly(text);
     assertThat(read(bytes(unclear + unclear.replace("mode", "m")))).startsWith(text);
     assertThat(read(bytes(unclear.replace("2,", "2,'hlc':'7',")))).containsExactly(text);

@@ -17,6 +17,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -51,7 +52,7 @@ final class S3Clients {
         Optional.ofNullable(variables.get("AWS_CA_BUNDLE"))
             .map(Path::of)
             .filter(Files::isRegularFile)
-            .filter(Files::isReadable);
+            .filter(S3Clients::hasCertificates);
     Optional<Path> authorities = address.option("ca-file").map(Path::of).or(() -> bundle);
     if (authorities.isPresent()) {
       TrustManager[] trust = alsoTrusting(authorities.get());
@@ -92,6 +93,15 @@ final class S3Clients {
               + "; check ~/.aws and the files that AWS_SHARED_CREDENTIALS_FILE and AWS_CONFIG_FILE"
               + " name: each needs a [profile] line, in UTF-8 without a byte order mark",
           e);
+    }
+  }
+
+  private static boolean hasCertificates(Path bundle) {
+    try {
+      return alsoTrusting(bundle).length > 0;
+    } catch (IOException | IllegalArgumentException e) {
+      LoggerFactory.getLogger("palisade.backup").info("ignoring AWS_CA_BUNDLE: {}", e.getMessage());
+      return false;
     }
   }
 
