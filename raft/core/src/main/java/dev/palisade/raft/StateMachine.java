@@ -58,6 +58,20 @@ public interface StateMachine<R> {
   List<R> apply(List<Entry> entries);
 
   /**
+   * The same, but while an entry takes long because of its size, it calls {@code meanwhile} every
+   * few milliseconds. That serves the reads which may overtake it.
+   */
+  default List<R> apply(List<Entry> entries, Runnable meanwhile) {
+    return apply(entries);
+  }
+
+  /**
+   * Called from {@code meanwhile}, with the committed entries that reads are about to overtake;
+   * those of the running call are among them. The next call of {@code apply} forgets them.
+   */
+  default void preview(List<Entry> entries) {}
+
+  /**
    * Replaces the state with that of a snapshot, which is complete and durable on this replica. The
    * new state is durable when this returns. After a crash in between, the state is either the old
    * or the new one. A state machine without snapshots need not implement this.

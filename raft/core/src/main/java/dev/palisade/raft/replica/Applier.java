@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -64,6 +65,9 @@ public final class Applier<R> {
 
   private static final long SWEEP_NANOS = 1_000_000_000;
 
+  /** During a long entry, the waiting reads are searched this often. */
+  private static final long OVERTAKE_NANOS = 5_000_000;
+
   /**
    * A read and the index that must be applied before it.
    *
@@ -94,6 +98,7 @@ public final class Applier<R> {
   /** Only the applying thread touches them. */
   private final AsOfReads asOfReads = new AsOfReads();
 
+  private final LongSteps longSteps = new LongSteps();
   private final DurationCounts times = new DurationCounts();
 
   private final AtomicLong leaderChanges = new AtomicLong();
@@ -101,6 +106,8 @@ public final class Applier<R> {
   // Only the applying thread touches them.
   private long noticedLeaderChanges;
   private long sweptNanos;
+  private long overtakenNanos;
+  private long previewedIndex;
 
   private volatile BooleanSupplier isWatched = () -> false;
   private volatile boolean hasAsOfReads;
@@ -143,6 +150,10 @@ public final class Applier<R> {
 
   boolean isWatched() {
     return isWatched.getAsBoolean();
+  }
+
+  public LongSteps longSteps() {
+    return longSteps;
   }
 
   /** How long the batches took. */
@@ -322,7 +333,7 @@ public final class Applier<R> {
   /** Applies some of the entries, from the first on, and hashes the state after each mark. */
   private List<R> apply(List<Entry> entries) throws StateDivergedException {
     if (entries.stream().allMatch(entry -> isOrdinary(entry.kind()))) {
-      return stateMachine.apply(entries);
+      return applySome(entries);
     }
     List<R> results = new ArrayList<>(entries.size());
     int from = 0;
@@ -331,7 +342,7 @@ public final class Applier<R> {
       if (i < entries.size() - 1 && isOrdinary(entry.kind())) {
         continue;
       }
-      List<R> some = stateMachine.apply(entries.subList(from, i + 1));
+      List<R> some = applySome(entries.subList(from, i + 1));
       results.addAll(some);
       if (some.size() < i + 1 - from) {
         return results;
@@ -344,6 +355,54 @@ public final class Applier<R> {
       }
     }
     return results;
+  }
+
+  private List<R> applySome(List<Entry> entries) {
+    previewedIndex = appliedIndex;
+    List<R> results = stateMachine.apply(entries, this::overtake);
+    if (longSteps.isRunning()) {
+      longSteps.ended(time.monotonicNanos());
+    }
+    return results;
+  }
+
+  /** In the middle of a long entry, serves the reads that no committed entry concerns. */
+  private void overtake() {
+    long now = time.monotonicNanos();
+    if (longSteps.isRunning() && now - overtakenNanos < OVERTAKE_NANOS) {
+      return;
+    }
+    overtakenNanos = now;
+    longSteps.progressed(now);
+    if (reads.stream().noneMatch(each -> each.read().mayOvertake()) || !preview()) {
+      return;
+    }
+    for (Iterator<Waiting> each = reads.iterator(); each.hasNext(); ) {
+      Waiting next = each.next();
+      if (next.atIndex() <= previewedIndex && next.read().mayOvertake()) {
+        each.remove();
+        serve(next.read(), Asked.LEADER);
+      }
+    }
+    turnEnded.run();
+  }
+
+  /** Shows the state machine all committed entries; returns false if the log cannot give them. */
+  private boolean preview() {
+    for (long last = committedIndex; previewedIndex < last; ) {
+      Optional<EntryBatch> batch;
+      try {
+        batch = wal.read(previewedIndex + 1, last + 1, MAX_BATCH_BYTES);
+      } catch (IOException e) {
+        return false; // The turn that applies them reports it.
+      }
+      if (batch.isEmpty()) {
+        return false;
+      }
+      stateMachine.preview(EntryCodec.decodeAll(batch.get()));
+      previewedIndex = batch.get().ids().toExclusive() - 1;
+    }
+    return true;
   }
 
   private static boolean isOrdinary(EntryKind kind) {

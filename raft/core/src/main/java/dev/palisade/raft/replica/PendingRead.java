@@ -25,6 +25,14 @@ public interface PendingRead {
   }
 
   /**
+   * Whether none of the entries that the state machine has previewed can change its answer. Then it
+   * may become {@link #ready} in the middle of a long entry. The applying thread asks.
+   */
+  default boolean mayOvertake() {
+    return false;
+  }
+
+  /**
    * After the read arrived, a majority confirmed that this node leads in this term; the end
    * follows. Not called for a read that needs no confirmation.
    */

@@ -96,6 +96,12 @@ public final class WorkTimes {
     }
   }
 
+  /** The applier works on an entry that is large, and has made progress: it is not slow. */
+  public synchronized void appliedPiece(long nowNanos) {
+    apply.sinceNanos = nowNanos;
+    apply.progressNanos = nowNanos;
+  }
+
   /**
    * @param errors of the connections to each member; called without this object's lock
    */

@@ -40,6 +40,10 @@ public final class HealthMonitor {
   private volatile Health health;
   private volatile long nextNanos;
 
+  // The time of the applier's long steps, at the last turn and at the last canary.
+  private long longStepsAtTurn;
+  private volatile long longStepsAtCanary;
+
   /**
    * @param transport sends the beats
    * @param run identifies this process; another number after each start
@@ -78,14 +82,24 @@ public final class HealthMonitor {
   /** A check of this node through the path of its clients got an answer, whatever it was. */
   public void canaryAnswered() {
     failedCanaries.set(0);
+    longStepsAtCanary = longStepNanos();
   }
 
-  /** Such a check got no answer in time. It does not count while the node replays its log. */
+  /**
+   * Such a check got no answer in time. It does not count while the node replays its log, or
+   * applies a large entry.
+   */
   public void canaryTimedOut() {
     Status status = replica.status();
-    if (status.commitIndex() - status.appliedIndex() < ENTRIES_OF_A_REPLAY) {
+    if (status.commitIndex() - status.appliedIndex() < ENTRIES_OF_A_REPLAY
+        && longStepNanos() == longStepsAtCanary) {
       failedCanaries.incrementAndGet();
     }
+    longStepsAtCanary = longStepNanos();
+  }
+
+  private long longStepNanos() {
+    return replica.applier().longSteps().totalNanos();
   }
 
   /** The beats that wait for a turn, counted by the links in their reports. */
@@ -116,6 +130,10 @@ public final class HealthMonitor {
     List<NodeId> members = membership.members().stream().sorted().toList();
     detectors.allProbe(membership.featureLevel() >= FeatureLevel.ANY_NODE);
     detectors.canariesFailed(failedCanaries.get());
+    if (longStepNanos() != longStepsAtTurn) {
+      longStepsAtTurn = longStepNanos();
+      replica.work().appliedPiece(now.nanos());
+    }
     Tick tick =
         detectors.tick(
             now,
