@@ -1,6 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.LargeBatch;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ record PausingStore(Store store, Runnable pause) implements Store {
   public void write(Batch batch) {
     pause.run();
     store.write(batch);
+  }
+
+  @Override
+  public LargeBatch largeBatch() {
+    return store.largeBatch();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.LargeBatch;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
@@ -38,6 +39,7 @@ public final class RocksStore implements Store {
   private final Memtables memtables;
   private final SpaceReclaim reclaim;
   private final MergeTurns merges;
+  private @Nullable StagedFiles staged;
 
   /**
    * Opens the store in this directory, and creates the directory if it is missing.
@@ -83,7 +85,15 @@ public final class RocksStore implements Store {
       throws RocksDBException, IOException {
     Files.createDirectories(directory);
     requireFiles(directory);
-    return RocksDB.open(options.forDatabase(), directory.toString());
+    RocksDB db = RocksDB.open(options.forDatabase(), directory.toString());
+    try {
+      DurableFiles.delete(
+          directory.resolve(StagedFiles.FOLDER)); // Only now is no other process here.
+      return db;
+    } catch (IOException e) {
+      db.close();
+      throw e;
+    }
   }
 
   /**
@@ -224,6 +234,16 @@ public final class RocksStore implements Store {
   }
 
   @Override
+  public LargeBatch largeBatch() {
+    try {
+      staged = new StagedFiles(directory.resolve(StagedFiles.FOLDER), options.forDatabase());
+      return new Ingestion(staged);
+    } catch (IOException failure) {
+      throw failed("write to", failure);
+    }
+  }
+
+  @Override
   public void flush() {
     memtables.flush();
   }
@@ -307,6 +327,10 @@ public final class RocksStore implements Store {
 
   /** Closes without flushing, as a crash does: what was not flushed is lost. */
   public void abandon() {
+    if (staged != null) {
+      staged.close();
+      staged = null;
+    }
     snapshots.end();
     memtables.end();
     files.close();
@@ -352,6 +376,39 @@ public final class RocksStore implements Store {
     return status != null
         && (status.getCode() == Status.Code.Corruption
             || String.valueOf(status.getState()).contains("No such file"));
+  }
+
+  /** A batch that enters the database as files, in one change of its manifest. */
+  private final class Ingestion implements LargeBatch {
+    private final StagedFiles rows;
+
+    Ingestion(StagedFiles rows) {
+      this.rows = rows;
+    }
+
+    @Override
+    public void add(Batch piece) {
+      try {
+        rows.add(piece);
+      } catch (RocksDBException failure) {
+        throw failed("write to", failure);
+      }
+    }
+
+    @Override
+    public void commit(Runnable meanwhile) {
+      try {
+        List<String> paths = rows.finish(meanwhile);
+        rows.close();
+        staged = null;
+        memtables.flush(); // Their rows are older, but would hide those of the files.
+        meanwhile.run();
+        files.ingest(paths);
+        DurableFiles.delete(directory.resolve(StagedFiles.FOLDER));
+      } catch (RocksDBException | IOException failure) {
+        throw failed("write to", failure);
+      }
+    }
   }
 
   /** The store as it was at some moment. Its reads fail once the store is being closed. */

@@ -1,7 +1,9 @@
 package dev.palisade.kv.rocks;
 
 import java.util.Arrays;
+import java.util.List;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -49,6 +51,16 @@ final class TableFiles implements AutoCloseable {
         db.write(unlogged, batch);
       }
       rows.clear();
+    }
+  }
+
+  /**
+   * Moves table files into the database, all or none. Rows of later files override those of earlier
+   * ones.
+   */
+  synchronized void ingest(List<String> paths) throws RocksDBException {
+    try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
+      db.ingestExternalFile(paths, options.setMoveFiles(true).setWriteGlobalSeqno(false));
     }
   }
 

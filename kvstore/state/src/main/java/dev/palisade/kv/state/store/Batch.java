@@ -26,6 +26,11 @@ public final class Batch {
     bytes += key.length;
   }
 
+  void addAll(Batch later) {
+    changes.addAll(later.changes);
+    bytes += later.bytes;
+  }
+
   /** The size of all keys and values in the batch. */
   public long bytes() {
     return bytes;

@@ -35,6 +35,11 @@ public interface Store extends AutoCloseable {
   /** Applies the batch atomically, in order. */
   void write(Batch batch);
 
+  /** Begins a batch of any size; one at a time. */
+  default LargeBatch largeBatch() {
+    return LargeBatch.inHeap(this);
+  }
+
   /** Makes everything written so far durable. */
   void flush();
 
