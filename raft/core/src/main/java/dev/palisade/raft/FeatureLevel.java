@@ -14,6 +14,7 @@ package dev.palisade.raft;
  *   <li>4: {@link #ANY_NODE}
  *   <li>5: {@link #ONE_TRANSACTION}
  *   <li>6: {@link #ONE_HISTORY}
+ *   <li>7: {@link #ANY_SIZE}
  * </ul>
  */
 public final class FeatureLevel {
@@ -47,7 +48,10 @@ public final class FeatureLevel {
    */
   public static final int ONE_HISTORY = 6;
 
-  private static final int NEWEST = 6;
+  /** From this level on, deletions and leases have any size, and requests may be larger. */
+  public static final int ANY_SIZE = 7;
+
+  private static final int NEWEST = 7;
 
   private FeatureLevel() {}
 

@@ -2,15 +2,19 @@ package dev.palisade.sim.world;
 
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * The machine of a node: a disk with the log, a store with the state, snapshots, and clocks, with
  * all their faults. Not thread-safe.
  */
 public final class Hardware {
+  private static final List<Integer> PIECE_KEYS = List.of(1, 2, 10_000);
+
   private final NodeId id;
   private final Scheduler scheduler;
   private final Trace trace;
@@ -19,6 +23,7 @@ public final class Hardware {
   private final SimStore store;
   private final SimSnapshots snapshots;
   private final SimClock clock;
+  private final StateSizes sizes;
   private boolean wiped;
 
   /** Whether the hash of the state does not match its rows. */
@@ -35,6 +40,11 @@ public final class Hardware {
     this.rng = rng;
     this.store = new SimStore(rng, world.settings().storeFlushChance());
     this.snapshots = new SimSnapshots(store, rng);
+    // The nodes differ in it, so the hashes of small deletions in pieces and in a batch are
+    // compared.
+    sizes =
+        StateSizes.STANDARD.withPieceKeys(
+            PIECE_KEYS.get(Math.floorMod(world.seed() + id.value(), PIECE_KEYS.size())));
     long drift = world.settings().maxDriftPpm();
     long offset = world.settings().maxOffsetMillis();
     this.clock =
@@ -89,7 +99,11 @@ public final class Hardware {
   /** A snapshot has replaced the state. */
   KvStateMachine restoreState(Snapshot snapshot, Bounds bounds) throws IOException {
     store.replace(snapshots.restored(snapshot));
-    return new KvStateMachine(store, bounds);
+    return openState(bounds);
+  }
+
+  KvStateMachine openState(Bounds bounds) {
+    return new KvStateMachine(store, bounds, sizes);
   }
 
   /** The process ended, so the store loses everything that was not flushed. */

@@ -71,10 +71,7 @@ final class SimProcess implements ReplicaListener {
     wal.onDamage(e -> node.run(this, delays.thinkNanos(), () -> node.failed(this, e)));
     state =
         new WatchedState(
-            node,
-            this,
-            new KvStateMachine(node.hardware().store(), world.bounds()),
-            wal.entryIds().lastIndex());
+            node, this, node.hardware().openState(world.bounds()), wal.entryIds().lastIndex());
     edge = new ProcessEdge(node, this);
     replica = new Replica<>(parts(seed));
     roster = new ProcessRoster(node, this, wal, seed);

@@ -89,11 +89,21 @@ final class WatchedState implements StateMachine<Outcome> {
   }
 
   @Override
+  public void preview(List<Entry> entries) {
+    machine.preview(entries);
+  }
+
+  @Override
   public List<Outcome> apply(List<Entry> entries) {
+    return apply(entries, () -> {});
+  }
+
+  @Override
+  public List<Outcome> apply(List<Entry> entries, Runnable meanwhile) {
     Replica<Outcome> replica = process.replica();
     requireQuorum(entries.getLast().id(), replica.membership());
     verdicts.require(entries, replica.membership());
-    List<Outcome> outcomes = machine.apply(entries);
+    List<Outcome> outcomes = machine.apply(entries, meanwhile);
     List<Entry> applied = entries.subList(0, outcomes.size());
     oracles
         .trueTime()

@@ -8,30 +8,19 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and hashes keys, and finds what exceeds the limits. Not thread-safe. */
 final class KeyCensus {
-  private record Attached(long keys, long keyBytes) {
-    boolean isTooMuch() {
-      return keys > Limits.DELETED_KEYS || keyBytes > Limits.DELETED_KEY_BYTES;
-    }
-
-    Attached plus(Attached other) {
-      return new Attached(keys + other.keys, keyBytes + other.keyBytes);
-    }
-  }
 
   private final Hasher hasher = Hashing.sha256().newHasher();
-  private final Map<Long, Attached> leases = new TreeMap<>();
+  private final Set<Long> leases = new TreeSet<>();
   private final List<String> tooLarge = new ArrayList<>();
   private long keys;
   private long bytes;
   private @Nullable String sha256;
-  private boolean hasOverfullLease;
 
   void add(KeyValue pair) {
     keys++;
@@ -57,21 +46,18 @@ final class KeyCensus {
                   Limits.LARGEST_VALUE_BYTES));
     }
     if (pair.lease() != 0) {
-      hasOverfullLease |=
-          leases
-              .merge(pair.lease(), new Attached(1, pair.key().length), Attached::plus)
-              .isTooMuch();
+      leases.add(pair.lease());
     }
   }
 
   /** Returns whether the lease is new. */
   boolean addLease(long id) {
-    return leases.putIfAbsent(id, new Attached(0, 0)) == null;
+    return leases.add(id);
   }
 
   /** Whether there are no {@link #excesses} so far. */
   boolean fits() {
-    return tooLarge.isEmpty() && !hasOverfullLease && leases.size() <= Bounds.STANDARD.leases();
+    return tooLarge.isEmpty() && leases.size() <= Bounds.STANDARD.leases();
   }
 
   long bytes() {
@@ -83,7 +69,7 @@ final class KeyCensus {
   }
 
   Set<Long> leases() {
-    return leases.keySet();
+    return leases;
   }
 
   /** Of all keys with their values and numbers. No key may follow. */
@@ -96,15 +82,7 @@ final class KeyCensus {
 
   List<String> excesses() {
     List<String> all = new ArrayList<>(tooLarge);
-    leases.forEach(
-        (id, has) -> {
-          if (has.isTooMuch()) {
-            all.add(
-                "lease %x has %,d keys of %,d bytes; the limits are %,d and %,d"
-                    .formatted(
-                        id, has.keys, has.keyBytes, Limits.DELETED_KEYS, Limits.DELETED_KEY_BYTES));
-          }
-        });
+
     if (leases.size() > Bounds.STANDARD.leases()) {
       all.add(
           "there are %,d leases; the limit is %,d"

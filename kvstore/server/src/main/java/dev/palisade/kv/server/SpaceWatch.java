@@ -78,6 +78,9 @@ final class SpaceWatch {
   void look() {
     Usage disk = disk();
     Usage state = state();
+    if (disk.limitBytes() > 0) {
+      space.observeFreeDisk(disk.limitBytes() - disk.usedBytes());
+    }
     Level now =
         space.observe(
             List.of(Usage.ofDisk(disk.usedBytes(), disk.limitBytes(), state.usedBytes()), state));

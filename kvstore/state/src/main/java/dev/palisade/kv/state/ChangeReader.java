@@ -110,7 +110,7 @@ public final class ChangeReader {
     byte[] toExclusive = Layout.endOf(Layout.CHANGES);
     try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {
-        ChangeRow row = ChangeRow.of(rows.key(), rows.value());
+        ChangeRow row = ChangeRow.of(store, rows);
         if (expected < row.firstRevision() || row.lastRevision() < expected) {
           throw ChangeRow.missing(expected);
         }

@@ -222,7 +222,9 @@ final class CommandExecutor {
       needs.addFirst(new Need.OfCluster(Verb.LEASE));
     }
     if (lease != null && "".equals(ownership.ownerOf(id))) {
-      needs.add(new Need.EndOfLease(id, leased.of(lease), List.copyOf(lease.locks())));
+      needs.add(
+          new Need.EndOfLease(
+              id, keyspace.pieces().passing(leased.of(lease)), List.copyOf(lease.locks())));
     }
     return needs;
   }

@@ -85,8 +85,8 @@ public final class ForeignState {
     byte[] imported = new byte[Long.BYTES];
     BigEndian.putLong(imported, 0, position.compactedRevision);
     batch.put(Layout.IMPORTED_KEY, imported);
-    // Its long values, its lease ids and a small jump of its revisions need this level.
-    new MembershipRow(hash).inherit(FeatureLevel.ONE_HISTORY, batch);
+    // Its long values, its leases and a small jump of its revisions need this level.
+    new MembershipRow(hash).inherit(FeatureLevel.ANY_SIZE, batch);
     batch.put(Layout.POSITION_KEY, position.row(hash));
     store.write(batch);
   }

@@ -25,6 +25,7 @@ import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Sweep;
+import dev.palisade.kv.state.lease.LeasesAhead;
 import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.kv.state.session.Session;
 import dev.palisade.kv.state.session.SessionView;
@@ -37,8 +38,10 @@ import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.kv.state.store.MembershipRow;
+import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.RevisionJump;
 import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.TermStart;
 import dev.palisade.kv.state.store.TermStarts;
@@ -95,6 +98,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final CommandExecutor executor;
   private final Reads reads;
   private final Sweep sweep;
+  private final PieceWriter pieces;
+  private final LeasesAhead leasesAhead = new LeasesAhead();
   private final MembershipRow membership;
   private final long importedRevision;
 
@@ -117,23 +122,23 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    * @throws IllegalStateException if the state in the store has another format
    */
   public KvStateMachine(Store store, Bounds bounds) {
-    this(store, bounds, false);
+    this(store, bounds, StateSizes.STANDARD);
   }
 
   /** Opens a second state in a node, for which little heap is left. It gives the same results. */
   public static KvStateMachine withSmallCaches(Store store) {
-    return new KvStateMachine(store, Bounds.STANDARD, true);
+    return new KvStateMachine(store, Bounds.STANDARD, StateSizes.SMALL);
   }
 
-  private KvStateMachine(Store store, Bounds bounds, boolean isSmall) {
+  /** Opens the state with these limits and sizes. */
+  public KvStateMachine(Store store, Bounds bounds, StateSizes sizes) {
     this.store = store;
     this.bounds = bounds;
     hash = position.open(store);
     log = new RevisionLog(hash);
-    keyspace =
-        isSmall
-            ? Keyspace.withSmallCache(store, hash, log)
-            : Keyspace.cachingValues(store, hash, log);
+    pieces =
+        new PieceWriter(store, sizes.pieceKeys(), () -> featureLevel() >= FeatureLevel.ANY_SIZE);
+    keyspace = new Keyspace(store, hash, log, sizes, pieces);
     epochs = new Epochs(hash);
     termStarts = new TermStarts(hash);
     clockFaults = new ClockFaults(hash);
@@ -161,7 +166,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     sessions.load(store);
     membership.load(store);
     pendingJump = RevisionJump.pendingIn(store);
-    sweep = new Sweep(store, position, hash, epochs);
+    sweep = new Sweep(store, position, hash, epochs, pieces);
     if (position.isSweeping()) {
       sweep.run();
     }
@@ -349,6 +354,20 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return executor.denialOf(caller, needs);
   }
 
+  @Override
+  public void preview(List<Entry> entries) {
+    for (DecodedEntry entry : DecodedEntry.allOf(entries)) {
+      if (entry.request() instanceof Request request) {
+        leasesAhead.add(request.command());
+      }
+    }
+  }
+
+  /** Whether an entry of the {@link #preview} may change the answer to a renewal of this lease. */
+  public boolean mayChangeSoon(long lease) {
+    return leasesAhead.concern(lease, ownership.lease(lease) != null);
+  }
+
   /** The leases and locks. */
   public Ownership ownership() {
     return ownership;
@@ -387,6 +406,13 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    */
   @Override
   public List<Outcome> apply(List<Entry> entries) {
+    return apply(entries, () -> {});
+  }
+
+  @Override
+  public List<Outcome> apply(List<Entry> entries, Runnable meanwhile) {
+    pieces.meanwhile(meanwhile);
+    leasesAhead.clear();
     List<Outcome> outcomes = new ArrayList<>(entries.size());
     List<DecodedEntry> decoded = DecodedEntry.allOf(entries);
     keyspace.prefetch(DecodedEntry.keysOf(decoded));
@@ -444,6 +470,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       // Write the decision first, so that an interrupted sweep is noticed and continues.
       writeOut();
       sweep.run();
+    } else if (pieces.hasPieces()) {
+      writeOut();
     }
     return outcome;
   }
@@ -511,7 +539,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       return decoded.unreadable() == null ? NO_COMMAND : decoded.unreadable();
     }
     // No leader writes this. The programs before that level cannot read it, and change nothing.
-    int needed = request.command().featureLevel();
+    int needed = request.featureLevel();
     if (needed > featureLevel() && needed >= FeatureLevel.ANY_NODE) {
       return new Outcome.Invalid(
           "this command needs feature level "
@@ -595,7 +623,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     ownership.write(batch);
     sessions.write(batch, position.appliedIndex);
     batch.put(Layout.POSITION_KEY, position.row(hash));
-    store.write(batch);
+    pieces.write(batch);
     batch = new Batch();
     keyspace.written();
   }

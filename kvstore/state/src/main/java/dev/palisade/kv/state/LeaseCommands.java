@@ -2,14 +2,12 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
-import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.Revisions;
-import dev.palisade.kv.state.keys.Version;
 import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lease.Leases;
@@ -218,7 +216,7 @@ final class LeaseCommands {
 
   /** Ends leases; returns the newest revision before their locks are passed on. Keeps E2. */
   private long end(List<Lease> ended, Batch batch) {
-    ended.forEach(this::deleteKeys);
+    ended.forEach(lease -> keyspace.deleteKeysOf(lease, leased));
     boolean changes = keyspace.hasChanges();
     if (changes) {
       revisions.nextWithKeys();
@@ -238,23 +236,6 @@ final class LeaseCommands {
     long revision = revisions.newest();
     left.forEach(queues.commands::passOn);
     return revision;
-  }
-
-  private void deleteKeys(Lease lease) {
-    List<byte[]> keys = leased.of(lease);
-    keyspace.prefetch(keys);
-    for (byte[] key : keys) {
-      Version version = keyspace.find(key);
-      if (version == null || version.lease() != lease.id) {
-        throw RowDamage.contradiction(
-            String.format(
-                Locale.ROOT,
-                "lease %d names key %s, which is not attached to it",
-                lease.id,
-                Keys.show(key)));
-      }
-      keyspace.delete(version);
-    }
   }
 
   /** Ends a place; returns whether it held its lock. */

@@ -59,6 +59,16 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
   }
 
   @Override
+  public List<Outcome> apply(List<Entry> entries, Runnable meanwhile) {
+    return machine.apply(entries, meanwhile);
+  }
+
+  @Override
+  public void preview(List<Entry> entries) {
+    machine.preview(entries);
+  }
+
+  @Override
   public void restore(Snapshot snapshot) throws IOException {
     KvStateMachine restored = new KvStateMachine(storage.restore(snapshot));
     Invariant.check(

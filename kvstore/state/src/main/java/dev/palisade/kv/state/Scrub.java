@@ -194,7 +194,7 @@ public final class Scrub {
     long named = 0;
     try (Store.Cursor rows = scan(Layout.CHANGES)) {
       for (; rows.valid(); rows.next()) {
-        ChangeRow row = ChangeRow.of(rows.key(), rows.value());
+        ChangeRow row = ChangeRow.of(store, rows);
         for (long at = row.firstRevision(); at <= row.lastRevision(); at++) {
           List<ChangeRow.Change> changes = row.nextChanges();
           if (at <= sweptRevision) {

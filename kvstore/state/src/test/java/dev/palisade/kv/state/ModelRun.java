@@ -12,6 +12,7 @@ import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -64,7 +65,7 @@ public final class ModelRun {
     this.crashing = crashing;
     this.requests = new RandomRequests(random, model);
     this.wholeRequests = new RandomWholeRequests(random, model);
-    this.machine = new KvStateMachine(crashing.store(), BOUNDS);
+    this.machine = open();
     hashes.add(twin.stateHash());
   }
 
@@ -176,9 +177,15 @@ public final class ModelRun {
     };
   }
 
+  /** Unlike the twin, it writes even small deletions in pieces. */
+  private KvStateMachine open() {
+    return new KvStateMachine(
+        crashing.store(), BOUNDS, StateSizes.STANDARD.withPieceKeys(1 + log.size() % 3));
+  }
+
   private void crash() {
     crashing.crash();
-    machine = new KvStateMachine(crashing.store(), BOUNDS);
+    machine = open();
     assertThat(machine.appliedIndex()).isLessThanOrEqualTo(log.size());
     assertThat(machine.stateHash()).isEqualTo(hashes.get((int) machine.appliedIndex()));
     applyRest();

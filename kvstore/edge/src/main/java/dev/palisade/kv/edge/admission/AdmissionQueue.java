@@ -114,12 +114,18 @@ public final class AdmissionQueue {
     WorkClass best = null;
     for (WorkClass each : WorkClass.values()) {
       if (!flows.get(each.ordinal()).isEmpty()
-          && pipeline.hasRoom(each, 1)
+          && hasRoom(each)
           && (best == null || pipeline.load(each) < pipeline.load(best))) {
         best = each;
       }
     }
     return best;
+  }
+
+  /** Renewals overtake a long entry, so releases that wait for it must not keep them out. */
+  private boolean hasRoom(WorkClass kind) {
+    return pipeline.hasRoom(kind, 1)
+        || (kind == WorkClass.RENEW && replica.applier().longSteps().isRunning());
   }
 
   /** The first connection of this class has its turn. */

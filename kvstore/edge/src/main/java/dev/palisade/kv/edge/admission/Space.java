@@ -105,6 +105,17 @@ public final class Space {
   /** The same at the previous measurement. Later puts may not have reached the state yet. */
   private long admittedBefore;
 
+  private volatile long freeDiskBytes = Long.MAX_VALUE;
+
+  public void observeFreeDisk(long bytes) {
+    freeDiskBytes = bytes;
+  }
+
+  /** How much one command may write to record its deletions. */
+  public long deletionBytes() {
+    return Math.max(1, freeDiskBytes / 2);
+  }
+
   /** Sets the current usage of the resources, and returns the new level. One caller at a time. */
   public Level observe(List<Usage> usages) {
     View before = view;

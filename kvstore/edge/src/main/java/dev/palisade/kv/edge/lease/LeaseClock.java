@@ -147,6 +147,17 @@ final class LeaseClock {
     }
   }
 
+  /** For this long, renewals may have had to wait, so it does not count. */
+  void extend(Ownership state, long byNanos, long nowNanos) {
+    for (Timer timer : timers.values()) {
+      LeaseView lease = state.lease(timer.lease);
+      if (lease != null) {
+        long spentNanos = nowNanos + nanos(lease.ttlMillis()) - timer.deadlineNanos;
+        timer.deadlineNanos += Math.clamp(spentNanos, 0, byNanos);
+      }
+    }
+  }
+
   /** How long the lease lives if it is not renewed. */
   long remainingMillis(LeaseView lease, long nowNanos) {
     Timer timer = timers.get(lease.id());

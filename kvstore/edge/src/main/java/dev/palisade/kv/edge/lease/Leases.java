@@ -30,6 +30,9 @@ public final class Leases {
   private final Supplier<KvStateMachine> state;
   private final Leadership leadership;
 
+  /** How much of the applier's long steps the leases have been given back. */
+  private volatile long extendedNanos;
+
   public Leases(
       Reads reads,
       Replica<Outcome> replica,
@@ -57,6 +60,7 @@ public final class Leases {
 
   /** A lease was granted: its time begins now. */
   public void granted(long nowNanos) {
+    extend(nowNanos);
     clock.granted(state.get().ownership(), leadership.leadingTerm(), nowNanos);
   }
 
@@ -64,7 +68,8 @@ public final class Leases {
   public boolean isDue(long leadingTerm, long nowNanos) {
     Ownership ownership = state.get().ownership();
     return !ownership.hasNoLeases()
-        && clock.isDue(leadingTerm, nowNanos, ownership.hasLocksToPassOn());
+        && (longStepNanos() != extendedNanos
+            || clock.isDue(leadingTerm, nowNanos, ownership.hasLocksToPassOn()));
   }
 
   /**
@@ -73,6 +78,7 @@ public final class Leases {
    * @param leadingTerm the term in which this node led when this turn was requested
    */
   public void proposeWhatIsDue(long leadingTerm, long nowNanos) {
+    extend(nowNanos);
     List<PendingProposal<Outcome>> proposals = new ArrayList<>(2);
     for (Command command : clock.decide(state.get().ownership(), leadingTerm, nowNanos)) {
       proposals.add(new InternalCommand(command, nowNanos + DEADLINE_NANOS, clock::ended));
@@ -80,5 +86,17 @@ public final class Leases {
     if (!proposals.isEmpty()) {
       replica.propose(proposals);
     }
+  }
+
+  private void extend(long nowNanos) {
+    long total = longStepNanos();
+    if (total != extendedNanos) {
+      clock.extend(state.get().ownership(), total - extendedNanos, nowNanos);
+      extendedNanos = total;
+    }
+  }
+
+  private long longStepNanos() {
+    return replica.applier().longSteps().totalNanos();
   }
 }

@@ -72,6 +72,11 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   }
 
   @Override
+  public boolean mayOvertake() {
+    return leases.stream().noneMatch(state()::mayChangeSoon);
+  }
+
+  @Override
   protected void read() {
     if (hasEnded()) {
       return;

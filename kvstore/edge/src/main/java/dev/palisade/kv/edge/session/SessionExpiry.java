@@ -76,6 +76,17 @@ public final class SessionExpiry {
     return silent;
   }
 
+  /**
+   * For this long, signs of life may have had to wait, so it does not count. As {@link #silent},
+   * one caller at a time.
+   */
+  public void extend(long byNanos, long nowNanos) {
+    for (long session : noted) {
+      heardNanos.computeIfPresent(
+          session, (_, heard) -> heard + Math.clamp(nowNanos - heard, 0, byNanos));
+    }
+  }
+
   /** The command that expires these sessions. */
   public static PendingProposal<Outcome> expiry(List<Long> sessions, long deadlineNanos) {
     return new InternalCommand(new Command.ExpireSessions(sessions), deadlineNanos, () -> {});

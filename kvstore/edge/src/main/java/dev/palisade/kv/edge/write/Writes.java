@@ -18,9 +18,11 @@ import dev.palisade.kv.state.auth.Authorizer;
 import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
@@ -112,7 +114,7 @@ public final class Writes {
       calls.refuse(operation, noRoom, arrival.reply());
       return;
     }
-    ProposalPlan plan = ProposalPlan.of(request, operation.getSerializedSize());
+    ProposalPlan plan = ProposalPlan.of(withRoom(request, level), operation.getSerializedSize());
     if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
@@ -141,6 +143,19 @@ public final class Writes {
     return command instanceof Command.GrantLease && arrival.reply().patience().waits()
         ? FeatureLevel.ANY_NODE
         : command.featureLevel();
+  }
+
+  private Request withRoom(Request request, int level) {
+    boolean deletesRange =
+        request.command() instanceof Command.Write write
+            && write
+                .root()
+                .has(
+                    step ->
+                        step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range()));
+    return deletesRange && level >= FeatureLevel.ANY_SIZE
+        ? request.with(new Request.Room(space.deletionBytes()))
+        : request;
   }
 
   private static boolean mayAnswerLong(ProposalPlan plan) {

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,8 @@ public final class Authorizer {
       case Need.UseOfLease(var lease) ->
           rights.isAdmin() || isOwner(principal, owners.ofLease(lease));
       case Need.EndOfLease(_, var keys, var locks) ->
-          keys.stream().allMatch(key -> rights.allowsKeys(Verb.WRITE, Interval.of(key)))
+          StreamSupport.stream(keys.spliterator(), false)
+                  .allMatch(key -> rights.allowsKeys(Verb.WRITE, Interval.of(key)))
               && locks.stream()
                   .allMatch(
                       lock ->

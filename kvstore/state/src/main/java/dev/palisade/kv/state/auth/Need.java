@@ -20,7 +20,7 @@ public sealed interface Need {
   record UseOfLease(long lease) implements Need {}
 
   /** To end a lease without an owner, which deletes these keys and releases these locks. */
-  record EndOfLease(long lease, List<byte[]> keys, List<String> locks) implements Need {}
+  record EndOfLease(long lease, Iterable<byte[]> keys, List<String> locks) implements Need {}
 
   /** To use a session, which has answers for its owner. */
   record UseOfSession(long session) implements Need {}

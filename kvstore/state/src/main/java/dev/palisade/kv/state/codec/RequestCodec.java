@@ -27,7 +27,9 @@ public final class RequestCodec {
   private static final int SHORT_ANSWER = 2;
   private static final int OF_PRINCIPAL = 4;
   private static final int OF_NODE = 8;
-  private static final int ALL_FLAGS = OF_SESSION | SHORT_ANSWER | OF_PRINCIPAL | OF_NODE;
+  private static final int HAS_ROOM = 16;
+  private static final int ALL_FLAGS =
+      OF_SESSION | SHORT_ANSWER | OF_PRINCIPAL | OF_NODE | HAS_ROOM;
   private static final int PUT = 1;
   private static final int DELETE = 2;
   private static final int FLAT_TXN = 3;
@@ -85,7 +87,8 @@ public final class RequestCodec {
           case Caller.Anonymous() -> 0;
           case Caller.Known _ -> OF_PRINCIPAL;
         };
-    writer.number8((once != null ? OF_SESSION : 0) | answer | caller);
+    int room = request.room().equals(Request.Room.NONE) ? 0 : HAS_ROOM;
+    writer.number8((once != null ? OF_SESSION : 0) | answer | caller | room);
     if (once != null) {
       writer.varint(once.session());
       writer.varint(once.sequence());
@@ -94,6 +97,9 @@ public final class RequestCodec {
     if (request.caller() instanceof Caller.Known(var principal, var credential)) {
       writer.text(principal);
       writer.varint(credential);
+    }
+    if (room != 0) {
+      writer.varint(request.room().diskBytes());
     }
     write(writer, request.command());
     return ByteBuffer.wrap(writer.toBytes());
@@ -124,7 +130,9 @@ public final class RequestCodec {
         (flags & SHORT_ANSWER) != 0 ? Request.Answer.SHORT : Request.Answer.WHOLE;
     Caller stranger = (flags & OF_NODE) != 0 ? Caller.NODE : Caller.STRANGER;
     Caller caller = (flags & OF_PRINCIPAL) != 0 ? readPrincipal(reader) : stranger;
-    Request request = new Request(once, readCommand(reader), answer, caller);
+    Request.Room room =
+        (flags & HAS_ROOM) != 0 ? new Request.Room(reader.varint()) : Request.Room.NONE;
+    Request request = new Request(once, readCommand(reader), answer, caller, room);
     reader.requireEnd();
     return request;
   }

@@ -57,7 +57,7 @@ public final class Limits {
   /** How many tokens may depend on each other: a token, its parent, and so on. */
   public static final int PARENTS = 8;
 
-  /** Keys that one command may delete. */
+  /** Keys that one command may delete without a {@link Request.Room}. */
   public static final int DELETED_KEYS = 10_000;
 
   /** The size of the keys that one command may delete. */

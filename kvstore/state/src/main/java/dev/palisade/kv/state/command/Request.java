@@ -1,6 +1,7 @@
 package dev.palisade.kv.state.command;
 
 import dev.palisade.kv.access.Caller;
+import dev.palisade.raft.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,25 @@ import org.jspecify.annotations.Nullable;
  * @param once null for a command that may take effect again if it is sent again
  * @param caller its roles must allow the command when it is applied
  */
-public record Request(@Nullable Once once, Command command, Answer answer, Caller caller) {
+public record Request(
+    @Nullable Once once, Command command, Answer answer, Caller caller, Room room) {
+  /**
+   * What the leader grants a command beyond {@link Limits}. It is in the log, so replicas of any
+   * size decide the same.
+   *
+   * @param diskBytes for the rows of its deletions
+   */
+  public record Room(long diskBytes) {
+    public static final Room NONE = new Room(0);
+
+    /** Enough for a billion keys, whose sub-numbers still fit into an int. */
+    private static final long MOST_DISK_BYTES = 1L << 37;
+
+    public Room {
+      diskBytes = Math.clamp(diskBytes, 0, MOST_DISK_BYTES);
+    }
+  }
+
   /** How much the command may read and answer. */
   public enum Answer {
     /** As much as {@link Limits} allow. */
@@ -28,7 +47,20 @@ public record Request(@Nullable Once once, Command command, Answer answer, Calle
 
   /** A copy from this caller. */
   public Request by(Caller whom) {
-    return new Request(once, command, answer, whom);
+    return new Request(once, command, answer, whom, room);
+  }
+
+  public Request with(Room granted) {
+    return new Request(once, command, answer, caller, granted);
+  }
+
+  /** The feature level from which the log may contain it. */
+  public int featureLevel() {
+    return room.equals(Room.NONE) ? command.featureLevel() : FeatureLevel.ANY_SIZE;
+  }
+
+  public Request(@Nullable Once once, Command command, Answer answer, Caller caller) {
+    this(once, command, answer, caller, Room.NONE);
   }
 
   /** A request of a stranger that allows an answer of any length. */

@@ -27,6 +27,7 @@ public final class AnswerBudget {
 
   private final Bounds.Rules rules;
   private boolean isExceeded;
+  private Request.Room room = Request.Room.NONE;
 
   /** The rest of {@link Limits#ANSWER_BYTES}. */
   public AnswerBudget() {
@@ -52,7 +53,11 @@ public final class AnswerBudget {
       return new AnswerBudget(roomBytes, Integer.MAX_VALUE, false, rules);
     }
     return switch (request.answer()) {
-      case WHOLE -> new AnswerBudget(roomBytes);
+      case WHOLE -> {
+        AnswerBudget whole = new AnswerBudget(roomBytes);
+        whole.room = request.room();
+        yield whole;
+      }
       case SHORT ->
           new AnswerBudget(
               Math.min(roomBytes, Limits.SMALL_ANSWER_BYTES), Limits.SHORT_RANGE_KEYS, true, rules);
@@ -186,6 +191,11 @@ public final class AnswerBudget {
   /** How long the keys that a command deletes may be together. */
   long bytesToDelete() {
     return rules == Bounds.Rules.FORMAT_2 ? Long.MAX_VALUE : Limits.DELETED_KEY_BYTES;
+  }
+
+  /** See {@link Request.Room#diskBytes}. */
+  long diskBytes() {
+    return room.diskBytes();
   }
 
   /** How many keys a deletion may read. */

@@ -31,6 +31,10 @@ public final class ChangeRow {
   private static final int TOMBSTONE = 1;
   private static final int SUPERSEDES = 2;
 
+  /** Stands for all changes of a revision, which are in {@link ChangeParts}. */
+  private static final int IN_PARTS = 0x40;
+
+  private final Store store;
   private final long first;
   private final byte[] row;
   private final int count;
@@ -53,7 +57,8 @@ public final class ChangeRow {
   /** A version that is no longer the newest. */
   public record Superseded(long revision, int sub, Digest digest) {}
 
-  private ChangeRow(long first, byte[] row) {
+  private ChangeRow(Store store, long first, byte[] row) {
+    this.store = store;
     this.first = first;
     this.row = row;
     if (row.length < Integer.BYTES) {
@@ -74,8 +79,8 @@ public final class ChangeRow {
    *
    * @throws StateDamagedException if it is malformed
    */
-  public static ChangeRow of(byte[] key, byte[] row) {
-    return new ChangeRow(BigEndian.getLong(key, 1), row);
+  public static ChangeRow of(Store store, Store.Cursor at) {
+    return new ChangeRow(store, BigEndian.getLong(at.key(), 1), at.value());
   }
 
   /**
@@ -85,7 +90,7 @@ public final class ChangeRow {
    */
   static ChangeRow at(Store store, long revision) {
     try (Store.Cursor rows = cursorUpTo(store, revision)) {
-      ChangeRow row = rows.valid() ? of(rows.key(), rows.value()) : null;
+      ChangeRow row = rows.valid() ? of(store, rows) : null;
       if (row == null || row.lastRevision() < revision) {
         throw missing(revision);
       }
@@ -133,7 +138,8 @@ public final class ChangeRow {
   }
 
   /**
-   * The changes of the next revision, starting with the first revision; ordered by sub-number.
+   * The changes of the next revision, starting with the first revision; ordered by sub-number. The
+   * list may have millions of them, which it reads from the store on demand: do not copy it.
    *
    * @throws StateDamagedException if they are unreadable
    */
@@ -141,7 +147,11 @@ public final class ChangeRow {
     try {
       List<Change> changes = new ArrayList<>();
       for (int flags = body.number8(); flags != 0; flags = body.number8()) {
-        changes.add(readChange(flags));
+        if (flags == IN_PARTS && changes.isEmpty()) {
+          changes = ChangeParts.read(store, first + read, body);
+          break;
+        }
+        changes.add(readChange(body, flags));
       }
       read++;
       if (read == count) {
@@ -153,21 +163,21 @@ public final class ChangeRow {
     }
   }
 
-  private Change readChange(int flags) {
+  static Change readChange(PayloadReader body, int flags) {
     if ((flags & ~(TOMBSTONE | SUPERSEDES)) != CHANGE) {
       throw body.malformed("a change of kind " + flags);
     }
     byte[] key = body.bytes();
     boolean isTombstone = (flags & TOMBSTONE) != 0;
-    Digest digest = isTombstone ? readDigest() : Digest.NONE;
+    Digest digest = isTombstone ? readDigest(body) : Digest.NONE;
     Superseded superseded =
         (flags & SUPERSEDES) == 0
             ? null
-            : new Superseded(body.varint(), body.smallNumber(), readDigest());
+            : new Superseded(body.varint(), body.smallNumber(), readDigest(body));
     return new Change(key, isTombstone, digest, superseded);
   }
 
-  private Digest readDigest() {
+  private static Digest readDigest(PayloadReader body) {
     return new Digest(body.number64(), body.number64());
   }
 
@@ -179,6 +189,28 @@ public final class ChangeRow {
             first,
             how),
         null);
+  }
+
+  /** Adds a version and the live one that it supersedes, each with its digest. */
+  static void writeChange(PayloadWriter body, Version version, @Nullable Version superseded) {
+    int flags = CHANGE;
+    flags |= version.isTombstone() ? TOMBSTONE : 0;
+    flags |= superseded == null ? 0 : SUPERSEDES;
+    body.number8(flags);
+    body.bytes(version.key());
+    if (version.isTombstone()) {
+      writeDigest(body, version.digest());
+    }
+    if (superseded != null) {
+      body.varint(superseded.modRevision());
+      body.varint(superseded.sub());
+      writeDigest(body, superseded.digest());
+    }
+  }
+
+  private static void writeDigest(PayloadWriter body, Digest digest) {
+    body.number64(digest.first());
+    body.number64(digest.second());
   }
 
   /** Builds a row. */
@@ -214,26 +246,14 @@ public final class ChangeRow {
       hlcs[count++] = hlc;
     }
 
-    /** Adds a version and the live one that it supersedes, each with its digest. */
     void change(Version version, @Nullable Version superseded) {
-      int flags = CHANGE;
-      flags |= version.isTombstone() ? TOMBSTONE : 0;
-      flags |= superseded == null ? 0 : SUPERSEDES;
-      body.number8(flags);
-      body.bytes(version.key());
-      if (version.isTombstone()) {
-        digest(version.digest());
-      }
-      if (superseded != null) {
-        body.varint(superseded.modRevision());
-        body.varint(superseded.sub());
-        digest(superseded.digest());
-      }
+      writeChange(body, version, superseded);
     }
 
-    private void digest(Digest digest) {
-      body.number64(digest.first());
-      body.number64(digest.second());
+    /** The changes of the current revision are in these parts, which are complete. */
+    void inParts(ChangeParts.Writer parts) {
+      body.number8(IN_PARTS);
+      parts.finish(body);
     }
 
     void put(Batch batch) {

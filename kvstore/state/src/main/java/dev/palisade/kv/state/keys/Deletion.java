@@ -7,20 +7,35 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.store.Store;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes one range for a command, which may delete {@link Limits#DELETED_KEYS} keys of {@link
- * Limits#DELETED_KEY_BYTES} bytes: each takes three rows of a batch.
+ * Deletes one range for a command. Each command may delete {@link Limits#DELETED_KEYS} keys of
+ * {@link Limits#DELETED_KEY_BYTES} bytes, and more if its request grants it the room on the disk.
  */
 public final class Deletion {
+  /** A deletion writes its key into at most so many rows, and so many bytes beside. */
+  private static final int ROWS = 4;
+
+  private static final int ROW_BYTES = 32;
+
   private final Keyspace keyspace;
   private final AnswerBudget budget;
   private final List<KeyValue> previous = new ArrayList<>();
   private final long mostKeys;
   private final long mostBytes;
+  private final long keysBefore;
+  private final long bytesBefore;
+
+  /** The first versions, as many as a batch takes. */
+  private final List<Version> found = new ArrayList<>();
+
+  private final TreeMap<byte[], Quotas.Growth> growth = new TreeMap<>(Arrays::compareUnsigned);
   private long deleted;
   private long deletedBytes;
 
@@ -28,6 +43,8 @@ public final class Deletion {
   public Deletion(Keyspace keyspace, AnswerBudget budget, long keysBefore, long bytesBefore) {
     this.keyspace = keyspace;
     this.budget = budget;
+    this.keysBefore = keysBefore;
+    this.bytesBefore = bytesBefore;
     mostKeys = budget.keysToDelete(Limits.DELETED_KEYS - keysBefore);
     mostBytes = budget.bytesToDelete() - bytesBefore;
   }
@@ -48,56 +65,94 @@ public final class Deletion {
 
   /** Deletes the range; returns why it cannot, or null on success. */
   public Outcome.@Nullable Invalid run(KeyRange range, boolean returnPrevious) {
-    List<Version> found = find(range);
-    budget.deleted(found.size());
-    if (found.size() > mostKeys || deletedBytes > mostBytes) {
+    count(range);
+    budget.deleted((int) deleted);
+    if (!fits()) {
+      return tooMany(range);
+    }
+    boolean isWide = found.size() < deleted;
+    if (returnPrevious
+        && !(isWide ? allMatch(range, this::answer) : found.stream().allMatch(this::answer))) {
       return new Outcome.Invalid(
-          String.format(
-              Locale.ROOT,
-              "the range from %s holds more than one command may delete: at most %,d keys with %,d"
-                  + " bytes in total; delete it in parts",
-              Keys.show(range.from()),
-              Limits.DELETED_KEYS,
-              Limits.DELETED_KEY_BYTES));
+          "the deleted keys and values exceed "
+              + budget.limitBytes()
+              + " bytes; delete less at once, or do not request the previous values");
     }
-    for (Version version : found) {
-      if (returnPrevious) {
-        if (!budget.take(version)) {
-          return new Outcome.Invalid(
-              "the deleted keys and values exceed "
-                  + budget.limitBytes()
-                  + " bytes; delete less at once, or do not request the previous values");
-        }
-        previous.add(keyspace.pairOf(version));
-      }
-      keyspace.delete(version);
+    if (isWide) {
+      keyspace.deleteWide(range, (int) deleted, growth);
+    } else {
+      found.forEach(keyspace::delete);
     }
-    deleted = found.size();
     return null;
   }
 
   /** Nothing can be deleted while the scan is open. One key too many is enough to refuse. */
-  private List<Version> find(KeyRange range) {
-    List<Version> found = new ArrayList<>();
+  private void count(KeyRange range) {
     if (Keys.isSingleKey(range)) {
       Version version = keyspace.find(range.from());
       if (version != null) {
         found.add(version);
-        deletedBytes += version.key().length;
+        deleted = 1;
+        deletedBytes = version.key().length;
       }
-      return found;
+    } else if (!Keys.isEmpty(range)) {
+      allMatch(range, this::count);
     }
-    if (Keys.isEmpty(range)) {
-      return found;
+  }
+
+  private boolean count(Version version) {
+    if (!fits()) {
+      return false;
     }
+    deleted++;
+    deletedBytes += version.key().length;
+    keyspace.quotas().add(version.key(), -Quota.bytesOf(version), growth);
+    if (keyspace.pieces().isWide(keysBefore + deleted, bytesBefore + deletedBytes)) {
+      keyspace.pieces().passedKey();
+    } else {
+      found.add(version);
+    }
+    return true;
+  }
+
+  private boolean allMatch(KeyRange range, Predicate<Version> visitor) {
     try (VersionScan scan = keyspace.scan(range, Store.Direction.ASCENDING)) {
-      Version version = scan.next();
-      while (version != null && found.size() <= mostKeys && deletedBytes <= mostBytes) {
-        found.add(version);
-        deletedBytes += version.key().length;
-        version = scan.next();
+      for (Version version = scan.next(); version != null; version = scan.next()) {
+        if (!visitor.test(version)) {
+          return false;
+        }
       }
+      return true;
     }
-    return found;
+  }
+
+  private boolean answer(Version version) {
+    return budget.take(version) && previous.add(keyspace.pairOf(version));
+  }
+
+  private boolean fits() {
+    long diskBytes = ROWS * (bytesBefore + deletedBytes + ROW_BYTES * (keysBefore + deleted));
+    return (deleted <= mostKeys && deletedBytes <= mostBytes)
+        || (budget.diskBytes() > 0 && diskBytes <= budget.diskBytes());
+  }
+
+  private Outcome.Invalid tooMany(KeyRange range) {
+    if (budget.diskBytes() > 0) {
+      return new Outcome.Invalid(
+          String.format(
+              Locale.ROOT,
+              "the disk has no room to record the deletion of the range from %s: %,d bytes are enough for its first %,d keys; delete it in parts, and compact after each",
+              Keys.show(range.from()),
+              budget.diskBytes(),
+              deleted - 1));
+    }
+    return new Outcome.Invalid(
+        String.format(
+            Locale.ROOT,
+            "the range from %s holds more than one command may delete: at most %,d keys with %,d"
+                + " bytes in total; delete it in parts",
+            Keys.show(range.from()),
+            Limits.DELETED_KEYS,
+            Limits.DELETED_KEY_BYTES));
   }
 }

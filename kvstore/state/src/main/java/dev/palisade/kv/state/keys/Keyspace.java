@@ -4,16 +4,23 @@ import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,19 +33,13 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class Keyspace {
-  /** The heap for the cache of newest versions, without their values. It changes no result. */
-  private static final int HEADS_BYTES = Integer.getInteger("palisade.version.cache.mib", 12) << 20;
-
-  /** The same for short values. The smallest node has no room for it. */
-  private static final int VALUES_BYTES = Integer.getInteger("palisade.value.cache.mib", 0) << 20;
-
-  private static final int SMALL_HEADS_BYTES = 2 << 20;
 
   private final Store store;
   private final ValueCache values;
   private final StateHash hash;
   private final RevisionLog log;
   private final Quotas quotas;
+  private final PieceWriter pieces;
   private final LatestVersionCache heads;
   private final TreeMap<byte[], Version> pending = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -49,32 +50,37 @@ public final class Keyspace {
   /** The live versions that these changes supersede. */
   private final List<@Nullable Version> superseded = new ArrayList<>();
 
+  /**
+   * Its other deletions, and the ranges in which they hide the store. The batch must end with it.
+   */
+  private final List<WideDeletion> wide = new ArrayList<>();
+
+  private final List<KeyRange> hidden = new ArrayList<>();
+
+  /** What the wide deletions free of each quota. */
+  private final TreeMap<byte[], Quotas.Growth> freed = new TreeMap<>(Arrays::compareUnsigned);
+
+  private int nextSub;
   private long revision;
   private long hlc;
 
   /** Creates it for a few reads, without a cache of values. */
   public Keyspace(Store store, StateHash hash, RevisionLog log) {
-    this(store, hash, log, 0);
+    this(
+        store,
+        hash,
+        log,
+        StateSizes.SMALL,
+        new PieceWriter(store, StateSizes.SMALL.pieceKeys(), () -> false));
   }
 
   /** Creates it for a state machine. */
-  public static Keyspace cachingValues(Store store, StateHash hash, RevisionLog log) {
-    return new Keyspace(store, hash, log, VALUES_BYTES);
-  }
-
-  /** Creates it for a second state machine in a node, for which little heap is left. */
-  public static Keyspace withSmallCache(Store store, StateHash hash, RevisionLog log) {
-    return new Keyspace(store, hash, log, 0, SMALL_HEADS_BYTES);
-  }
-
-  Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes) {
-    this(store, hash, log, valuesBytes, HEADS_BYTES);
-  }
-
-  private Keyspace(Store store, StateHash hash, RevisionLog log, int valuesBytes, int headsBytes) {
-    heads = new LatestVersionCache(headsBytes);
+  public Keyspace(
+      Store store, StateHash hash, RevisionLog log, StateSizes sizes, PieceWriter pieces) {
+    this.pieces = pieces;
+    heads = new LatestVersionCache(sizes.versionCacheBytes());
     this.store = store;
-    values = new ValueCache(valuesBytes);
+    values = new ValueCache(sizes.valueCacheBytes());
     this.hash = hash;
     this.log = log;
     quotas = new Quotas(hash);
@@ -87,7 +93,7 @@ public final class Keyspace {
 
   /** Begins a command; its changes, if any, get this revision and timestamp. */
   public void begin(long newRevision, long newHlc) {
-    Invariant.check(changes.isEmpty(), "the previous command has ended when the next one begins");
+    Invariant.check(!hasChanges(), "the previous command has ended when the next one begins");
     Invariant.check(
         newRevision >= revision, "revisions never fall: %d after %d", newRevision, revision);
     revision = newRevision;
@@ -99,6 +105,9 @@ public final class Keyspace {
     Version version = pending.isEmpty() ? null : pending.get(key);
     if (version != null) {
       return version.isTombstone() ? null : version;
+    }
+    if (!hidden.isEmpty() && NewestScan.hiding(hidden, key) != null) {
+      return null;
     }
     Version head = heads.get(key);
     if (head == null) {
@@ -166,20 +175,20 @@ public final class Keyspace {
    * next change.
    */
   public VersionScan scan(KeyRange range, Store.Direction direction) {
-    return new NewestScan(this, store, range, direction);
+    NavigableMap<byte[], Version> part = pendingIn(range);
+    var inOrder = direction == Store.Direction.ASCENDING ? part : part.descendingMap();
+    return new NewestScan(this, store, range, direction, inOrder.values(), hidden);
   }
 
-  /** The changes of the current batch in the range, ascending; a tombstone for each deletion. */
-  Iterable<Version> pendingIn(KeyRange range, Store.Direction direction) {
+  /** The changes of the current batch in the range; a tombstone for each deletion. */
+  private NavigableMap<byte[], Version> pendingIn(KeyRange range) {
     byte[] toExclusive = range.toExclusive();
-    if (pending.isEmpty() || Keys.isEmpty(range)) {
-      return List.of();
+    if (Keys.isEmpty(range)) {
+      return new TreeMap<>(Arrays::compareUnsigned);
     }
-    var part =
-        toExclusive == null
-            ? pending.tailMap(range.from(), true)
-            : pending.subMap(range.from(), true, toExclusive, false);
-    return direction == Store.Direction.ASCENDING ? part.values() : part.descendingMap().values();
+    return toExclusive == null
+        ? pending.tailMap(range.from(), true)
+        : pending.subMap(range.from(), true, toExclusive, false);
   }
 
   /**
@@ -189,7 +198,7 @@ public final class Keyspace {
   public void put(byte[] key, byte[] value, long lease, @Nullable Version previous) {
     long createRevision = previous == null ? revision : previous.createRevision();
     long version = previous == null ? 1 : previous.version() + 1;
-    int sub = changes.size();
+    int sub = nextSub++;
     change(
         new Version(
             key,
@@ -207,11 +216,52 @@ public final class Keyspace {
 
   /** Deletes an existing key, a result of {@link #find}. */
   public void delete(Version previous) {
-    int sub = changes.size();
-    change(
-        new Version(
-            previous.key(), Version.NO_VALUE, 0, revision, sub, 0, 0, hlc, 0, Version.Digest.NONE),
-        previous);
+    change(previous.deletedAt(revision, nextSub++, hlc), previous);
+  }
+
+  /**
+   * Deletes all keys of a range without keeping them in memory. Keeps K1.
+   *
+   * @param keys how many {@link #scan} has found
+   * @param growth of the quotas by this deletion
+   */
+  void deleteWide(KeyRange range, int keys, Map<byte[], Quotas.Growth> growth) {
+    SortedMap<byte[], Version> wasPending = new TreeMap<>(pendingIn(range));
+    List<KeyRange> wasHidden = List.copyOf(hidden);
+    addWide(
+        keys,
+        () ->
+            new NewestScan(
+                this, store, range, Store.Direction.ASCENDING, wasPending.values(), wasHidden),
+        wasPending);
+    pendingIn(range).clear();
+    hidden.add(range);
+    growth.forEach((prefix, more) -> freed.merge(prefix, more, Quotas.Growth::and));
+  }
+
+  /**
+   * Deletes the keys of a lease. The store must contain everything applied so far, and the command
+   * must read no key afterwards.
+   */
+  public void deleteKeysOf(Lease lease, LeasedKeys leased) {
+    Iterable<byte[]> keys = leased.of(lease);
+    Supplier<VersionScan> versions =
+        () -> new LeaseScan(store, lease.id, keys.iterator(), pieces.keysOfAStep());
+    if (pieces.isWide(lease.keys, lease.keyBytes)) {
+      addWide(Math.toIntExact(lease.keys), versions, new TreeMap<>(Arrays::compareUnsigned));
+    } else {
+      versions.get().drain(this::delete);
+    }
+  }
+
+  private void addWide(
+      int keys, Supplier<VersionScan> versions, SortedMap<byte[], Version> wasPending) {
+    wide.add(new WideDeletion(changes.size(), nextSub, keys, versions, wasPending));
+    nextSub = Math.addExact(nextSub, keys);
+  }
+
+  public PieceWriter pieces() {
+    return pieces;
   }
 
   /** The current command presented these tokens. */
@@ -221,39 +271,51 @@ public final class Keyspace {
 
   /** Whether the current command changed anything. */
   public boolean hasChanges() {
-    return !changes.isEmpty();
+    return nextSub > 0;
   }
 
   /** The quota that the current command would exceed; null if it fits all. */
   public Outcome.@Nullable OverQuota overQuota() {
-    return quotas.refusalOf(changes, superseded);
+    return quotas.refusalOf(changes, superseded, freed);
   }
 
-  /** Ends the current command and adds its changes to the batch. */
+  /** Ends the current command and adds its changes to the batch, or to pieces before it. */
   public void commit(Batch batch, LeasedKeys leased) {
     quotas.count(changes, superseded);
     log.begin(revision, hlc);
-    Version[] written = new Version[changes.size()];
-    for (int i = 0; i < written.length; i++) {
-      Version before = superseded.get(i);
-      if (before != null && before.modRevision() == revision) {
-        before = written[before.sub()]; // Its digest is known now.
-      }
-      written[i] = write(batch, changes.get(i), before == null ? 0 : before.version());
-      Version was = superseded.get(i); // Unlike a written one, it has a value of this batch.
-      KeyValue forWatches = was != null && log.recent().wantsPrevious(was) ? pairOf(was) : null;
-      log.change(written[i], valueOf(changes.get(i)), before, forWatches);
-      long leaseBefore = before == null ? 0 : before.lease();
-      if (leaseBefore != written[i].lease()) {
-        leased.moved(batch, written[i].key(), leaseBefore, written[i].lease());
-      }
+    VersionWriter writer = new VersionWriter(this, hash, log, leased, batch, changes);
+    if (wide.isEmpty()) {
+      write(writer, 0, changes.size());
+    } else {
+      log.inParts(pieces, () -> writeWide(writer));
+      heads.clear(); // Keeps K2.
     }
     clear();
+  }
+
+  private void writeWide(VersionWriter writer) {
+    int from = 0;
+    for (WideDeletion deletion : wide) {
+      write(writer, from, deletion.afterChanges());
+      writer.write(deletion, revision, hlc);
+      from = deletion.afterChanges();
+    }
+    write(writer, from, changes.size());
+  }
+
+  private void write(VersionWriter writer, int from, int toExclusive) {
+    for (int i = from; i < toExclusive; i++) {
+      Version version = changes.get(i);
+      Version head = writer.write(i, superseded.get(i));
+      // A later change of the same command may have replaced it.
+      pending.replace(version.key(), version, head.withValue(version.value()));
+    }
   }
 
   /** Ends the current command and undoes its changes. Keeps K1. */
   public void rollback() {
     for (int i = changes.size() - 1; i >= 0; i--) {
+      undoWideAfter(i + 1);
       Version before = replaced.get(i);
       if (before == null) {
         pending.remove(changes.get(i).key());
@@ -261,12 +323,19 @@ public final class Keyspace {
         pending.put(before.key(), before);
       }
     }
+    undoWideAfter(0);
     clear();
+  }
+
+  private void undoWideAfter(int otherChanges) {
+    while (!wide.isEmpty() && wide.getLast().afterChanges() == otherChanges) {
+      pending.putAll(wide.removeLast().wasPending());
+    }
   }
 
   /** Called when the batch is in the store. Keeps K2. */
   public void written() {
-    Invariant.check(changes.isEmpty(), "no command is running when its batch is written");
+    Invariant.check(!hasChanges(), "no command is running when its batch is written");
     pending.values().forEach(heads::put);
     pending.clear();
     log.written();
@@ -276,29 +345,15 @@ public final class Keyspace {
     changes.clear();
     replaced.clear();
     superseded.clear();
+    wide.clear();
+    hidden.clear();
+    freed.clear();
+    nextSub = 0;
   }
 
   private void change(Version version, @Nullable Version previous) {
     replaced.add(pending.put(version.key(), version));
     superseded.add(previous);
     changes.add(version);
-  }
-
-  /** Adds the rows of a version to the batch; returns the version with its digest. */
-  private Version write(Batch batch, Version version, long numberBefore) {
-    byte[] key = Layout.historyKey(version.key(), version.modRevision(), version.sub());
-    byte[] row = version.historyRow(valueOf(version), numberBefore);
-    batch.put(key, row);
-    hash.add(Layout.HISTORY, key, row);
-    Version head = version.head(new Version.Digest(hash.lastElement1(), hash.lastElement2()));
-    byte[] latest = Layout.key(Layout.LATEST, version.key());
-    if (head.isTombstone()) {
-      batch.delete(latest);
-    } else {
-      batch.put(latest, head.latestRow());
-    }
-    // A later change of the same command may have replaced it.
-    pending.replace(version.key(), version, head.withValue(version.value()));
-    return head;
   }
 }

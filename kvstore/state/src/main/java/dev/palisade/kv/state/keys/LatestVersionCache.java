@@ -74,6 +74,14 @@ final class LatestVersionCache {
     return Version.ofLatestRow(key, ring, entry + AT_ROW);
   }
 
+  void clear() {
+    Arrays.fill(slots, 0);
+    count = 0;
+    tail = 0;
+    head = 0;
+    wrapped = false;
+  }
+
   /** Whether {@link #get} would find it. */
   boolean knows(byte[] key) {
     return positionOf(key, hashOf(key)) != 0;

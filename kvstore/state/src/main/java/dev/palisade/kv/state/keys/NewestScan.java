@@ -5,6 +5,7 @@ import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Merges the latest versions in the store with those of the current batch, which win. */
@@ -14,15 +15,29 @@ final class NewestScan implements VersionScan {
   private final Iterator<Version> pending;
   private final ValuesInOrder values;
   private final boolean ascending;
+  private final KeyRange range;
+  private final List<KeyRange> hidden;
   private @Nullable Version nextStored;
   private @Nullable Version nextPending;
 
-  NewestScan(Keyspace keyspace, Store store, KeyRange range, Store.Direction direction) {
+  /**
+   * @param ofBatch its changes in the range, in the direction of the scan
+   * @param hidden where the stored keys are deleted
+   */
+  NewestScan(
+      Keyspace keyspace,
+      Store store,
+      KeyRange range,
+      Store.Direction direction,
+      Iterable<Version> ofBatch,
+      List<KeyRange> hidden) {
+    this.range = range;
+    this.hidden = hidden;
     this.keyspace = keyspace;
     values = new ValuesInOrder(store, range);
     this.ascending = direction == Store.Direction.ASCENDING;
     stored = VersionScan.latestRows(store, range, direction);
-    pending = keyspace.pendingIn(range, direction).iterator();
+    pending = ofBatch.iterator();
     advanceStored();
     advancePending();
   }
@@ -68,13 +83,42 @@ final class NewestScan implements VersionScan {
     return ascending ? order : -order;
   }
 
-  private void advanceStored() {
-    if (!stored.valid()) {
-      nextStored = null;
-      return;
+  /** One of the ranges that contain the key; null if none does. */
+  static @Nullable KeyRange hiding(List<KeyRange> ranges, byte[] key) {
+    for (KeyRange each : ranges) {
+      if (contains(each, key)) {
+        return each;
+      }
     }
-    nextStored = Version.ofLatestRow(Layout.rest(stored.key()), stored.value());
-    stored.next();
+    return null;
+  }
+
+  private static boolean contains(KeyRange range, byte[] key) {
+    byte[] end = range.toExclusive();
+    return Arrays.compareUnsigned(range.from(), key) <= 0
+        && (end == null || Arrays.compareUnsigned(key, end) < 0);
+  }
+
+  private void advanceStored() {
+    nextStored = null;
+    while (stored.valid()) {
+      byte[] key = Layout.rest(stored.key());
+      KeyRange gone = hiding(hidden, key);
+      if (gone == null) {
+        nextStored = Version.ofLatestRow(key, stored.value());
+        stored.next();
+        return;
+      }
+      byte[] edge = ascending ? gone.toExclusive() : gone.from();
+      if (edge == null || !contains(range, edge)) {
+        return;
+      }
+      if (Arrays.equals(edge, key)) {
+        stored.next();
+      } else {
+        stored.seek(Layout.key(Layout.LATEST, edge));
+      }
+    }
   }
 
   private void advancePending() {

@@ -93,14 +93,17 @@ public final class Quotas {
    * prefix always fits, even if the limit was lowered below the usage.
    *
    * @param superseded the live version that each change replaces; null for none
+   * @param freed the growth by deletions that are not among the changes
    */
-  @Nullable OverQuota refusalOf(List<Version> changes, List<@Nullable Version> superseded) {
+  @Nullable OverQuota refusalOf(
+      List<Version> changes, List<@Nullable Version> superseded, Map<byte[], Growth> freed) {
     if (quotas.isEmpty()) {
       return null;
     }
     for (Growth each : growthBy(changes, superseded).values()) {
       Quota quota = each.quota();
-      long added = each.bytes();
+      Growth less = freed.get(quota.prefix());
+      long added = each.bytes() + (less == null ? 0 : less.bytes());
       boolean fits = quota.usedBytes() + added <= quota.limitBytes();
       if (quota.isCounted() && added > 0 && !fits) {
         return new OverQuota(quota.prefix(), quota.usedBytes(), quota.limitBytes(), added);
@@ -114,7 +117,12 @@ public final class Quotas {
     if (quotas.isEmpty()) {
       return;
     }
-    for (Growth each : growthBy(changes, superseded).values()) {
+    count(growthBy(changes, superseded));
+  }
+
+  /** The same for what {@link #add} has collected since the last count. */
+  void count(Map<byte[], Growth> growth) {
+    for (Growth each : growth.values()) {
       if (each.bytes() != 0) {
         set(each.quota().grown(each.bytes()));
       }
@@ -133,7 +141,7 @@ public final class Quotas {
 
   /** By how many bytes the keys grow that a quota counts. */
   public record Growth(Quota quota, long bytes) {
-    private Growth and(Growth more) {
+    Growth and(Growth more) {
       return new Growth(quota, bytes + more.bytes);
     }
   }

@@ -128,27 +128,33 @@ final class RangeCount {
       try (Store.Cursor rows = source.past().changesFrom(next)) {
         for (; next <= last; rows.next()) {
           source.pace().nextRow();
-          ChangeRow row = rows.valid() ? ChangeRow.of(rows.key(), rows.value()) : null;
-          if (row == null || row.firstRevision() > next || changes > keys + EXTRA_CHANGES) {
+          ChangeRow row = rows.valid() ? source.past().changesAt(rows) : null;
+          if (row == null
+              || row.firstRevision() > next
+              || changes > keys + EXTRA_CHANGES
+              || !add(row)) {
             return false;
           }
-
-          add(row);
         }
       }
       corrected.grow(growth);
       return true;
     }
 
-    private void add(ChangeRow row) {
+    /** Returns false at a revision that is too wide to pass without a pause. */
+    private boolean add(ChangeRow row) {
       for (long each = row.firstRevision(); each <= Math.min(last, row.lastRevision()); each++) {
         List<ChangeRow.Change> ofRevision = row.nextChanges();
-        source.pace().addRows(ofRevision.size());
+        source.pace().addRows(Math.min(ofRevision.size(), EXTRA_CHANGES));
         if (each == next) {
+          if (ofRevision.size() > EXTRA_CHANGES) {
+            return false;
+          }
           ofRevision.forEach(this::add);
           next++;
         }
       }
+      return true;
     }
 
     private void add(ChangeRow.Change change) {

@@ -91,6 +91,10 @@ public final class RevisionHistory {
         Store.Direction.ASCENDING);
   }
 
+  ChangeRow changesAt(Store.Cursor rows) {
+    return ChangeRow.of(store, rows);
+  }
+
   /** The version of a key at a revision that can be read, with its value; null if it was absent. */
   @Nullable Version find(byte[] key, long atRevision) {
     return PastScan.find(store, key, atRevision);

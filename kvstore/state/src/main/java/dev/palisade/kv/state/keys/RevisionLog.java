@@ -4,9 +4,11 @@ import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.keys.Revision.CarriedToken;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.raft.Invariant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ public final class RevisionLog {
   private final RecentRevisions recent = new RecentRevisions();
   private ChangeRow.@Nullable Writer row;
   private TokenRow.@Nullable Writer tokens;
+  private ChangeParts.@Nullable Writer parts;
 
   /** The tokens of the next revision. */
   private List<CarriedToken> carried = List.of();
@@ -72,8 +75,24 @@ public final class RevisionLog {
     if (gathering == null) {
       throw new IllegalStateException("a change before its revision has begun");
     }
-    gathering.change(version, superseded);
+    if (parts == null) {
+      gathering.change(version, superseded);
+    } else {
+      parts.change(version, superseded);
+    }
     recent.change(version, value, superseded != null, previous);
+  }
+
+  /**
+   * Runs the work, which adds all changes of the current revision, and keeps them out of the heap.
+   */
+  void inParts(PieceWriter pieces, Runnable work) {
+    ChangeRow.Writer gathering = Objects.requireNonNull(row);
+    ChangeParts.Writer writer = new ChangeParts.Writer(pieces, gathering.next() - 1);
+    parts = writer;
+    work.run();
+    gathering.inParts(writer);
+    parts = null;
   }
 
   /** Adds a revision that changes no key. */

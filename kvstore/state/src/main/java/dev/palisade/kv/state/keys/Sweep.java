@@ -4,6 +4,7 @@ import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Invariant;
@@ -29,12 +30,15 @@ public final class Sweep {
   private final AppliedPosition position;
   private final StateHash hash;
   private final Epochs epochs;
+  private final PieceWriter pieces;
   private Batch batch = new Batch();
 
   /** The row of the changes with which the next sweep begins; null while it must be searched. */
   private byte @Nullable [] next;
 
-  public Sweep(Store store, AppliedPosition position, StateHash hash, Epochs epochs) {
+  public Sweep(
+      Store store, AppliedPosition position, StateHash hash, Epochs epochs, PieceWriter pieces) {
+    this.pieces = pieces;
     this.store = store;
     this.position = position;
     this.hash = hash;
@@ -52,7 +56,7 @@ public final class Sweep {
     byte[] toExclusive = Layout.key(Layout.CHANGES, position.compactedRevision + 1);
     try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {
-        ChangeRow row = ChangeRow.of(rows.key(), rows.value());
+        ChangeRow row = ChangeRow.of(store, rows);
         if (expected < row.firstRevision() || row.lastRevision() < expected) {
           throw ChangeRow.missing(expected);
         }
@@ -87,16 +91,30 @@ public final class Sweep {
             Layout.key(Layout.TIMELINE, revision),
             ChangeRow.timeline(row.hlcOf(revision)));
       }
-      for (int sub = 0; sub < changes.size(); sub++) {
-        drop(changes.get(sub), revision, sub);
-      }
+      dropAll(changes, revision);
       position.sweptRevision = revision;
       if (revision == row.lastRevision()) {
         batch.delete(Layout.key(Layout.CHANGES, row.firstRevision()));
         batch.delete(Layout.key(Layout.TOKENS, row.firstRevision()));
       }
-      if (batch.changes().size() >= BATCH_CHANGES || batch.bytes() >= BATCH_BYTES) {
+      if (pieces.hasPieces()
+          || batch.changes().size() >= BATCH_CHANGES
+          || batch.bytes() >= BATCH_BYTES) {
         writeOut();
+      }
+    }
+  }
+
+  private void dropAll(List<ChangeRow.Change> changes, long revision) {
+    if (changes instanceof ChangeParts parts) {
+      for (int sub = 0; sub < parts.size(); sub++) {
+        drop(parts.get(sub), revision, sub, pieces.piece());
+        pieces.passedKey();
+      }
+      parts.delete(pieces);
+    } else {
+      for (int sub = 0; sub < changes.size(); sub++) {
+        drop(changes.get(sub), revision, sub, batch);
       }
     }
   }
@@ -105,24 +123,24 @@ public final class Sweep {
    * Drops what a change made invisible: the version before it, and the change itself if it is a
    * tombstone.
    */
-  private void drop(ChangeRow.Change change, long revision, int sub) {
+  private void drop(ChangeRow.Change change, long revision, int sub, Batch into) {
     ChangeRow.Superseded before = change.superseded();
     if (before != null) {
-      drop(change.key(), before.revision(), before.sub(), before.digest());
+      drop(change.key(), before.revision(), before.sub(), before.digest(), into);
     }
     if (change.isTombstone()) {
-      drop(change.key(), revision, sub, change.digest());
+      drop(change.key(), revision, sub, change.digest(), into);
     }
   }
 
-  private void drop(byte[] key, long revision, int sub, Version.Digest digest) {
+  private void drop(byte[] key, long revision, int sub, Version.Digest digest, Batch into) {
     hash.subtractElement(digest.first(), digest.second());
-    batch.delete(Layout.historyKey(key, revision, sub));
+    into.delete(Layout.historyKey(key, revision, sub));
   }
 
   private void writeOut() {
     batch.put(Layout.POSITION_KEY, position.row(hash));
-    store.write(batch);
+    pieces.write(batch);
     batch = new Batch();
   }
 }

@@ -57,6 +57,11 @@ public record Version(
     return new Version(key, null, 0, 0, 0, 0, 0, 0, 0, Digest.NONE);
   }
 
+  /** The tombstone that ends this version. */
+  Version deletedAt(long revision, int itsSub, long itsHlc) {
+    return new Version(key, NO_VALUE, 0, revision, itsSub, 0, 0, itsHlc, 0, Digest.NONE);
+  }
+
   public boolean isTombstone() {
     return version == 0;
   }

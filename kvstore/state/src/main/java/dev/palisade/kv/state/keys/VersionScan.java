@@ -3,6 +3,7 @@ package dev.palisade.kv.state.keys;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The versions of a range at some revision, in ascending or descending order of keys. */
@@ -22,6 +23,15 @@ public interface VersionScan extends AutoCloseable {
 
   /** The next one, or null after the last. */
   @Nullable Version next();
+
+  /** Passes on all that remain, and closes the scan. */
+  default void drain(Consumer<Version> receiver) {
+    try (this) {
+      for (Version version = next(); version != null; version = next()) {
+        receiver.accept(version);
+      }
+    }
+  }
 
   /** The value of a version from this scan. */
   byte[] valueOf(Version version);

@@ -9,9 +9,11 @@ import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeasedKeys {
   private static final byte[] NOTHING = {};
+  private static final int PAGE_KEYS = 256;
 
   private final Store store;
   private final StateHash hash;
@@ -37,7 +40,8 @@ public final class LeasedKeys {
     if (lease == null) {
       return new Outcome.LeaseEnded(leaseId);
     }
-    return lease.keys < Limits.DELETED_KEYS && lease.keyBytes < Limits.DELETED_KEY_BYTES
+    return leases.takeAnyKeys()
+            || (lease.keys < Limits.DELETED_KEYS && lease.keyBytes < Limits.DELETED_KEY_BYTES)
         ? null
         : new Outcome.Invalid(
             String.format(
@@ -66,32 +70,63 @@ public final class LeasedKeys {
     }
   }
 
-  /** The keys of a lease. The store must contain everything applied so far. */
-  public List<byte[]> of(Lease lease) {
-    if (lease.keys == 0) {
-      return List.of();
+  /**
+   * The keys of a lease, which it reads in pages. The store must contain everything applied so far.
+   */
+  public Iterable<byte[]> of(Lease lease) {
+    long count = lease.keys;
+    return count == 0 ? List.of() : () -> new Pages(lease.id, count);
+  }
+
+  private final class Pages implements Iterator<byte[]> {
+    private final long lease;
+    private final long count;
+    private final ArrayDeque<byte[]> page = new ArrayDeque<>();
+    private long found;
+
+    /** The row with which the next page begins; null after the last. */
+    private byte @Nullable [] from;
+
+    Pages(long lease, long count) {
+      this.lease = lease;
+      this.count = count;
+      from = Layout.key(Layout.LEASED_KEYS, lease);
     }
-    List<byte[]> keys = new ArrayList<>();
-    byte[] from = Layout.key(Layout.LEASED_KEYS, lease.id);
-    byte[] toExclusive =
-        lease.id == -1 // The highest id, as an unsigned number.
-            ? Layout.endOf(Layout.LEASED_KEYS)
-            : Layout.key(Layout.LEASED_KEYS, lease.id + 1);
-    try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.ASCENDING)) {
-      for (; rows.valid(); rows.next()) {
-        keys.add(Layout.restAfterNumber(rows.key()));
+
+    @Override
+    public boolean hasNext() {
+      if (page.isEmpty() && from != null) {
+        read(from);
+      }
+      return !page.isEmpty();
+    }
+
+    @Override
+    public byte[] next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException("the lease has no further key");
+      }
+      return page.remove();
+    }
+
+    private void read(byte[] first) {
+      byte[] toExclusive =
+          lease == -1 // The highest id, as an unsigned number.
+              ? Layout.endOf(Layout.LEASED_KEYS)
+              : Layout.key(Layout.LEASED_KEYS, lease + 1);
+      try (Store.Cursor rows = store.scan(first, toExclusive, Store.Direction.ASCENDING)) {
+        for (; rows.valid() && page.size() < PAGE_KEYS; rows.next()) {
+          page.add(Layout.restAfterNumber(rows.key()));
+        }
+        from = rows.valid() ? rows.key() : null;
+      }
+      found += page.size();
+      if (from == null && found != count) {
+        throw RowDamage.contradiction(
+            String.format(
+                Locale.ROOT, "lease %d has %d keys, but %d rows name it", lease, count, found));
       }
     }
-    if (keys.size() != lease.keys) {
-      throw RowDamage.contradiction(
-          String.format(
-              Locale.ROOT,
-              "lease %d has %d keys, but %d rows name it",
-              lease.id,
-              lease.keys,
-              keys.size()));
-    }
-    return keys;
   }
 
   private Lease leaseOf(byte[] key, long id) {

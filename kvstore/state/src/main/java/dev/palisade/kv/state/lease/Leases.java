@@ -8,6 +8,7 @@ import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class Leases {
   private final StateHash hash;
   private final Shares shares;
   private final LeaseIds ids;
+  private final MembershipRow membership;
   private final TreeMap<Long, Lease> leases = new TreeMap<>(Long::compareUnsigned);
   private final GrantOrder grantOrder = new GrantOrder();
   private final TreeSet<Long> changed = new TreeSet<>();
@@ -33,6 +35,7 @@ public final class Leases {
   /** Allows at most {@code most} leases. */
   public Leases(StateHash hash, int most, MembershipRow membership) {
     this.hash = hash;
+    this.membership = membership;
     shares = new Shares(most);
     ids = new LeaseIds(hash, membership, leases::containsKey);
   }
@@ -57,6 +60,11 @@ public final class Leases {
 
   public @Nullable Lease find(long id) {
     return leases.get(id);
+  }
+
+  /** Whether a lease may have any number of keys. */
+  boolean takeAnyKeys() {
+    return membership.featureLevel() >= FeatureLevel.ANY_SIZE;
   }
 
   public LeaseIds ids() {

@@ -15,6 +15,7 @@ import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.util.List;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +138,9 @@ public final class Ownership {
   /** The keys that are attached to a lease, ascending; none if it does not exist. */
   public List<byte[]> keysOf(long id) {
     Lease lease = leases.find(id);
-    return lease == null ? List.of() : leased.of(lease);
+    return lease == null
+        ? List.of()
+        : StreamSupport.stream(leased.of(lease).spliterator(), false).toList();
   }
 
   /** Whether a lease has a place in a queue. */

@@ -23,6 +23,7 @@ public final class Layout {
   public static final byte FENCE_HISTORY = 14;
   public static final byte QUOTAS = 15;
   public static final byte TERMS = 16;
+  public static final byte CHANGE_PARTS = 17;
   public static final byte TOKENS = 20;
   public static final byte ACCESS = 30;
 

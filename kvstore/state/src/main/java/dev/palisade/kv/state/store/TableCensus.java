@@ -34,6 +34,7 @@ public record TableCensus(String table, long rows, long bytes, @Nullable String 
     TABLES.put("tokens", Layout.TOKENS);
     TABLES.put("roles and principals", Layout.ACCESS);
     TABLES.put("terms", Layout.TERMS);
+    TABLES.put("parts of changes", Layout.CHANGE_PARTS);
   }
 
   /** Counts every table; continues after a damaged one. Slow. */

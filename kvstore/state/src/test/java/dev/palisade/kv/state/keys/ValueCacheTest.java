@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.state.ForeignState;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.StateHash;
+import dev.palisade.kv.state.store.StateSizes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -74,7 +76,13 @@ class ValueCacheTest {
     keys.forEach(key -> imported.key(new KeyValue(bytes(key), bytes("b" + key), 7, 7, 1, 0, 0)));
     imported.finish();
     StateHash hash = new StateHash(0, 0);
-    Keyspace keyspace = new Keyspace(store, hash, new RevisionLog(hash), 63);
+    Keyspace keyspace =
+        new Keyspace(
+            store,
+            hash,
+            new RevisionLog(hash),
+            new StateSizes(1 << 20, 63, 1),
+            new PieceWriter(store, 1, () -> false));
 
     for (String key : List.of("a", "b", "a", "ab", "a", "a")) {
       assertThat(keyspace.valueOf(requireNonNull(keyspace.find(bytes(key)))))
