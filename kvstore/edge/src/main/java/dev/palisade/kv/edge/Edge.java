@@ -4,6 +4,7 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Admission;
 import dev.palisade.kv.edge.admission.AdmissionQueue;
 import dev.palisade.kv.edge.admission.AnswerMemory;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.admission.Space;
@@ -51,6 +52,7 @@ import java.util.function.Supplier;
  */
 public final class Edge {
   private final TimeSource time;
+  private final ClientLimits limits;
   private final Connections connections;
   private final Space space = new Space();
   private final Admission admission;
@@ -81,6 +83,7 @@ public final class Edge {
       Ports ports,
       EdgeSettings settings) {
     time = ports.time();
+    limits = settings.limits();
     connections = ports.connections();
     ClientTurns turns = ports.turns();
 
@@ -143,6 +146,11 @@ public final class Edge {
   /** A client opened a stream of watches, in a turn that serves clients. */
   public WatchStream watch(Connection connection, Proof proof, WatchSink client) {
     return new WatchStream(connection, proof, client, watches, answering);
+  }
+
+  /** What clients may make this node hold. */
+  public ClientLimits limits() {
+    return limits;
   }
 
   /** The budget of unread answers, for a caller that joins several results into one answer. */

@@ -1,5 +1,7 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
+
 /**
  * The memory limits of a node, the largest clock offset, and how much history to keep.
  *
@@ -14,7 +16,26 @@ public record EdgeSettings(
     long maxAnswerBytes,
     long maxClockOffsetMillis,
     long keepRevisions,
-    long keepSeconds) {
+    long keepSeconds,
+    ClientLimits limits) {
+  /** With the other limits of the smallest node. */
+  public EdgeSettings(
+      Most inFlight,
+      Most waiting,
+      long maxAnswerBytes,
+      long maxClockOffsetMillis,
+      long keepRevisions,
+      long keepSeconds) {
+    this(
+        inFlight,
+        waiting,
+        maxAnswerBytes,
+        maxClockOffsetMillis,
+        keepRevisions,
+        keepSeconds,
+        ClientLimits.STANDARD);
+  }
+
   /** Without a least age for the history. */
   public EdgeSettings(
       Most inFlight,
@@ -23,6 +44,11 @@ public record EdgeSettings(
       long maxClockOffsetMillis,
       long keepRevisions) {
     this(inFlight, waiting, maxAnswerBytes, maxClockOffsetMillis, keepRevisions, 0);
+  }
+
+  public EdgeSettings with(ClientLimits other) {
+    return new EdgeSettings(
+        inFlight, waiting, maxAnswerBytes, maxClockOffsetMillis, keepRevisions, keepSeconds, other);
   }
 
   /** How many operations there may be at once, and their size. */

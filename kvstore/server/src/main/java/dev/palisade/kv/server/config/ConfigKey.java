@@ -122,6 +122,12 @@ public enum ConfigKey {
       "33554432",
       "how many bytes of answers may wait until clients read them; beyond that the node refuses"
           + " reads; one connection may use a quarter; 1048576 to 4294967296"),
+  MAX_REQUEST_BYTES(
+      "max-request-bytes",
+      "1572864",
+      "size of the largest request that the etcd port accepts; 1024 to 10485760"),
+  MAX_TXN_OPS(
+      "max-txn-ops", "128", "how many operations a list of a transaction may have; 1 to 4096"),
   SEGMENT_BYTES(
       "segment-bytes",
       "67108864",

@@ -3,6 +3,7 @@ package dev.palisade.kv.server.config;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.S3Address;
 import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
 import dev.palisade.kv.server.config.ServerConfig.Etcd;
@@ -73,7 +74,12 @@ record GivenSettings(Map<ConfigKey, Given> given) {
             number(ConfigKey.MAX_ANSWER_BYTES, 1L << 20, 4L << 30),
             number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS, 1, 3_600_000),
             number(ConfigKey.KEEP_REVISIONS, 0, 1_000_000_000_000L),
-            keepSeconds()),
+            keepSeconds(),
+            ClientLimits.STANDARD.with(
+                new ClientLimits.Requests(
+                    (int) number(ConfigKey.MAX_REQUEST_BYTES, 1 << 10, 10 << 20),
+                    (int) number(ConfigKey.MAX_TXN_OPS, 1, 4_096),
+                    32 << 20))),
         segmentBytes(),
         whenLogIsEmpty(),
         new SnapshotOptions(
