@@ -1,8 +1,11 @@
 package dev.palisade.sim.etcd;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.etcd.call.EtcdCaller;
+import dev.palisade.kv.etcd.call.LongMessageCall;
+import dev.palisade.kv.etcd.call.PieceSink;
 import dev.palisade.sim.client.OrderedChannel;
 import dev.palisade.sim.world.ProcessEdge;
 import dev.palisade.sim.world.SimNode;
@@ -128,13 +131,16 @@ final class Rpc<Q, R> {
   }
 
   /** The node's end. A service may use other types for the same bytes. */
-  private final class Served<I, O> extends ServerCall<I, O> implements ProcessEdge.Client {
+  private final class Served<I, O> extends ServerCall<I, O>
+      implements ProcessEdge.Client, PieceSink {
     private final ProcessEdge edge;
     private final ServerMethodDefinition<I, O> definition;
     private final Connection connection;
     private final ArrayDeque<Q> inbox = new ArrayDeque<>();
     private ServerCall.Listener<I> listener = new ServerCall.Listener<>() {};
     private Context context = Context.ROOT;
+    private ByteString longMessage = ByteString.EMPTY;
+    private int longMessageBytes;
     private long requested;
     private boolean isHalfClosed;
     private boolean isClosed;
@@ -162,7 +168,14 @@ final class Rpc<Q, R> {
           new EtcdCaller(connection, headers.proof, headers.needsLeader, headers.fences, deadline);
       context = Context.ROOT.withValue(EtcdCaller.KEY, caller);
       context.run(
-          () -> listener = definition.getServerCallHandler().startCall(this, new Metadata()));
+          () ->
+              listener =
+                  LongMessageCall.start(
+                      this,
+                      new Metadata(),
+                      definition.getServerCallHandler(),
+                      this,
+                      edge.etcdScheduler()));
     }
 
     void handle(Consumer<Served<?, ?>> event) {
@@ -216,7 +229,30 @@ final class Rpc<Q, R> {
 
     @Override
     public void sendMessage(O message) {
-      R answer = method.parseResponse(getMethodDescriptor().streamResponse(message));
+      carry(method.parseResponse(getMethodDescriptor().streamResponse(message)));
+    }
+
+    @Override
+    public void begin(int length) {
+      longMessage = ByteString.EMPTY;
+      longMessageBytes = length;
+    }
+
+    @Override
+    public void write(ByteString bytes, Runnable written) {
+      longMessage = longMessage.concat(bytes);
+      if (longMessage.size() == longMessageBytes) {
+        carry(method.parseResponse(longMessage.newInput()));
+      }
+      atClient(() -> atNode(_ -> written.run()));
+    }
+
+    @Override
+    public void reset() {
+      breakOff();
+    }
+
+    private void carry(R answer) {
       atClient(() -> answered.accept(answer));
       if (!toClient.hasRoom()) {
         atClient(() -> atNode(Served::ready));

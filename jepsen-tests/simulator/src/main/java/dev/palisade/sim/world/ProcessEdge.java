@@ -139,10 +139,19 @@ public final class ProcessEdge {
 
   /** The method of etcd's API with this full name. */
   public ServerMethodDefinition<?, ?> etcdMethod(String name) {
+    return etcd().method(name);
+  }
+
+  /** The thread and the clock of etcd's services. */
+  public dev.palisade.kv.etcd.call.Scheduler etcdScheduler() {
+    return etcd();
+  }
+
+  private ProcessEtcd etcd() {
     if (etcd == null) {
       etcd = new ProcessEtcd(node, process, turns, edge(), leadership);
     }
-    return etcd.method(name);
+    return etcd;
   }
 
   /** Runs a task on the thread that serves clients, after the earlier ones. */

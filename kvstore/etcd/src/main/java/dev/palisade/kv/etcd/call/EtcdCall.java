@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -29,6 +30,7 @@ public final class EtcdCall<R> {
 
   private final ServerCallStreamObserver<R> client;
   private final EtcdCaller caller = EtcdCaller.current();
+  private final Context context = Context.current();
   private @Nullable ClientCall running;
   private Runnable whenOver = () -> {};
   private boolean outlastsElections;
@@ -83,6 +85,15 @@ public final class EtcdCall<R> {
     if (end()) {
       client.onNext(answer);
       client.onCompleted();
+    }
+  }
+
+  /** Ends the call with an answer that is produced as the client reads it, and closes that. */
+  public void answerInPieces(LongMessage answer) {
+    if (hasEnded) {
+      answer.close();
+    } else {
+      context.run(() -> LongMessageCall.current().send(answer, this::complete));
     }
   }
 
