@@ -438,10 +438,11 @@ class KeyCommandsIT {
 
   @Test
   void aTooLargeValueIsRefusedWithTheLimit() throws Exception {
-    Files.write(folder.resolve("big"), new byte[(1 << 20) + 1]);
+    Files.write(folder.resolve("big"), new byte[(3 << 19) + 1]);
     Run refused = run("put", "big", "--file", "big");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.ERROR);
-    assertThat(refused.err()).contains("value of 1048577 bytes", "the limit is 1048576");
+    assertThat(refused.err())
+        .contains("value of 1572865 bytes", "the limit is 1572864", "max-request-bytes");
   }
 
   private String out(String words) {

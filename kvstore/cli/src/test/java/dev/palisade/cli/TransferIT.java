@@ -16,7 +16,7 @@ import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.harness.net.Programs;
-import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.RequestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class TransferIT {
   @Test
   void anyBytesSurviveARoundTrip() throws IOException {
     Random random = new Random(1);
-    for (int size : new int[] {0, 1, 300, 700_000, Limits.LARGEST_VALUE_BYTES}) {
+    for (int size : new int[] {0, 1, 300, 700_000, RequestLimits.ORIGINAL.valueBytes()}) {
       byte[] value = new byte[size];
       random.nextBytes(value);
       client

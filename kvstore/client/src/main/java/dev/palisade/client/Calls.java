@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts calls and waits for them. Thread-safe. */
 final class Calls {
-  /** The largest message that the server accepts. */
-  private static final int MAX_BYTES = 4 << 20;
+  /** The largest request that a node with the highest settings accepts. */
+  private static final int MAX_BYTES = 11 << 20;
 
   private final EngineThread thread;
   private final Duration defaultTimeout;

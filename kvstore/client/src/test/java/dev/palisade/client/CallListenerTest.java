@@ -33,7 +33,7 @@ final class CallListenerTest {
       client.put("k", "v");
       assertThat(heard).containsExactly("a PUT", "b PUT", "a PUT", "b PUT");
       heard.clear();
-      Bytes tooLarge = Bytes.wrap(new byte[5 << 20]);
+      Bytes tooLarge = Bytes.wrap(new byte[12 << 20]);
       assertThatThrownBy(() -> client.put(Bytes.of("k"), tooLarge))
           .isInstanceOf(TooLargeException.class);
       assertThat(heard).hasSize(4).last().asString().contains("TooLargeException");

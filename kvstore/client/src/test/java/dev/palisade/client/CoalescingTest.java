@@ -100,11 +100,11 @@ final class CoalescingTest {
 
   @Test
   void aRequestThatFitsInNoBatchIsRefusedBeforeItIsSent() {
-    Bytes large = Bytes.wrap(new byte[4 << 20]);
+    Bytes large = Bytes.wrap(new byte[11 << 20]);
     assertThatThrownBy(() -> client.put(Bytes.of("k"), large))
         .isInstanceOfSatisfying(
-            TooLargeException.class, refusal -> assertThat(refusal.limit()).isEqualTo(4L << 20))
-        .hasMessageContaining("exceeds 4194304; split it");
+            TooLargeException.class, refusal -> assertThat(refusal.limit()).isEqualTo(11L << 20))
+        .hasMessageContaining("exceeds 11534336; split it");
     assertThat(node.batches()).isEmpty();
   }
 

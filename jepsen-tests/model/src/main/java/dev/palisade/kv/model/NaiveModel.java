@@ -15,6 +15,7 @@ import dev.palisade.kv.state.command.Outcome.Invalid;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.At;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.lease.LeaseView;
@@ -192,7 +193,7 @@ public final class NaiveModel {
     Request.Once once = request.once();
     boolean isUnknown =
         request.command().featureLevel() > Math.max(featureLevel, FeatureLevel.DRAINING);
-    if (Limits.check(request) != null || isUnknown) {
+    if (Limits.check(request, RequestLimits.atLevel(featureLevel)) != null || isUnknown) {
       return new Invalid("");
     }
     caller = request.caller().owner();

@@ -2,6 +2,7 @@ package dev.palisade.cli.backup;
 
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.etcd.AuthGrpc;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.proto.etcd.KVGrpc;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class EtcdSource implements AutoCloseable {
   private static final long CALL_SECONDS = 60;
   private static final int MOST_PAGE_BYTES =
-      EtcdPages.MOST_KEYS * (Limits.LARGEST_VALUE_BYTES + 2 * Limits.KEY_BYTES);
+      EtcdPages.MOST_KEYS * (RequestLimits.ORIGINAL.valueBytes() + 2 * Limits.KEY_BYTES);
   private static final int MOST_LOGINS_OF_A_CALL = 3;
 
   private final ManagedChannel connection;

@@ -7,7 +7,7 @@ import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.TooLargeException;
 import dev.palisade.client.Txn;
-import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.RequestLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +45,8 @@ final class StoredSizes {
     }
     waiting.add(pair);
     waitingBytes += pair.value().size();
-    if (waiting.size() == Limits.TXN_OPERATIONS || waitingBytes > MOST_WAITING_BYTES) {
+    if (waiting.size() == RequestLimits.ORIGINAL.operations()
+        || waitingBytes > MOST_WAITING_BYTES) {
       flush();
     }
   }

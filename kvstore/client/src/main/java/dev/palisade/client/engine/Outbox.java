@@ -184,7 +184,7 @@ final class Outbox {
 
     private boolean hasRoom(Call call) {
       return operations.getOperationsCount() < MAX_OPERATIONS
-          && bytes + call.bytes <= MAX_BYTES
+          && (bytes == 0 || bytes + call.bytes <= MAX_BYTES)
           && (!call.needsLeader()
               || link.leaderCalls < (link.confirmed ? window.calls() : MAX_UNCONFIRMED));
     }

@@ -12,6 +12,7 @@ import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.Answers;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.call.RequestSizes;
 import dev.palisade.kv.edge.call.Routing;
 import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.forward.Forwarding;
@@ -98,7 +99,11 @@ public final class Edge {
     answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
     reporter = new CallReporter(replica.self(), ports.calls(), time);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
-    calls = new Calls(admission, renewals, queue, answers, new Routing(replica, leadership), time);
+    RequestSizes sizes =
+        new RequestSizes(settings.limits().requests(), () -> state.get().featureLevel());
+    calls =
+        new Calls(
+            admission, renewals, queue, answers, new Routing(replica, leadership), sizes, time);
     forwarding =
         new Forwarding(calls, () -> state.get().policy(), ports.peers(), turns, connections, time);
     Reads reads = new Reads(calls, state);

@@ -181,6 +181,7 @@ public final class PalisadeServer implements AutoCloseable {
             new ClientPort.Served(
                 services(replica, diagnostics),
                 new NativeAccess(access, passwords, this::isCurrent)),
+            edge.limits(),
             e -> halted("clients", e));
     etcd = etcdPort(access);
   }
@@ -205,6 +206,7 @@ public final class PalisadeServer implements AutoCloseable {
         new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config)),
         new EtcdServices(config, node, storage, snapshots, figures, access, passwords, clients)
             .on(served),
+        edge.limits(),
         e -> halted("clients", e));
   }
 

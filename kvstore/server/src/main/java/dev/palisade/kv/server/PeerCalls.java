@@ -23,8 +23,11 @@ import org.slf4j.LoggerFactory;
 final class PeerCalls implements Peers {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
-  /** Of the frames that wait for the thread that serves clients. */
-  private static final long MOST_WAITING_BYTES = 12 << 20;
+  /**
+   * Of the frames that wait for the thread that serves clients. One peer's share holds the largest
+   * call.
+   */
+  private static final long MOST_WAITING_BYTES = 18 << 20;
 
   private static final int FRAME_OVERHEAD_BYTES = 256;
 

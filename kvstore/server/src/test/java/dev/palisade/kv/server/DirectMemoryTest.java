@@ -2,6 +2,7 @@ package dev.palisade.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
@@ -55,6 +56,7 @@ class DirectMemoryTest {
             new ClientConnections(10, new Connections(new SystemTime()), ClientSecurity.NONE),
             10,
             Api.NATIVE,
+            ClientLimits.STANDARD.requests(),
             broken::add);
     RecordedCall<PutRequest, PutResponse> call = new RecordedCall<>(KvGrpc.getPutMethod());
     guard

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
@@ -37,6 +38,7 @@ class OpenCallsTest {
           new ClientConnections(10, new Connections(new SystemTime()), ClientSecurity.NONE),
           MOST,
           Api.NATIVE,
+          ClientLimits.STANDARD.requests(),
           broken -> {
             throw broken;
           });

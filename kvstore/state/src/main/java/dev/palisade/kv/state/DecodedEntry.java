@@ -5,6 +5,7 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.keys.TouchedKeys;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;
@@ -20,21 +21,21 @@ import org.jspecify.annotations.Nullable;
 record DecodedEntry(@Nullable Request request, @Nullable Outcome unreadable) {
   private static final DecodedEntry NO_COMMAND = new DecodedEntry(null, null);
 
-  static List<DecodedEntry> allOf(List<Entry> entries) {
+  static List<DecodedEntry> allOf(List<Entry> entries, RequestLimits sizes) {
     List<DecodedEntry> decoded = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
-      decoded.add(of(entry));
+      decoded.add(of(entry, sizes));
     }
     return decoded;
   }
 
-  private static DecodedEntry of(Entry entry) {
+  static DecodedEntry of(Entry entry, RequestLimits sizes) {
     if (entry.kind() != EntryKind.COMMAND) {
       return NO_COMMAND;
     }
     try {
-      Request request = RequestCodec.decode(entry.payload());
-      Limits.Breach breach = Limits.check(request);
+      Request request = RequestCodec.decode(entry.payload(), sizes);
+      Limits.Breach breach = Limits.check(request, sizes);
       return breach == null
           ? new DecodedEntry(request, null)
           : new DecodedEntry(null, new Outcome.Invalid(breach.message()));

@@ -12,6 +12,7 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.command.Usage;
 import dev.palisade.kv.state.fence.Fences;
@@ -356,7 +357,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   @Override
   public void preview(List<Entry> entries) {
-    for (DecodedEntry entry : DecodedEntry.allOf(entries)) {
+    for (DecodedEntry entry : DecodedEntry.allOf(entries, RequestLimits.CEILING)) {
       if (entry.request() instanceof Request request) {
         leasesAhead.add(request.command());
       }
@@ -414,7 +415,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     pieces.meanwhile(meanwhile);
     leasesAhead.clear();
     List<Outcome> outcomes = new ArrayList<>(entries.size());
-    List<DecodedEntry> decoded = DecodedEntry.allOf(entries);
+    RequestLimits sizes = RequestLimits.atLevel(featureLevel());
+    List<DecodedEntry> decoded = DecodedEntry.allOf(entries, sizes);
     keyspace.prefetch(DecodedEntry.keysOf(decoded));
     answeredBytes = 0;
     for (int i = 0; i < entries.size(); i++) {
@@ -428,7 +430,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
           "M1: entry %d follows the last one applied, %d",
           entry.id().index(),
           position.appliedIndex);
-      outcomes.add(apply(entry, decoded.get(i)));
+      // An earlier entry of this batch may have raised the level.
+      RequestLimits now = RequestLimits.atLevel(featureLevel());
+      outcomes.add(apply(entry, now.equals(sizes) ? decoded.get(i) : DecodedEntry.of(entry, now)));
     }
     if (!entries.isEmpty()) {
       writeOut();

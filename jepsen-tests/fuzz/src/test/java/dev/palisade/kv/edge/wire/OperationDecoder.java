@@ -12,6 +12,7 @@ import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.kv.AccessCredential;
 import dev.palisade.proto.kv.AccessRange;
 import dev.palisade.proto.kv.AccessRole;
@@ -102,7 +103,7 @@ public final class OperationDecoder implements Decoder {
     }
     Result.Builder result = Result.newBuilder();
     if (request != null) {
-      Limits.Breach breach = Limits.check(request);
+      Limits.Breach breach = Limits.check(request, RequestLimits.atLevel(machine.featureLevel()));
       if (breach != null) {
         Decoder.check(!WireErrors.of(breach).getMessage().isEmpty(), "a refusal says why");
         return null;

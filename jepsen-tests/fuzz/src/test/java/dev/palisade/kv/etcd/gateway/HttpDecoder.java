@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.gateway;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.palisade.fuzz.Decoder;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.proto.etcd.AuthGrpc;
 import dev.palisade.proto.etcd.ClusterGrpc;
 import dev.palisade.proto.etcd.ElectionGrpc;
@@ -52,7 +53,8 @@ public final class HttpDecoder implements Decoder {
       new Gateway(
           SERVICES.stream().map(this::answering).toList(),
           ServerInterceptors::useInputStreamMessages,
-          new Probes(() -> true, () -> false, List::of, List::of));
+          new Probes(() -> true, () -> false, List::of, List::of),
+          ClientLimits.STANDARD.requests());
   private int openCalls;
   private int requests;
 

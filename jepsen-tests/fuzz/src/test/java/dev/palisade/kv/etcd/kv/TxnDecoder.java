@@ -5,6 +5,7 @@ import com.google.protobuf.TextFormat;
 import dev.palisade.fuzz.Decoder;
 import dev.palisade.kv.edge.wire.OperationDecoder;
 import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.TxnResponse;
@@ -27,7 +28,7 @@ public final class TxnDecoder implements Decoder {
     Result result;
     try {
       txn = TxnRequest.parseFrom(input);
-      RequestChecks.check(txn);
+      RequestChecks.check(txn, RequestLimits.ORIGINAL.operations());
       txn.getSuccessList().stream().limit(1).forEach(TxnDecoder::runAlone);
       result = OperationDecoder.resultOf(OPERATIONS.txn(txn).build());
     } catch (InvalidProtocolBufferException malformed) {

@@ -22,6 +22,9 @@ public final class Admission {
 
   private static final int LARGE_SHARES = 16;
 
+  /** Up to this size, an operation counts in full even against a small limit. */
+  private static final int FULLY_COUNTED_BYTES = 6 << 20;
+
   private final long maxOperations;
   private final long maxBytes;
   private final Function<Connection, Connection.Use> useOf;
@@ -44,7 +47,8 @@ public final class Admission {
    * enough. A connection with nothing in flight may exceed its share with one operation, and one
    * without a large operation in flight may exceed its share of these with one.
    */
-  public boolean admit(Connection connection, long operationBytes) {
+  public boolean admit(Connection connection, long requestBytes) {
+    long operationBytes = counted(requestBytes);
     Connection.Use use = useOf.apply(connection);
     long left = maxOperations - operations.add(1);
     if (use.operations.add(1) - 1 > left || left < 0) {
@@ -55,8 +59,10 @@ public final class Admission {
     long large = large(operationBytes);
     long ofConnection = use.bytes.add(operationBytes);
     long largeOfConnection = use.largeBytes.add(large);
+    // A busy connection is never idle, so what fits no share must pass beside its small operations.
+    boolean fitsNoShare = large > maxBytes / SHARES;
     boolean isWithinShare =
-        isWithin(ofConnection, operationBytes, SHARES)
+        (fitsNoShare || isWithin(ofConnection, operationBytes, SHARES))
             && (large == 0 || isWithin(largeOfConnection, large, LARGE_SHARES));
     if (bytes.add(operationBytes) > maxBytes || !isWithinShare) {
       release(connection, operationBytes);
@@ -72,7 +78,8 @@ public final class Admission {
   }
 
   /** Releases the room of an operation. */
-  public void release(Connection connection, long operationBytes) {
+  public void release(Connection connection, long requestBytes) {
+    long operationBytes = counted(requestBytes);
     Connection.Use use = useOf.apply(connection);
     operations.add(-1);
     bytes.add(-operationBytes);
@@ -95,6 +102,11 @@ public final class Admission {
         "every admitted byte must be released at the end: operations, bytes left",
         operationsLeft,
         bytesLeft);
+  }
+
+  /** Another node's settings may allow more than this limit; such operations pass one at a time. */
+  private long counted(long requestBytes) {
+    return Math.min(requestBytes, Math.max(FULLY_COUNTED_BYTES, maxBytes - maxBytes / SHARES));
   }
 
   private boolean isWithin(long ofConnection, long operationBytes, int shares) {

@@ -47,6 +47,7 @@ public final class Calls {
   private final AdmissionQueue queue;
   private final Answers answers;
   private final Routing routing;
+  private final RequestSizes sizes;
   private final TimeSource time;
   private volatile Runnable whenOneBegins = () -> {};
   private volatile BiConsumer<Operation, Arrival> dispatch = (_, _) -> {};
@@ -64,12 +65,14 @@ public final class Calls {
       AdmissionQueue queue,
       Answers answers,
       Routing routing,
+      RequestSizes sizes,
       TimeSource time) {
     this.admission = admission;
     this.renewals = renewals;
     this.queue = queue;
     this.answers = answers;
     this.routing = routing;
+    this.sizes = sizes;
     this.time = time;
     deferredBytes = new Shares<>(2 * admission.bytesShare().limit());
   }
@@ -82,6 +85,10 @@ public final class Calls {
   /** Takes an operation that has arrived before: one that has waited, or was forwarded. */
   public void take(Operation operation, Arrival arrival) {
     dispatch.accept(operation, arrival);
+  }
+
+  public RequestSizes sizes() {
+    return sizes;
   }
 
   public Routing routing() {

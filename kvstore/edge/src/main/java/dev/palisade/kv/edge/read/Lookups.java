@@ -46,9 +46,14 @@ public final class Lookups {
   /** Admits or refuses a read of keys or fences. */
   public void take(Operation operation, WireQueries.Lookup lookup, Arrival arrival) {
     Limits.Breach breach = Limits.check(lookup.guards());
-    breach = breach != null ? breach : Limits.check(lookup.query());
-    if (breach != null) {
-      calls.refuse(operation, WireErrors.of(breach), arrival.reply());
+    Error refusal =
+        breach != null
+            ? WireErrors.of(breach)
+            : calls
+                .sizes()
+                .refusalOf(sizes -> Limits.check(lookup.query(), sizes), arrival.reply());
+    if (refusal != null) {
+      calls.refuse(operation, refusal, arrival.reply());
       return;
     }
     if (reads.isEnforcingRoles()

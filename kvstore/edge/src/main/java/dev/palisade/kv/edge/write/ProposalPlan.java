@@ -6,6 +6,7 @@ import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.command.Step;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -25,7 +26,7 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
   private static final int ONLY_ONCE_BYTES = 64 << 10;
 
   private static final long PAIR_BYTES =
-      Limits.KEY_BYTES + Limits.LARGEST_VALUE_BYTES + Limits.PAIR_OVERHEAD_BYTES;
+      Limits.KEY_BYTES + RequestLimits.ORIGINAL.valueBytes() + Limits.PAIR_OVERHEAD_BYTES;
 
   /**
    * Each operation of a transaction counts at least this much, and one on a range twice as much.

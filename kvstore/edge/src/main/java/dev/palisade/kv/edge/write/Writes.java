@@ -70,9 +70,9 @@ public final class Writes {
         policy.knowsPrincipals()
             ? decoded.by(WriteCaller.of(operation, arrival.reply().proof(), policy))
             : decoded; // Every replica judges the caller again when it applies the entry.
-    Limits.Breach breach = Limits.check(request);
+    Error breach = calls.sizes().refusalOf(sizes -> Limits.check(request, sizes), arrival.reply());
     if (breach != null) {
-      calls.refuse(operation, WireErrors.of(breach), arrival.reply());
+      calls.refuse(operation, breach, arrival.reply());
       return;
     }
     if (policy.isEnforced() && isDenied(operation, request, arrival)) {

@@ -10,7 +10,7 @@ import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.TextClient;
 import dev.palisade.kv.edge.watch.TestWatcher;
-import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.InvalidReason;
@@ -213,7 +213,7 @@ class WholeTxnsTest {
   @Test
   void theLargestValueIsReadByEveryKindOfRequest() throws IOException {
     TestWatcher watcher = new TestWatcher(node);
-    long revision = put("a", Limits.LARGEST_VALUE_BYTES).getTxn().getRevision();
+    long revision = put("a", RequestLimits.ORIGINAL.valueBytes()).getTxn().getRevision();
     long session = client.run("open_session {}").getOpenSession().getSession();
     String replace =
         "once {session: " + session + " sequence: 1} put {key: 'a' return_previous: true}";
@@ -228,17 +228,18 @@ class WholeTxnsTest {
     watcher.start(TestWatcher.key(1, "a", revision));
     node.pass(100);
 
-    assertThat(found).allMatch(pair -> pair.getValue().size() == Limits.LARGEST_VALUE_BYTES);
+    assertThat(found)
+        .allMatch(pair -> pair.getValue().size() == RequestLimits.ORIGINAL.valueBytes());
     assertThat(watcher.items.stream().mapToInt(WatchItem::getSerializedSize).sum())
-        .isGreaterThan(Limits.LARGEST_VALUE_BYTES);
-    assertThat(put("a", Limits.LARGEST_VALUE_BYTES + 1).getError().getCode())
+        .isGreaterThan(RequestLimits.ORIGINAL.valueBytes());
+    assertThat(put("a", RequestLimits.ORIGINAL.valueBytes() + 1).getError().getCode())
         .isEqualTo(ErrorCode.TOO_LARGE);
   }
 
   @Test
   void tooMuchIsRefusedAndNeverShortened() throws IOException {
     for (String key : List.of("a", "b", "c")) {
-      assertThat(put(key, Limits.LARGEST_VALUE_BYTES).hasError()).isFalse();
+      assertThat(put(key, RequestLimits.ORIGINAL.valueBytes()).hasError()).isFalse();
     }
     String all = "key: 'a' range_end: 'z'";
 

@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.gateway;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -26,6 +27,7 @@ public final class Gateway {
   private final Map<String, Route> routes = new HashMap<>();
 
   private final Probes probes;
+  private final int mostBodyBytes;
 
   /**
    * @param guards gives a service behind the guards of the port, with streams of bytes as messages
@@ -33,7 +35,9 @@ public final class Gateway {
   public Gateway(
       List<ServerServiceDefinition> services,
       UnaryOperator<ServerServiceDefinition> guards,
-      Probes probes) {
+      Probes probes,
+      ClientLimits.Requests limits) {
+    mostBodyBytes = RequestBody.mostBytes(limits);
     this.probes = probes;
     for (ServerServiceDefinition service : services) {
       ServerServiceDefinition guarded = guards.apply(service);
@@ -73,7 +77,7 @@ public final class Gateway {
     } catch (StatusRuntimeException refusal) {
       return answer(Page.error(refusal.getStatus()), reply);
     }
-    JsonCall call = new JsonCall(route, visitor, reply, thread);
+    JsonCall call = new JsonCall(route, visitor, reply, thread, mostBodyBytes);
     call.start(request.metadata(), timeoutNanos);
     return call;
   }

@@ -58,12 +58,12 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
   private @Nullable Message answer;
   private long unwrittenBytes;
 
-  JsonCall(Route route, Visitor visitor, Reply reply, EventExecutor thread) {
+  JsonCall(Route route, Visitor visitor, Reply reply, EventExecutor thread, int mostBodyBytes) {
     this.route = route;
     this.visitor = visitor;
     this.reply = reply;
     this.thread = thread;
-    body = new RequestBody(visitor.arriving());
+    body = new RequestBody(mostBodyBytes, visitor.arriving());
   }
 
   /** Lets the guards and the service see the call, before its body has arrived. */

@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.gateway;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -11,9 +12,8 @@ import org.jspecify.annotations.Nullable;
  * of JSON objects, which may arrive cut at any place. Not thread-safe.
  */
 final class RequestBody {
-  /** A request of 1.5 MiB in base64, with room for the names of its fields. */
-  static final int MOST_BYTES = 9 << 18;
 
+  private final int mostBytes;
   private final LongConsumer held;
   private ByteBuf bytes = Unpooled.buffer(0);
 
@@ -26,14 +26,20 @@ final class RequestBody {
   /**
    * @param held gets each change of the number of bytes that this holds
    */
-  RequestBody(LongConsumer held) {
+  RequestBody(int mostBytes, LongConsumer held) {
+    this.mostBytes = mostBytes;
     this.held = held;
+  }
+
+  /** The largest request in base64, with room for the names of its fields. */
+  static int mostBytes(ClientLimits.Requests limits) {
+    return limits.maxBytes() / 2 * 3 + 512 * limits.maxTxnOps();
   }
 
   /** Copies these bytes; false if there is no room for them. */
   boolean add(ByteBuf more) {
     int count = more.readableBytes();
-    if (count > MOST_BYTES - bytes.readableBytes()) {
+    if (count > mostBytes - bytes.readableBytes()) {
       return false;
     }
     bytes.writeBytes(more, more.readerIndex(), count);

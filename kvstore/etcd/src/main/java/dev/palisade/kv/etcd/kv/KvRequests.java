@@ -116,7 +116,7 @@ public final class KvRequests {
    * @throws StatusRuntimeException if the request is invalid
    */
   public Operation.Builder operationOf(EtcdCaller caller, TxnRequest request) {
-    RequestChecks.check(request);
+    RequestChecks.check(request, node.edge().limits().requests().maxTxnOps());
     return operations(caller).txn(request);
   }
 

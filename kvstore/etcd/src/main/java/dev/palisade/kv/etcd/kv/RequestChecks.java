@@ -16,8 +16,6 @@ import java.util.List;
  * throws a {@link StatusRuntimeException} for the first fault.
  */
 final class RequestChecks {
-  /** In one list of a transaction; a nested one has what the longest list of its parent leaves. */
-  private static final int MOST_OPERATIONS = 128;
 
   private RequestChecks() {}
 
@@ -43,8 +41,11 @@ final class RequestChecks {
     requireKey(delete.getKey());
   }
 
-  static void check(TxnRequest txn) {
-    check(txn, MOST_OPERATIONS);
+  /**
+   * @param maxTxnOps in one list; a nested one has what the longest list of its parent leaves
+   */
+  static void check(TxnRequest txn, int maxTxnOps) {
+    checkLists(txn, maxTxnOps);
     if (WrittenKeys.overlap(txn.getSuccessList()) || WrittenKeys.overlap(txn.getFailureList())) {
       throw invalid("duplicate key given in txn request");
     }
@@ -62,7 +63,7 @@ final class RequestChecks {
     }
   }
 
-  private static void check(TxnRequest txn, int most) {
+  private static void checkLists(TxnRequest txn, int most) {
     int longest =
         Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
     if (longest > most) {
@@ -79,7 +80,7 @@ final class RequestChecks {
         case REQUEST_RANGE -> check(operation.getRequestRange());
         case REQUEST_PUT -> check(operation.getRequestPut());
         case REQUEST_DELETE_RANGE -> check(operation.getRequestDeleteRange());
-        case REQUEST_TXN -> check(operation.getRequestTxn(), mostNested);
+        case REQUEST_TXN -> checkLists(operation.getRequestTxn(), mostNested);
         case REQUEST_NOT_SET -> throw EtcdErrors.keyNotFound();
       }
     }

@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.proto.etcd.AuthGrpc;
 import dev.palisade.proto.etcd.ClusterGrpc;
 import dev.palisade.proto.etcd.ElectionGrpc;
@@ -56,7 +57,8 @@ class GatewayTest {
                   service ->
                       ServerInterceptors.intercept(
                           ServerInterceptors.useInputStreamMessages(service), new Guard()),
-                  new Probes(() -> hasLeader, () -> false, List::of, () -> List.of("leader")))
+                  new Probes(() -> hasLeader, () -> false, List::of, () -> List.of("leader")),
+                  ClientLimits.STANDARD.requests())
               .http1(new Visitor(Attributes.EMPTY, heldBytes::addAndGet, heldBytes::addAndGet)));
 
   @AfterEach
@@ -172,7 +174,11 @@ class GatewayTest {
 
   @Test
   void aHugeBodyIsDroppedAndEndsOnlyItsCall() {
-    assertThat(post("/v3/kv/put", "", "x".repeat(RequestBody.MOST_BYTES + 1)))
+    assertThat(
+            post(
+                "/v3/kv/put",
+                "",
+                "x".repeat(RequestBody.mostBytes(ClientLimits.STANDARD.requests()) + 1)))
         .contains(" 400 ", "etcdserver: request is too large");
 
     assertThat(heldBytes).hasValue(0);

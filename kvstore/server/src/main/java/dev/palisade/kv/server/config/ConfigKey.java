@@ -125,9 +125,11 @@ public enum ConfigKey {
   MAX_REQUEST_BYTES(
       "max-request-bytes",
       "1572864",
-      "size of the largest request that the etcd port accepts; 1024 to 10485760"),
+      "size of the largest request on the etcd port, and of the largest value on the native one; 16384 to 10485760"),
   MAX_TXN_OPS(
-      "max-txn-ops", "128", "how many operations a list of a transaction may have; 1 to 4096"),
+      "max-txn-ops",
+      "128",
+      "how many compares a transaction may have, and how many operations in each list; 128 to 16384"),
   SEGMENT_BYTES(
       "segment-bytes",
       "67108864",

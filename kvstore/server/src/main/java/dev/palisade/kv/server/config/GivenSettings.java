@@ -10,6 +10,7 @@ import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
 import dev.palisade.kv.server.config.ServerConfig.Logs;
 import dev.palisade.kv.server.config.ServerConfig.Traces;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig.Timeouts;
@@ -77,8 +78,16 @@ record GivenSettings(Map<ConfigKey, Given> given) {
             keepSeconds(),
             ClientLimits.STANDARD.with(
                 new ClientLimits.Requests(
-                    (int) number(ConfigKey.MAX_REQUEST_BYTES, 1 << 10, 10 << 20),
-                    (int) number(ConfigKey.MAX_TXN_OPS, 1, 4_096),
+                    (int)
+                        number(
+                            ConfigKey.MAX_REQUEST_BYTES,
+                            RequestLimits.LEAST_BYTES,
+                            RequestLimits.CEILING.valueBytes()),
+                    (int)
+                        number(
+                            ConfigKey.MAX_TXN_OPS,
+                            RequestLimits.ORIGINAL.operations(),
+                            RequestLimits.CEILING.operations()),
                     32 << 20))),
         segmentBytes(),
         whenLogIsEmpty(),

@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.admin.ClientTraffic;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.server.port.Api;
@@ -51,16 +52,18 @@ public final class EtcdPort {
       ClientPort beside,
       ClientConnections connections,
       Served served,
+      ClientLimits limits,
       Consumer<Invariant.Violation> broken) {
     this.connections = connections;
     access = served.access();
-    guard = new CallGuard(connections, MAX_CALLS, Api.ETCD, broken);
+    guard = new CallGuard(connections, MAX_CALLS, Api.ETCD, limits.requests(), broken);
     PartialMessages partial = beside.partialMessages().alsoOf(connections);
     Gateway gateway =
         new Gateway(
             served.services().stream().map(EtcdPort::withMessagesOnHeap).toList(),
             this::guarded,
-            served.probes());
+            served.probes(),
+            limits.requests());
     NettyServerBuilder builder =
         beside
             .builder(listen, connections, partial)

@@ -10,14 +10,11 @@ public enum Api {
   NATIVE,
   ETCD;
 
-  /** The default of etcd's own limit. */
-  private static final int MOST_ETCD_BYTES = 3 << 19;
-
   /** The longest request of a method in bytes. */
-  int mostBytes(String method) {
+  int mostBytes(String method, int maxRequestBytes) {
     return this == NATIVE || method.startsWith("grpc.")
         ? MethodRule.mostBytes(method)
-        : MOST_ETCD_BYTES;
+        : maxRequestBytes;
   }
 
   StatusRuntimeException overloaded(String why) {

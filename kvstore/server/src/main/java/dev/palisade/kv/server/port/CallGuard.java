@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.QueueUse;
@@ -39,16 +40,15 @@ public final class CallGuard implements ServerInterceptor {
   /** gRPC keeps the only request of a call until the call ends; shorter ones do not count. */
   private static final int LEAST_COUNTED_BYTES = 1 << 10;
 
-  private static final long MOST_REQUEST_BYTES = 32L << 20;
-
   private final ClientConnections connections;
   private final int mostOpen;
   private final Api api;
+  private final ClientLimits.Requests limits;
   private final Consumer<Invariant.Violation> broken;
   private final AtomicLong open = new AtomicLong();
 
   /** By connection. Only for etcd's API, whose calls may wait outside the budgets of the edge. */
-  private final Shares<Integer> requestBytes = new Shares<>(MOST_REQUEST_BYTES);
+  private final Shares<Integer> requestBytes;
 
   private final LogLimiter unreadable = new LogLimiter();
   private final LogLimiter failed = new LogLimiter();
@@ -59,8 +59,14 @@ public final class CallGuard implements ServerInterceptor {
    * @param broken gets a broken invariant, after which this node must stop
    */
   public CallGuard(
-      ClientConnections connections, int mostOpen, Api api, Consumer<Invariant.Violation> broken) {
+      ClientConnections connections,
+      int mostOpen,
+      Api api,
+      ClientLimits.Requests limits,
+      Consumer<Invariant.Violation> broken) {
     this.api = api;
+    this.limits = limits;
+    requestBytes = new Shares<>(limits.openBytes());
     this.connections = connections;
     this.mostOpen = mostOpen;
     this.broken = broken;
@@ -109,7 +115,7 @@ public final class CallGuard implements ServerInterceptor {
   }
 
   public QueueUse requests() {
-    return new QueueUse("etcd_requests", requestBytes.taken(), MOST_REQUEST_BYTES);
+    return new QueueUse("etcd_requests", requestBytes.taken(), limits.openBytes());
   }
 
   private void refuse(ServerCall<?, ?> call, ClientConnection connection) {
@@ -213,7 +219,7 @@ public final class CallGuard implements ServerInterceptor {
       MethodDescriptor<Q, ?> method = call.getMethodDescriptor();
       Q checked = FieldLimit.check(message, method);
       int bytes = FieldLimit.length(checked);
-      int most = api.mostBytes(method.getFullMethodName());
+      int most = api.mostBytes(method.getFullMethodName(), limits.maxBytes());
       if (bytes > most) {
         throw Status.RESOURCE_EXHAUSTED
             .withDescription(

@@ -3,6 +3,7 @@ package dev.palisade.kv.server.port;
 import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
 import io.grpc.BindableService;
@@ -25,8 +26,11 @@ import java.util.function.Consumer;
  * The port that serves clients: the gRPC server with its limits, and the status for health checks.
  */
 public final class ClientPort {
-  /** The largest message of a client: a batch of 4 MiB, with room. */
-  private static final int MAX_MESSAGE_BYTES = 8 << 20;
+  /**
+   * The largest request that any setting allows, with room. Beyond it gRPC ends the whole stream,
+   * so a node with a lower setting reads as much, and refuses only that operation.
+   */
+  private static final int MAX_MESSAGE_BYTES = 12 << 20;
 
   /** The limit for messages of clients that have arrived only in part. */
   private static final long MAX_PARTIAL_BYTES = 32L << 20;
@@ -61,6 +65,7 @@ public final class ClientPort {
       EventLoopGroup eventLoops,
       ClientConnections connections,
       Served served,
+      ClientLimits limits,
       Consumer<Invariant.Violation> broken) {
     services = served.services();
     access = served.access();
@@ -70,7 +75,7 @@ public final class ClientPort {
         builder(listen, connections, partial)
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     connections.security().listening(builder);
-    guard = new CallGuard(connections, MAX_CALLS, Api.NATIVE, broken);
+    guard = new CallGuard(connections, MAX_CALLS, Api.NATIVE, limits.requests(), broken);
     services.forEach(service -> builder.addService(guarded(service)));
     builder.addService(guarded(health.getHealthService()));
     builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));

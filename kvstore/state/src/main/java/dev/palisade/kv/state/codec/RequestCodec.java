@@ -11,6 +11,7 @@ import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.PayloadReader;
 import dev.palisade.kv.state.command.PayloadWriter;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import java.nio.ByteBuffer;
@@ -111,6 +112,11 @@ public final class RequestCodec {
    * @throws MalformedPayloadException if the bytes are not exactly one request of a known version
    */
   public static Request decode(ByteBuffer payload) {
+    return decode(payload, RequestLimits.CEILING);
+  }
+
+  /** The same; a transaction with more parts than these limits allow is malformed. */
+  public static Request decode(ByteBuffer payload, RequestLimits sizes) {
     PayloadReader reader = new PayloadReader(payload);
     int version = reader.number8();
     if (version != VERSION) {
@@ -132,7 +138,7 @@ public final class RequestCodec {
     Caller caller = (flags & OF_PRINCIPAL) != 0 ? readPrincipal(reader) : stranger;
     Request.Room room =
         (flags & HAS_ROOM) != 0 ? new Request.Room(reader.varint()) : Request.Room.NONE;
-    Request request = new Request(once, readCommand(reader), answer, caller, room);
+    Request request = new Request(once, readCommand(reader, sizes.parts()), answer, caller, room);
     reader.requireEnd();
     return request;
   }
@@ -221,8 +227,9 @@ public final class RequestCodec {
     FieldCodec.writeGuards(writer, txn.guards());
   }
 
-  private static Command readTxn(PayloadReader reader, Dialect dialect) {
-    Step.Choice root = dialect == Dialect.FLAT ? FlatTxnCodec.read(reader) : StepCodec.read(reader);
+  private static Command readTxn(PayloadReader reader, Dialect dialect, int mostParts) {
+    Step.Choice root =
+        dialect == Dialect.FLAT ? FlatTxnCodec.read(reader) : StepCodec.read(reader, mostParts);
     return new Command.Txn(root, FieldCodec.readGuards(reader), dialect);
   }
 
@@ -254,7 +261,7 @@ public final class RequestCodec {
     return new Command.ChangeAccessIf(version, change, reader.text());
   }
 
-  private static Command readCommand(PayloadReader reader) {
+  private static Command readCommand(PayloadReader reader, int mostParts) {
     int code = reader.number8();
     return switch (code) {
       case PUT ->
@@ -270,9 +277,9 @@ public final class RequestCodec {
       case DELETE ->
           new Command.Delete(
               FieldCodec.readRange(reader), FieldCodec.readGuards(reader), reader.bool());
-      case FLAT_TXN -> readTxn(reader, Dialect.FLAT);
-      case WHOLE_TXN -> readTxn(reader, Dialect.WHOLE);
-      case PAGED_TXN -> readTxn(reader, Dialect.PAGED);
+      case FLAT_TXN -> readTxn(reader, Dialect.FLAT, mostParts);
+      case WHOLE_TXN -> readTxn(reader, Dialect.WHOLE, mostParts);
+      case PAGED_TXN -> readTxn(reader, Dialect.PAGED, mostParts);
       case COMPACT -> new Command.Compact(reader.varint());
       case GRANT -> new Command.Grant(reader.text(), reader.text(), reader.bool());
       case GRANT_CHILD ->

@@ -37,10 +37,12 @@ final class StepCodec {
   private static final int AT_WATCHABLE = 2;
 
   private final PayloadReader reader;
+  private final int mostParts;
   private int parts;
 
-  private StepCodec(PayloadReader reader) {
+  private StepCodec(PayloadReader reader, int mostParts) {
     this.reader = reader;
+    this.mostParts = mostParts;
   }
 
   /** Enough for most transactions, so that their values are copied once. */
@@ -63,8 +65,8 @@ final class StepCodec {
   }
 
   /** Refuses a transaction that is too deep or has too many parts before it builds them. */
-  static Step.Choice read(PayloadReader reader) {
-    return new StepCodec(reader).readChoice(1);
+  static Step.Choice read(PayloadReader reader, int mostParts) {
+    return new StepCodec(reader, mostParts).readChoice(1);
   }
 
   private Step.Choice readChoice(int depth) {
@@ -80,8 +82,8 @@ final class StepCodec {
   private <T> List<T> readList(Supplier<T> part) {
     int count = reader.count(2);
     parts += count;
-    if (parts > Limits.TXN_PARTS) {
-      throw reader.malformed("a transaction of more than " + Limits.TXN_PARTS + " parts");
+    if (parts > mostParts) {
+      throw reader.malformed("a transaction of more than " + mostParts + " parts");
     }
     List<T> all = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

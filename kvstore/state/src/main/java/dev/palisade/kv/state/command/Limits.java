@@ -17,29 +17,19 @@ import org.jspecify.annotations.Nullable;
  * The limits of a request, independent of the state. The leader checks them before it proposes a
  * request, so that an invalid one costs no log entry. Every replica checks them again when it
  * applies the entry, in case the leader did not. They are constants and not settings: replicas with
- * different limits would diverge. Stateless, thread-safe.
+ * different limits would diverge. Only {@link RequestLimits} vary. Stateless, thread-safe.
  */
 public final class Limits {
   public static final int KEY_BYTES = 4_096;
+
+  /** A value that a plain put takes at every feature level. */
   public static final int VALUE_BYTES = 1 << 20;
 
-  /** A value in a whole transaction, and so the largest one that a read can find. */
-  public static final int LARGEST_VALUE_BYTES = 3 << 19;
+  /** The largest value that a read can find, whatever the settings of its node. */
+  public static final int LARGEST_VALUE_BYTES = 10 << 20;
 
   /** The levels of a transaction; the outermost is the first. */
   public static final int TXN_DEPTH = 32;
-
-  /** The compares and operations of a transaction, on all levels and in all lists. */
-  public static final int TXN_PARTS = 4_096;
-
-  /** Those of them that name a range of keys; as many as one level can have. */
-  public static final int TXN_RANGES = 384;
-
-  /** The compares of a transaction, and the operations in each of its lists. */
-  public static final int TXN_OPERATIONS = 128;
-
-  /** The size of keys and values in a transaction's compares and both lists. */
-  public static final int TXN_BYTES = 4 << 20;
 
   /**
    * Keys that all ranges of a transaction may read or count together: every replica has to do this
@@ -69,7 +59,7 @@ public final class Limits {
   /**
    * Bytes that one range may return outside a transaction, counted like {@link #ANSWER_BYTES}. The
    * client reads a longer range in pieces: the answer says that there is more. The first pair is
-   * always returned, even if its key and value have the maximum size, which is slightly larger.
+   * always returned, even if it is larger.
    */
   public static final int RANGE_BYTES = 1 << 20;
 
@@ -172,18 +162,23 @@ public final class Limits {
   }
 
   /** How the request exceeds the limits, or null. */
-  public static @Nullable Breach check(Request request) {
+  public static @Nullable Breach check(Request request, RequestLimits sizes) {
     Breach breach = request.once() == null ? null : checkOnce(request.once());
-    return breach != null ? breach : checkCommand(request.command());
+    return breach != null ? breach : checkCommand(request.command(), sizes);
   }
 
   /** How the query exceeds the limits, or null. */
   public static @Nullable Breach check(Query query) {
+    return check(query, RequestLimits.CEILING);
+  }
+
+  /** The same with these sizes. */
+  public static @Nullable Breach check(Query query, RequestLimits sizes) {
     return switch (query) {
       case Query.Get(var key, var at) -> first(checkKey(key), checkAt(at));
       case Query.Range(var range, var at) -> first(checkRangeQuery(range), checkAt(at));
 
-      case Query.Txn txn -> TxnLimits.check(txn);
+      case Query.Txn txn -> TxnLimits.check(txn, sizes);
       case Query.CheckFence(var fence, var token) ->
           token < 0
               ? new Breach.Malformed("token " + token + " is negative; 0 asks only for the state")
@@ -207,15 +202,16 @@ public final class Limits {
     return checkGuards(guards);
   }
 
-  private static @Nullable Breach checkCommand(Command command) {
+  private static @Nullable Breach checkCommand(Command command, RequestLimits sizes) {
     return switch (command) {
       case Command.Put put -> {
-        Breach breach = first(checkKey(put.key()), checkValue(put.key(), put.value(), VALUE_BYTES));
+        Breach breach =
+            first(checkKey(put.key()), checkValue(put.key(), put.value(), sizes.plainValueBytes()));
         yield breach != null ? breach : checkGuards(put.guards());
       }
       case Command.Delete(var range, var guards, var returnPrevious) ->
           first(checkRange(range), checkGuards(guards));
-      case Command.Txn txn -> TxnLimits.check(txn);
+      case Command.Txn txn -> TxnLimits.check(txn, sizes);
       case Command.Compact(var revision) ->
           revision < 1
               ? new Breach.Malformed("cannot compact at revision " + revision + "; the first is 1")

@@ -13,41 +13,43 @@ import org.jspecify.annotations.Nullable;
 final class TxnLimits {
   private final List<Guard> tokens;
   private final boolean isWhole;
+  private final RequestLimits sizes;
   private int parts;
   private int fences;
   private int ranges;
   private long bytes;
 
-  private TxnLimits(Command.Txn txn) {
+  private TxnLimits(Command.Txn txn, RequestLimits sizes) {
+    this.sizes = sizes;
     tokens = new ArrayList<>(txn.guards());
     isWhole = txn.dialect() == Dialect.WHOLE;
   }
 
   /** How the transaction exceeds the limits, or null. */
-  static @Nullable Breach check(Command.Txn txn) {
-    TxnLimits sum = new TxnLimits(txn);
+  static @Nullable Breach check(Command.Txn txn, RequestLimits sizes) {
+    TxnLimits sum = new TxnLimits(txn, sizes);
     Breach breach = sum.checkChoice(txn.root(), 1);
-    breach = first(breach, Limits.tooMany("operations", sum.parts, Limits.TXN_PARTS));
-    breach = first(breach, Limits.tooMany("ranges", sum.ranges, Limits.TXN_RANGES));
+    breach = first(breach, Limits.tooMany("operations", sum.parts, sizes.parts()));
+    breach = first(breach, Limits.tooMany("ranges", sum.ranges, sizes.ranges()));
     breach = first(breach, Limits.tooMany("fences", sum.fences, Limits.TXN_FENCES));
-    if (breach == null && sum.bytes > Limits.TXN_BYTES) {
+    if (breach == null && sum.bytes > sizes.txnBytes()) {
       return Limits.tooLarge(
           "transaction",
           sum.bytes,
-          Limits.TXN_BYTES,
+          sizes.txnBytes(),
           "transaction of " + sum.bytes + " bytes; split it");
     }
     return first(breach, Limits.checkGuards(sum.tokens));
   }
 
   /** The same for one that runs as a read. */
-  static @Nullable Breach check(Query.Txn txn) {
+  static @Nullable Breach check(Query.Txn txn, RequestLimits sizes) {
     if (txn.root().changesFences()) {
       return new Breach.Malformed("a transaction that changes a fence cannot run as a read");
     }
     return txn.root().changesKeys()
         ? new Breach.Malformed("a transaction with a put or a deletion cannot run as a read")
-        : check(new Command.Txn(txn.root(), List.of(), Dialect.WHOLE));
+        : check(new Command.Txn(txn.root(), List.of(), Dialect.WHOLE), sizes);
   }
 
   private @Nullable Breach checkChoice(Step.Choice choice, int depth) {
@@ -57,7 +59,7 @@ final class TxnLimits {
     Breach breach =
         first(
             Limits.tooMany("levels", depth, Limits.TXN_DEPTH),
-            Limits.tooMany("operations", longest, Limits.TXN_OPERATIONS));
+            Limits.tooMany("operations", longest, sizes.operations()));
     parts += choice.conditions().size() + choice.success().size() + choice.failure().size();
     for (int i = 0; breach == null && i < choice.conditions().size(); i++) {
       breach = checkCondition(choice.conditions().get(i));
@@ -114,7 +116,7 @@ final class TxnLimits {
 
   private @Nullable Breach checkValue(byte[] key, byte[] value) {
     bytes += value.length;
-    return Limits.checkValue(key, value, isWhole ? Limits.LARGEST_VALUE_BYTES : Limits.VALUE_BYTES);
+    return Limits.checkValue(key, value, isWhole ? sizes.valueBytes() : sizes.plainValueBytes());
   }
 
   private @Nullable Breach checkRange(KeyRange range) {

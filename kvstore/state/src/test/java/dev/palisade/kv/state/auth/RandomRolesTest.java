@@ -22,6 +22,7 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;
@@ -101,7 +102,7 @@ class RandomRolesTest {
             case 1 -> wholeRequests.withFences();
             default -> requests.next().command();
           };
-      if (Limits.check(new Request(null, command)) == null) {
+      if (Limits.check(new Request(null, command), RequestLimits.CEILING) == null) {
         write(who, caller, command);
       }
       read(who, caller, i % 3 == 0 ? wholeRequests.query() : requests.query());

@@ -15,6 +15,8 @@ class OwnershipLimitsTest {
   }
 
   private static boolean isValid(Duration ttl) {
-    return Limits.check(new Request(null, new Command.GrantLease(ttl.toMillis()))) == null;
+    return Limits.check(
+            new Request(null, new Command.GrantLease(ttl.toMillis())), RequestLimits.CEILING)
+        == null;
   }
 }

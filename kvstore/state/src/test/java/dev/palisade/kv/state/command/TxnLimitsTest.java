@@ -21,7 +21,9 @@ class TxnLimitsTest {
   void aComparedKeyCountsOnce(Dialect dialect) {
     List<Step> puts =
         Collections.nCopies(
-            4, new Step.Put(new byte[1], new byte[Limits.TXN_BYTES / 4 - 2], 0L, false));
+            4,
+            new Step.Put(
+                new byte[1], new byte[RequestLimits.ORIGINAL.txnBytes() / 4 - 2], 0L, false));
 
     assertThat(check(4, puts, dialect)).isNull();
     assertThat(check(5, puts, dialect)).isInstanceOf(Limits.Breach.TooLarge.class);
@@ -38,6 +40,7 @@ class TxnLimitsTest {
         new Request(
             null,
             new Command.Txn(
-                new Step.Choice(List.of(absent), steps, List.of()), List.of(), dialect)));
+                new Step.Choice(List.of(absent), steps, List.of()), List.of(), dialect)),
+        RequestLimits.ORIGINAL);
   }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryCodec {
   /** The longest payload: 8 MiB. */
-  public static final int MAX_PAYLOAD_BYTES = 8 << 20;
+  public static final int MAX_PAYLOAD_BYTES = 14 << 20;
 
   static final int HEADER_BYTES = 48;
 
