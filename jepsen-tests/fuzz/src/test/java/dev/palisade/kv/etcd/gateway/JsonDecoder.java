@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import dev.palisade.fuzz.Decoder;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
@@ -30,7 +31,7 @@ public final class JsonDecoder implements Decoder {
           "a refusal is short, and blames the request: " + refused);
       return false;
     }
-    String printed = JsonAnswers.of(request);
+    String printed = JsonFormat.printer().preservingProtoFieldNames().print(request);
     Decoder.check(JsonRequests.parse(printed, type).equals(request), "it reads again: " + printed);
     type.getParserForType().parseFrom(request.toByteString());
     return true;

@@ -183,14 +183,18 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
         throw new IllegalStateException(
             "a message of %,d bytes has produced %,d".formatted(length, pulledBytes));
       }
-      if (!hasBegun) {
+      unwritten = piece;
+      if (piece.isEmpty() && length > 0) {
+        afterOthers(this::pull);
+      } else if (hasBegun) {
+        write();
+      } else {
         hasBegun = true;
         sendHeaders(new Metadata());
         sink.begin(length);
         checkForStall();
+        later(this::write);
       }
-      unwritten = piece;
-      write();
     }
 
     private void write() {
@@ -198,7 +202,7 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
       unwritten = unwritten.substring(next.size());
       isWriting = true;
       writingSinceNanos = thread.nowNanos();
-      sink.write(next, () -> later(this::written));
+      sink.write(next, () -> afterOthers(this::written));
     }
 
     private void written() {
@@ -229,7 +233,7 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
       if (waitedNanos < STALL_NANOS) {
         stallCheck =
             thread.schedule(
-                () -> step(this::checkForStall), STALL_NANOS - waitedNanos, TimeUnit.NANOSECONDS);
+                () -> later(this::checkForStall), STALL_NANOS - waitedNanos, TimeUnit.NANOSECONDS);
       } else {
         abort(
             EtcdErrors.own(
@@ -252,6 +256,13 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
 
     void later(Runnable step) {
       thread.execute(() -> step(step));
+    }
+
+    /**
+     * The thread reads no socket while tasks follow each other; before a timer it reads them all.
+     */
+    private void afterOthers(Runnable step) {
+      thread.schedule(() -> later(step), 0, TimeUnit.NANOSECONDS);
     }
 
     /** Whoever catches a failure logs it, but would leave the client waiting. */
@@ -286,6 +297,9 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
 
     @Override
     public void onCancel() {
+      if (transfer != null && transfer.isWriting) {
+        thread.execute(sink::reset);
+      }
       end();
       super.onCancel();
     }

@@ -7,14 +7,16 @@ import com.google.protobuf.ByteString;
  * message, the client must see a failure. Only for the thread that serves clients.
  */
 public interface PieceSink {
-  /** Begins a message, behind all that the call has sent. It ends with its last byte. */
+  /**
+   * Begins a message, which ends with its last byte. Its first write comes after all tasks that the
+   * thread has now, so what the call has sent before is on its way by then.
+   */
   void begin(int length);
 
   /**
    * Writes the next bytes; there is at least one write for a message.
    *
-   * @param written runs once the connection has taken them, and other calls have had a turn; never
-   *     if the client has left
+   * @param written runs once the connection has taken them; never if the client has left
    */
   void write(ByteString bytes, Runnable written);
 

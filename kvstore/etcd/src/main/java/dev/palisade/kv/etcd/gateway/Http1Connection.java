@@ -220,6 +220,13 @@ final class Http1Connection extends ChannelDuplexHandler {
               });
     }
 
+    @Override
+    public void reset() {
+      if (!isWritten) {
+        var unused = channel.close();
+      }
+    }
+
     private void endIfDone() {
       if (!hasArrived || !isWritten || turn != this) {
         return;

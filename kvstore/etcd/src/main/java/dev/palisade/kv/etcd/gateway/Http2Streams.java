@@ -156,6 +156,11 @@ final class Http2Streams extends Http2FrameListenerDecorator {
           .addListener(_ -> visitor.arriving().accept(-STREAM_BYTES));
     }
 
+    @Override
+    public void reset() {
+      new Http2Output(grpc, visitor).reset(id);
+    }
+
     /** Later, as gRPC does it: a flush can close streams while Netty is reading their frames. */
     private ChannelFuture flushed(ChannelFuture write) {
       channel.executor().execute(channel.channel()::flush);

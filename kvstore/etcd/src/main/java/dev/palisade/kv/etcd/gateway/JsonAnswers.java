@@ -1,9 +1,6 @@
 package dev.palisade.kv.etcd.gateway;
 
 import com.google.gson.JsonObject;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Objects;
@@ -12,22 +9,13 @@ import java.util.Objects;
 final class JsonAnswers {
   static final String TYPE = "application/json";
 
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-
   private JsonAnswers() {}
 
-  static String of(Message answer) {
-    try {
-      return PRINTER.print(answer);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("only a field of the type Any can fail", e);
-    }
-  }
-
-  /** One line of a stream. */
-  static String result(Message answer) {
-    return "{\"result\":" + of(answer) + "}\n";
+  /** Writes the only answer of this route, or one line of its stream. */
+  static JsonTranscoder transcoder(Route route, int length) {
+    return route.givesOneAnswer()
+        ? new JsonTranscoder(route.answerType(), length, "", "")
+        : new JsonTranscoder(route.answerType(), length, "{\"result\":", "}\n");
   }
 
   /** Older clients read the text from {@code error}, and newer ones from {@code message}. */

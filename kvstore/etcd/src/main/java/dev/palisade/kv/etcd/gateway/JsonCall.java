@@ -1,6 +1,8 @@
 package dev.palisade.kv.etcd.gateway;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.palisade.kv.etcd.call.PieceSink;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -11,10 +13,12 @@ import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * {@code onComplete}, once the answer is written, or {@code onCancel}. Only for the thread of its
  * connection.
  */
-final class JsonCall extends ServerCall<InputStream, InputStream> implements Exchange {
+final class JsonCall extends ServerCall<InputStream, InputStream> implements Exchange, PieceSink {
   /** A service should wait while this many bytes are not written, as with gRPC. */
   private static final int READY_BELOW_BYTES = 32 << 10;
 
@@ -56,6 +60,7 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
   private boolean isDelivering;
   private boolean hasBegunStream;
   private @Nullable Message answer;
+  private @Nullable JsonTranscoder longMessage;
   private long unwrittenBytes;
 
   JsonCall(Route route, Visitor visitor, Reply reply, EventExecutor thread, int mostBodyBytes) {
@@ -163,13 +168,64 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
       return;
     }
     beginStream(HttpResponseStatus.OK);
-    ByteBuf line = bytesOf(JsonAnswers.result(message));
+    ByteBuf line = jsonOf(message);
     count(line.readableBytes(), reply.send(line));
+  }
+
+  private ByteBuf jsonOf(Message message) {
+    return JsonAnswers.transcoder(route, message.getSerializedSize()).next(message.toByteString());
+  }
+
+  @Override
+  public void begin(int length) {
+    longMessage = JsonAnswers.transcoder(route, length);
+  }
+
+  /** These bytes do not count for the connection, which would be closed if its client stalls. */
+  @Override
+  public void write(ByteString bytes, Runnable written) {
+    if (stage != Stage.OPEN) {
+      return;
+    }
+    ByteBuf json = Objects.requireNonNull(longMessage).next(bytes);
+    if (json.isReadable()) {
+      beginStream(HttpResponseStatus.OK);
+      reply
+          .send(json)
+          .addListener(
+              write -> {
+                if (write.isSuccess()) {
+                  written.run();
+                }
+              });
+    } else {
+      json.release();
+      written.run();
+    }
+  }
+
+  @Override
+  public void reset() {
+    reply.reset();
+  }
+
+  /** Whether the body has no place for an error anymore. */
+  private boolean isWithinAnswer() {
+    return hasBegunStream
+        && longMessage != null
+        && (route.givesOneAnswer() || !longMessage.isComplete());
+  }
+
+  private void breakOff() {
+    over(Stage.CANCELLED);
+    later(reply::reset);
   }
 
   @Override
   public void close(Status status, Metadata trailers) {
-    if (stage == Stage.OPEN) {
+    if (stage == Stage.OPEN && !status.isOk() && isWithinAnswer()) {
+      breakOff();
+    } else if (stage == Stage.OPEN) {
       end(status)
           .addListener(
               write -> later(() -> over(write.isSuccess() ? Stage.COMPLETE : Stage.CANCELLED)));
@@ -178,7 +234,9 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
 
   /** Ends the call against the will of its service. */
   private void fail(Status status) {
-    if (stage == Stage.OPEN) {
+    if (stage == Stage.OPEN && isWithinAnswer()) {
+      breakOff();
+    } else if (stage == Stage.OPEN) {
       var unused = end(status);
       over(Stage.CANCELLED);
     }
@@ -187,11 +245,17 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
   private ChannelFuture end(Status status) {
     Message only = answer;
     answer = null;
-    if (route.givesOneAnswer()) {
-      Page page =
-          status.isOk() && only != null
-              ? Page.of(HttpResponseStatus.OK, JsonAnswers.TYPE, JsonAnswers.of(only))
-              : Page.error(status.isOk() ? Status.INTERNAL : status);
+    if (status.isOk() && only != null) {
+      ByteBuf json = jsonOf(only);
+      stage = Stage.CLOSING;
+      reply.begin(
+          HttpResponseStatus.OK,
+          Page.headersOf(JsonAnswers.TYPE)
+              .setInt(HttpHeaderNames.CONTENT_LENGTH, json.readableBytes()));
+      return count(json.readableBytes(), reply.end(json));
+    }
+    if (route.givesOneAnswer() && !hasBegunStream) {
+      Page page = Page.error(status.isOk() ? Status.INTERNAL : status);
       stage = Stage.CLOSING;
       return count(page.body().length, page.sendTo(reply));
     }

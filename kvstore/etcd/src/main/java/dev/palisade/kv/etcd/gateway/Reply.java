@@ -14,4 +14,7 @@ interface Reply {
   ChannelFuture send(ByteBuf part);
 
   ChannelFuture end(ByteBuf lastPart);
+
+  /** Breaks the response off, unless it is written. In HTTP/1 that ends the connection. */
+  void reset();
 }

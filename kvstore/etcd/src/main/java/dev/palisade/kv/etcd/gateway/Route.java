@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.gateway;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -27,6 +28,13 @@ record Route(
     return Objects.requireNonNull(
         ((MethodDescriptor.PrototypeMarshaller<Message>) typed.getRequestMarshaller())
             .getMessagePrototype());
+  }
+
+  Descriptor answerType() {
+    return Objects.requireNonNull(
+            ((MethodDescriptor.PrototypeMarshaller<Message>) typed.getResponseMarshaller())
+                .getMessagePrototype())
+        .getDescriptorForType();
   }
 
   boolean takesOneRequest() {

@@ -2,6 +2,7 @@ package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.server.port.Api;
@@ -34,6 +35,7 @@ public final class EtcdPort {
   private final ClientConnections connections;
   private final ServerInterceptor access;
   private final CallGuard guard;
+  private final LongMessages longMessages;
   private final Server server;
 
   /**
@@ -41,7 +43,8 @@ public final class EtcdPort {
    *
    * @param access refuses a call, or passes it on with {@link AccessGuard#shown} in its context
    */
-  public record Served(List<BindableService> services, ServerInterceptor access, Probes probes) {}
+  public record Served(
+      List<BindableService> services, ServerInterceptor access, Probes probes, Scheduler thread) {}
 
   /**
    * @param beside shares its thread, its health checks and its budget for partial messages
@@ -57,6 +60,7 @@ public final class EtcdPort {
     this.connections = connections;
     access = served.access();
     guard = new CallGuard(connections, MAX_CALLS, Api.ETCD, limits.requests(), broken);
+    longMessages = new LongMessages(served.thread());
     PartialMessages partial = beside.partialMessages().alsoOf(connections);
     Gateway gateway =
         new Gateway(
@@ -108,7 +112,8 @@ public final class EtcdPort {
 
   /** The last interceptor is the first that gets a call. */
   private ServerServiceDefinition guarded(ServerServiceDefinition service) {
-    return ServerInterceptors.intercept(
-        ServerInterceptors.useInputStreamMessages(service), new EtcdCallers(), access, guard);
+    return longMessages.enableFor(
+        ServerInterceptors.intercept(
+            ServerInterceptors.useInputStreamMessages(service), new EtcdCallers(), access, guard));
   }
 }

@@ -62,7 +62,7 @@ public record EtcdServices(
             new EtcdMembers(node, raft.replica(), schemeOf(config), raft.announcements()::of),
             new EtcdMaintenance(node, raft.replica(), disk));
     EtcdAccess access = new EtcdAccess(guard, node, roles, logins, clients);
-    return new EtcdPort.Served(services, access.interceptor(), probes(node));
+    return new EtcdPort.Served(services, access.interceptor(), probes(node), node.clients());
   }
 
   private Probes probes(EtcdNode node) {

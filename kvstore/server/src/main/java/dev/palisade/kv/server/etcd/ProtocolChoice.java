@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.gateway.Gateway;
+import dev.palisade.kv.etcd.gateway.Http2Output;
 import dev.palisade.kv.etcd.gateway.Visitor;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientConnections;
@@ -106,9 +107,14 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
         InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(channel.channel());
         channel.pipeline().remove(this);
       } else if (known == preface.readableBytes()) {
-        gateway.joinHttp2(grpc, visitor());
+        Visitor visitor = visitor();
+        gateway.joinHttp2(grpc, visitor);
         channel.pipeline().addAfter(channel.name(), null, grpc);
-        grpc.handleProtocolNegotiationCompleted(attributes, null);
+        grpc.handleProtocolNegotiationCompleted(
+            attributes.toBuilder()
+                .set(GrpcPieceSink.OUTPUT, new Http2Output(grpc, visitor))
+                .build(),
+            null);
         channel.pipeline().remove(this);
       }
     }
