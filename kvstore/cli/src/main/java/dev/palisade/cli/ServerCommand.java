@@ -7,6 +7,7 @@ import dev.palisade.cli.base.Logging;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.memory.ProcessMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -93,11 +94,16 @@ final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     NameCache.keepBriefly();
+    ProcessMemory memory = ProcessMemory.ofThisJvm();
+    memory.limitNetwork();
     options.namedTls().ifPresent(folder -> flags.put(ConfigKey.TLS.key(), folder));
     Optional<Path> settings = Optional.ofNullable(file).map(options.environment()::path);
-    ServerConfig config = ServerConfig.load(flags, options.environment().variables(), settings);
+    ServerConfig config =
+        ServerConfig.load(flags, options.environment().variables(), settings, memory);
     Logging.forServer(config.logs());
     config.warnings().forEach(each -> LOG.warn("check the settings: {}", each));
+    LOG.info("memory plan: {}", config.memory().summary());
+    config.memory().warnings().forEach(each -> LOG.warn("the memory plan does not fit: {}", each));
     NodeSupervisor node = new NodeSupervisor(config, new NodeHalt());
     ServiceNotice service = ServiceNotice.of(options.environment().variables());
     Runtime.getRuntime()

@@ -136,7 +136,15 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theRoomsOfTheServerAreLayers =
-      layers("dev.palisade.kv.server", "etcd", "service", "observe", "eviction", "port", "config");
+      layers(
+          "dev.palisade.kv.server",
+          "etcd",
+          "service",
+          "observe",
+          "eviction",
+          "port",
+          "config",
+          "memory");
 
   @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, RAFT, EDGE);
 

@@ -57,8 +57,7 @@ class ServerMemoryTest {
   @Test
   void nothingGrowsInAHeapThatTheUserHasSized() throws IOException {
     assertThat(flags(1, Map.of("PALISADE_JVM", "-Xmx200m")))
-        .containsExactly(
-            "-XX:MaxDirectMemorySize=128m", "-Dpalisade.block.cache.mib=24", "-Xms64m");
+        .containsExactly("-XX:MaxDirectMemorySize=128m", "-Xms64m");
   }
 
   @Test

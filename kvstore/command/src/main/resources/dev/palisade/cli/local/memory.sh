@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Sizes a server. The launcher sources this, and ServerProgram runs it for the nodes that it starts.
+# Sets the limits that the JVM of a server needs before it starts; MemoryPlan derives all others.
+# The launcher sources this, and ServerProgram runs it for the nodes that it starts.
 # It needs a function 'fail'. docs/limits.md has the figures.
 
 # Sets 'mib' to the share of one server among $1 on this machine, from 640 to 4096. Together they
@@ -14,32 +15,51 @@ share_of_machine() {
     machine=$((bytes / 1048576))
   fi
   mib=$((machine / 4))
-  if [ -r "$2/proc/self/cgroup" ]; then
-    while IFS=: read -r _ controller group; do
-      case $controller in
-      '') heed_limits "$2/sys/fs/cgroup" "$group" memory.max ;;
-      memory) heed_limits "$2/sys/fs/cgroup/memory" "$group" memory.limit_in_bytes ;;
-      esac
-    done <"$2/proc/self/cgroup"
-  fi
+  limit_of_groups "$2"
+  if [ -n "$limit" ]; then mib=$((limit - limit / 4 < mib ? limit - limit / 4 : mib)); fi
   mib=$((mib / $1))
   mib=$((mib < 640 ? 640 : mib > 4096 ? 4096 : mib))
 }
 
-# Lowers 'mib' to fit the file $3 in the group $2 below $1, and in each group above it.
-heed_limits() {
-  group=${2%/}
+# Sets 'limit' to the lowest limit of this process's control groups in MiB; empty if there is none.
+limit_of_groups() {
+  limit=
+  [ -r "$1/proc/self/cgroup" ] || return 0
+  while IFS=: read -r _ controllers group; do
+    case ,$controllers, in
+    ,,) heed_groups "$1/sys/fs/cgroup" "$group" ;;
+    *,memory,*)
+      heed_groups "$1/sys/fs/cgroup/memory" "$group"
+      heed_groups "$1/sys/fs/cgroup/$controllers" "$group"
+      ;;
+    esac
+  done <"$1/proc/self/cgroup"
+}
+
+# Lowers 'limit' to those of the group $2 below $1, and of each group above it.
+heed_groups() {
+  above=${2%/}
   while :; do
-    if [ -r "$1$group/$3" ] && read -r limit <"$1$group/$3" && [ "$limit" != max ]; then
-      limit=$((limit / 1048576))
-      limit=$((limit - limit / 4))
-      mib=$((limit < mib ? limit : mib))
+    for file in memory.max memory.high memory.limit_in_bytes; do
+      if [ -r "$1$above/$file" ] && read -r bytes <"$1$above/$file"; then heed_bytes "$bytes"; fi
+    done
+    # Only here does a container of version 1 see the limits of the groups around it.
+    if [ -r "$1$above/memory.stat" ]; then
+      heed_bytes "$(sed -n 's/^hierarchical_memory_limit //p' "$1$above/memory.stat" 2>/dev/null)"
     fi
-    case $group in
-    */*) group=${group%/*} ;;
+    case $above in
+    */*) above=${above%/*} ;;
     *) return 0 ;;
     esac
   done
+}
+
+# For no limit, version 2 says 'max', and version 1 a number of 19 or 20 digits.
+heed_bytes() {
+  case $1 in
+  '' | *[!0-9]* | ???????????????????*) return 0 ;;
+  esac
+  if [ -z "$limit" ] || [ $(($1 / 1048576)) -lt "$limit" ]; then limit=$(($1 / 1048576)); fi
 }
 
 # Sets 'more' to the MiB that one of $1 servers has beyond the 640 for which server.options is
@@ -59,16 +79,14 @@ size_server() {
   [ -n "$mib" ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY'; expected a size such as 1500m or 2g"
   more=$((mib - 640))
   [ "$more" -ge 0 ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY', but a server needs at least 640m"
-  memory="-XX:MaxDirectMemorySize=$((128 + more / 10))m
-    -Dpalisade.block.cache.mib=$((24 + more / 3))"
+  memory="-XX:MaxDirectMemorySize=$((128 + more / 10))m"
+  if [ -n "${PALISADE_MEMORY:-}" ] || ! $own_heap; then memory="$memory -Dpalisade.memory.mib=$mib"; fi
+  limit_of_groups "${2:-}"
+  if [ -n "$limit" ]; then memory="$memory -Dpalisade.memory.limit.mib=$((limit / $1))"; fi
   if $own_heap; then
     memory="$memory -Xms64m" # The JVM would refuse a maximum heap below our initial one.
   else
-    # A restart replays what the memtables held, so they do not grow without end.
-    memory="$memory -Xmx$((324 + more / 2))m -Xms$((256 + more / 3))m -Xmn$((64 + more / 12))m
-      -Dpalisade.memtable.mib=$((more < 1664 ? 12 + more / 32 : 64))
-      -Dpalisade.value.cache.mib=$((more < 16000 ? more / 32 : 500))
-      -Dpalisade.version.cache.mib=$((more < 16000 ? 12 + more / 16 : 1012))"
+    memory="$memory -Xmx$((324 + more / 2))m -Xms$((256 + more / 3))m -Xmn$((64 + more / 12))m"
   fi
   [ "$more" -ge 384 ] || return 0
   # Each trim walks through the holes in the cache of the database, and stops its readers.

@@ -17,22 +17,9 @@ import org.rocksdb.RocksDBException;
  * after some complete batch at every moment. Thread-safe.
  */
 final class Memtables {
-  private static final int LEAST_MIB = 12;
-
-  /**
-   * The size of one table, which the launcher sets. With small values, 12 MiB are about 30,000
-   * puts, of which the file needs only the newest version of each key.
-   */
-  static final int TABLE_BYTES = Integer.getInteger("palisade.memtable.mib", LEAST_MIB) << 20;
 
   /** How many full tables may wait to be written; beyond that, changes wait. */
   private static final int MOST_FULL = 1;
-
-  /**
-   * A snapshot that nobody has read while this much was written to files is given up. It could wait
-   * for its turn for a long time, and many of them would keep as many tables in memory.
-   */
-  static final long MOST_IDLE_BYTES = 8L * TABLE_BYTES / 3;
 
   /**
    * A start replays what the tables held. So a table with this much is written early, once it grows
@@ -80,7 +67,16 @@ final class Memtables {
 
   /** Full tables must fit into the little room that a node keeps free on a small disk. */
   static int tableBytesOn(long diskBytes, int wantedBytes) {
-    return (int) Math.min(wantedBytes, Math.max(LEAST_MIB << 20, diskBytes / 256));
+    return (int)
+        Math.min(wantedBytes, Math.max(StoreSizes.STANDARD.memtableBytes(), diskBytes / 256));
+  }
+
+  /**
+   * A snapshot that nobody has read while this much was written to files is given up. It could wait
+   * for its turn for a long time, and many of them would keep as many tables in memory.
+   */
+  static long mostIdleBytes(int tableBytes) {
+    return 8L * Math.max(tableBytes, StoreSizes.STANDARD.memtableBytes()) / 3;
   }
 
   /** Waits while too many tables are full. */
@@ -379,14 +375,14 @@ final class Memtables {
       if (now == null) {
         throw new SnapshotGivenUpException(
             "more than %,d bytes were written while this read waited for its turn; read again"
-                .formatted(MOST_IDLE_BYTES));
+                .formatted(mostIdleBytes(tableBytes)));
       }
       return now;
     }
 
     /** The view stays open: somebody may have just begun to read, so its tables are not reused. */
     private boolean giveUpIfIdle() {
-      boolean isIdle = writtenBytes - readAtBytes > MOST_IDLE_BYTES;
+      boolean isIdle = writtenBytes - readAtBytes > mostIdleBytes(tableBytes);
       view = isIdle ? null : view;
       return isIdle;
     }

@@ -27,10 +27,6 @@ final class RocksOptions implements AutoCloseable {
     RocksDB.loadLibrary();
   }
 
-  /** The launcher sets it to a part of the memory that a server may use. */
-  private static final long BLOCK_CACHE_BYTES =
-      Integer.getInteger("palisade.block.cache.mib", 24) * (1L << 20);
-
   /**
    * Few shards, because a block that is too large for its shard is read from the disk each time.
    */
@@ -87,8 +83,6 @@ final class RocksOptions implements AutoCloseable {
         .setAllowConcurrentMemtableWrite(false)
         .setCompressionPerLevel(COMPRESSION)
         .setLevelCompactionDynamicLevelBytes(true)
-        // A level that is smaller than one merge of new files would only pass them on.
-        .setMaxBytesForLevelBase(64L * Memtables.TABLE_BYTES / 3)
         .setLevel0FileNumCompactionTrigger(8)
         .setLevel0SlowdownWritesTrigger(32)
         .setMaxBackgroundJobs(2)
@@ -105,8 +99,11 @@ final class RocksOptions implements AutoCloseable {
   }
 
   /** Options for a database that is written to; creates it if it is missing. */
-  static RocksOptions live() {
-    return new RocksOptions(BLOCK_CACHE_BYTES);
+  static RocksOptions live(StoreSizes sizes) {
+    RocksOptions live = new RocksOptions(sizes.blockCacheBytes());
+    // A level that is smaller than one merge of new files would only pass them on.
+    live.options.setMaxBytesForLevelBase(64L * sizes.memtableBytes() / 3);
+    return live;
   }
 
   /** The same beside a node's own database: little memory, few open files and short merges. */

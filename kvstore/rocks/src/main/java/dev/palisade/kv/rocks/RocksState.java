@@ -59,6 +59,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   private final Path folder;
   private final StatePointer pointer;
   private final SnapshotFolder snapshots;
+  private final StoreSizes sizes;
   private final Steps steps;
 
   /** Held while the store is replaced, or while another thread than the applying one reads it. */
@@ -79,6 +80,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
       SnapshotFolder snapshots,
       Path database,
       RocksStore store,
+      StoreSizes sizes,
       Steps steps,
       Duration scrubEvery) {
     this.folder = folder;
@@ -86,6 +88,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     this.snapshots = snapshots;
     this.database = database;
     this.store = store;
+    this.sizes = sizes;
     this.steps = steps;
     this.scrubEvery = scrubEvery;
   }
@@ -99,7 +102,12 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
    *     message says what to do
    */
   public static RocksState open(Path folder) {
-    return open(folder, step -> {}, SCRUB_EVERY);
+    return open(folder, StoreSizes.STANDARD);
+  }
+
+  /** The same with the sizes of a node's memory plan. */
+  public static RocksState open(Path folder, StoreSizes sizes) {
+    return open(folder, sizes, step -> {}, SCRUB_EVERY);
   }
 
   /**
@@ -113,27 +121,32 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     Quarantine.moveAll(folder);
   }
 
-  static RocksState open(Path folder, Steps steps, Duration scrubEvery) {
+  static RocksState open(Path folder, StoreSizes sizes, Steps steps, Duration scrubEvery) {
     try {
       DurableFiles.createFolder(folder);
       Quarantine.complete(folder);
       Condemned.check(folder);
       Path database = LiveDatabase.find(folder, new StatePointer(folder));
       // This comes first: its lock excludes other processes.
-      return opened(folder, database, new RocksStore(database), steps, scrubEvery);
+      return opened(folder, database, new RocksStore(database, sizes), sizes, steps, scrubEvery);
     } catch (IOException e) {
       throw new StoreException("cannot open the state in " + folder + ": " + e.getMessage(), e);
     }
   }
 
   private static RocksState opened(
-      Path folder, Path database, RocksStore store, Steps steps, Duration scrubEvery)
+      Path folder,
+      Path database,
+      RocksStore store,
+      StoreSizes sizes,
+      Steps steps,
+      Duration scrubEvery)
       throws IOException {
     try {
       removeOthers(folder, database);
       SnapshotFolder snapshots = SnapshotFolder.open(folder.resolve("snapshots"));
       IncomingSnapshot.dropUnlessNewer(folder.resolve(RECEIVING), snapshots.newest());
-      return new RocksState(folder, snapshots, database, store, steps, scrubEvery);
+      return new RocksState(folder, snapshots, database, store, sizes, steps, scrubEvery);
     } catch (IOException e) {
       store.abandon();
       throw e;
@@ -170,8 +183,8 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   }
 
   @Override
-  public void mergeInTurn(int rank, long wallMillis) {
-    store.mergeInTurn(rank, wallMillis);
+  public void mergeInTurn(boolean isInTurn) {
+    store.mergeInTurn(isInTurn);
   }
 
   @Override
@@ -346,10 +359,10 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     DurableFiles.sync(folder);
   }
 
-  private static RocksStore openChecked(Path fresh, SnapshotManifest manifest) throws IOException {
+  private RocksStore openChecked(Path fresh, SnapshotManifest manifest) throws IOException {
     RocksStore opened = null;
     try {
-      opened = new RocksStore(fresh);
+      opened = new RocksStore(fresh, sizes);
       StateSummary summary = StateSummary.of(opened);
       if (summary.applied().equals(manifest.snapshot().lastIncluded())) {
         return opened;

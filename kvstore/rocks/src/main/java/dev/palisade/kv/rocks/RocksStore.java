@@ -47,12 +47,16 @@ public final class RocksStore implements Store {
    * @throws StoreException if it cannot be opened, for example because another process uses it
    */
   public RocksStore(Path directory) {
-    this(directory, Memtables.TABLE_BYTES);
+    this(directory, StoreSizes.STANDARD);
+  }
+
+  RocksStore(Path directory, StoreSizes sizes) {
+    this(directory, RocksOptions.live(sizes), false, sizes.memtableBytes());
   }
 
   /** With memtables of another size, for tests. */
   RocksStore(Path directory, int memtableBytes) {
-    this(directory, RocksOptions.live(), false, memtableBytes);
+    this(directory, RocksOptions.live(StoreSizes.STANDARD), false, memtableBytes);
   }
 
   private RocksStore(Path directory, RocksOptions options, boolean isView, int memtableBytes) {
@@ -267,10 +271,10 @@ public final class RocksStore implements Store {
   }
 
   /** See {@link MergeTurns#look}. Any one thread; closing the store waits for it. */
-  void mergeInTurn(int rank, long wallMillis) {
+  void mergeInTurn(boolean isInTurn) {
     snapshots.begin();
     try {
-      merges.look(rank, wallMillis);
+      merges.look(isInTurn);
     } catch (RocksDBException failure) {
       throw failed("schedule the merges of", failure);
     } finally {

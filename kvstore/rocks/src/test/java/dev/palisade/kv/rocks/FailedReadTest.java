@@ -84,7 +84,7 @@ class FailedReadTest {
 
   /** Leaves the tables uncompressed and unmerged, so that a test finds the bytes of a row. */
   private void fill(int rowsOfATable) throws RocksDBException {
-    try (RocksOptions options = RocksOptions.live();
+    try (RocksOptions options = RocksOptions.live(StoreSizes.STANDARD);
         RocksDB db =
             RocksDB.open(
                 options

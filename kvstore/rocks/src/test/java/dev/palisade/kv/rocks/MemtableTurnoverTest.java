@@ -124,7 +124,7 @@ class MemtableTurnoverTest {
     writeAndFlush(100);
     try (Memtables.OfSnapshot idle = tables.new OfSnapshot(tables.view());
         Memtables.OfSnapshot used = tables.new OfSnapshot(tables.view())) {
-      writeAndFlush((int) Memtables.MOST_IDLE_BYTES);
+      writeAndFlush((int) Memtables.mostIdleBytes(TABLE_BYTES));
       used.touch();
       writeAndFlush(OVERHEAD);
 

@@ -214,7 +214,7 @@ class MemtablesTest {
       store.write(numbered(0));
       try (Store waiting = store.snapshot();
           Store used = store.snapshot()) {
-        for (long bytes = 0; bytes <= Memtables.MOST_IDLE_BYTES; bytes += 4 << 20) {
+        for (long bytes = 0; bytes <= Memtables.mostIdleBytes(SMALL); bytes += 4 << 20) {
           Batch batch = new Batch();
           batch.put(bytes("a"), new byte[4 << 20]);
           store.write(batch);
@@ -299,7 +299,7 @@ class MemtablesTest {
       store.write(rows);
       try (Store snapshot = store.snapshot();
           Store.Cursor cursor = snapshot.scan(bytes("k"), bytes("l"), Direction.ASCENDING)) {
-        for (long bytes = 0; bytes <= Memtables.MOST_IDLE_BYTES; bytes += 4 << 20) {
+        for (long bytes = 0; bytes <= Memtables.mostIdleBytes(SMALL); bytes += 4 << 20) {
           Batch batch = new Batch();
           batch.put(bytes("a"), new byte[4 << 20]);
           store.write(batch);

@@ -18,11 +18,11 @@ class MergeTurnsTest {
       for (int i = 1; i < MergeTurns.FILES_OUT_OF_TURN; i++) {
         put(store, 1);
         store.flush();
-        store.mergeInTurn(1, 0);
+        store.mergeInTurn(false);
       }
       assertThat(files()).isEqualTo(MergeTurns.FILES_OUT_OF_TURN - 1);
 
-      store.mergeInTurn(1, MergeTurns.TURN_MILLIS);
+      store.mergeInTurn(true);
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> files() == 1);
     }
   }

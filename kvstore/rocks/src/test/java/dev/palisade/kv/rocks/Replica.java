@@ -24,7 +24,7 @@ final class Replica implements AutoCloseable {
   }
 
   Replica(Path folder, RocksState.Steps steps) {
-    kept = RocksState.open(folder, steps, Duration.ofHours(1));
+    kept = RocksState.open(folder, StoreSizes.STANDARD, steps, Duration.ofHours(1));
     state = new RestorableStateMachine(kept);
   }
 

@@ -18,6 +18,12 @@ final class Chores {
   private static final long TURN_MILLIS = 3_000;
   private static final int TURNS = 3;
 
+  /**
+   * A merge outlasts a turn, so only every fourth turn begins one. Those rotate among the nodes
+   * too.
+   */
+  private static final int TURNS_A_MERGE = 4;
+
   private final Replica<?> replica;
   private final StateStorage storage;
   private long round;
@@ -38,9 +44,15 @@ final class Chores {
         storage.flushIfSoonFull();
         replica.snapshotter().takeIfSoonDue();
       }
-      storage.mergeInTurn(rank, wallMillis);
+      storage.mergeInTurn(mayMerge(rank, wallMillis));
     } catch (StoreException e) {
       LOG.debug("the state misses its turn: {}", e.getMessage()); // Its next write reports more.
     }
+  }
+
+  /** Nothing but the position among the voters counts, so nodes of any sizes alternate. */
+  static boolean mayMerge(int rank, long wallMillis) {
+    long turn = Math.floorDiv(wallMillis, TURN_MILLIS);
+    return turn % TURNS_A_MERGE == 0 && (turn - rank) % TURNS == 0;
   }
 }

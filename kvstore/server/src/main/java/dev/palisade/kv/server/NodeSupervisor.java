@@ -197,7 +197,7 @@ public final class NodeSupervisor {
   }
 
   private void run() throws IOException {
-    RocksState state = RocksState.open(stateFolder);
+    RocksState state = RocksState.open(stateFolder, config.memory().storeSizes());
     PalisadeServer server = null;
     try {
       server = PalisadeServer.start(config, new NodeStorage(state, state), halt, diagnostics);

@@ -135,7 +135,7 @@ public final class PalisadeServer implements AutoCloseable {
     tracing = new Tracing(config.self(), config.traces().collector(), share, events::tracesDropped);
     Observers observers = new Observers(events, diagnostics.events(), tracing);
     storage = nodeStorage.storage();
-    state = new RestorableStateMachine(storage);
+    state = new RestorableStateMachine(storage, config.memory().stateSizes());
     node =
         RaftNode.start(
             NodeConfigs.of(config, new PeerSecurity(tls, config.clusterId())),

@@ -1,6 +1,8 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
@@ -16,6 +18,7 @@ import java.util.List;
  */
 public final class RestorableStateMachine implements StateMachine<Outcome> {
   private final StateStorage storage;
+  private final StateSizes sizes;
   private volatile KvStateMachine machine;
 
   /**
@@ -24,8 +27,14 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
    * @throws IllegalStateException if the state in the store has another format
    */
   public RestorableStateMachine(StateStorage storage) {
+    this(storage, StateSizes.STANDARD);
+  }
+
+  /** The same with the sizes of a node's memory plan. */
+  public RestorableStateMachine(StateStorage storage, StateSizes sizes) {
     this.storage = storage;
-    machine = new KvStateMachine(storage.store());
+    this.sizes = sizes;
+    machine = new KvStateMachine(storage.store(), Bounds.STANDARD, sizes);
   }
 
   /** The current machine, valid until the next {@link #restore}. */
@@ -70,7 +79,7 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
 
   @Override
   public void restore(Snapshot snapshot) throws IOException {
-    KvStateMachine restored = new KvStateMachine(storage.restore(snapshot));
+    KvStateMachine restored = new KvStateMachine(storage.restore(snapshot), Bounds.STANDARD, sizes);
     Invariant.check(
         restored.appliedIndex() == snapshot.index(),
         "a restored state ends where its snapshot does: %d, snapshot at %d",

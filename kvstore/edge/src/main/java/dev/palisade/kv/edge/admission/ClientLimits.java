@@ -22,7 +22,7 @@ public record ClientLimits(
           4_096,
           8_192,
           new Watches(10_000, 1 << 20),
-          new LongAnswers(64, 256 << 10, 64 << 20),
+          new LongAnswers(64, 256 << 10),
           new Requests(3 << 19, 128, 32 << 20));
 
   /** How many watches a node keeps, and the size of all their keys. */
@@ -33,10 +33,8 @@ public record ClientLimits(
    *
    * @param count how many are under way at once
    * @param pieceBytes a piece has this size, or one larger pair
-   * @param builtBytes the longest answer that must be complete before it leaves, because it is
-   *     sorted or its call writes
    */
-  public record LongAnswers(int count, int pieceBytes, long builtBytes) {}
+  public record LongAnswers(int count, int pieceBytes) {}
 
   /**
    * The size of requests.

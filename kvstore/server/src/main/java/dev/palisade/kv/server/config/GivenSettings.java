@@ -3,13 +3,15 @@ package dev.palisade.kv.server.config;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.S3Address;
 import dev.palisade.kv.edge.EdgeSettings;
-import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
 import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
 import dev.palisade.kv.server.config.ServerConfig.Logs;
 import dev.palisade.kv.server.config.ServerConfig.Traces;
+import dev.palisade.kv.server.memory.Budget;
+import dev.palisade.kv.server.memory.MemoryPlan;
+import dev.palisade.kv.server.memory.ProcessMemory;
 import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.NodeId;
@@ -21,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,7 +46,30 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     }
   }
 
-  ServerConfig config(List<String> warnings) {
+  /** A setting that fixes a budget of the memory plan, and its range. */
+  private record BudgetSetting(ConfigKey key, Budget budget, long least, long most) {}
+
+  private static final List<BudgetSetting> BUDGETS =
+      List.of(
+          new BudgetSetting(
+              ConfigKey.MAX_IN_FLIGHT_OPERATIONS, Budget.IN_FLIGHT_OPERATIONS, 1, 1_000_000),
+          new BudgetSetting(
+              ConfigKey.MAX_IN_FLIGHT_BYTES, Budget.IN_FLIGHT_BYTES, 8L << 20, 4L << 30),
+          new BudgetSetting(ConfigKey.MAX_WAITING_CALLS, Budget.WAITING_CALLS, 1, 1_000_000),
+          new BudgetSetting(ConfigKey.MAX_WAITING_BYTES, Budget.WAITING_BYTES, 65_536, 4L << 30),
+          new BudgetSetting(ConfigKey.MAX_ANSWER_BYTES, Budget.ANSWER_BYTES, 1L << 20, 4L << 30),
+          new BudgetSetting(
+              ConfigKey.MAX_REQUEST_BYTES,
+              Budget.REQUEST_BYTES,
+              RequestLimits.LEAST_BYTES,
+              RequestLimits.CEILING.valueBytes()),
+          new BudgetSetting(
+              ConfigKey.MAX_TXN_OPS,
+              Budget.TXN_OPS,
+              RequestLimits.ORIGINAL.operations(),
+              RequestLimits.CEILING.operations()));
+
+  ServerConfig config(ProcessMemory process, List<String> warnings) {
     List<MemberEndpoints> members = members();
     NodeId self = new NodeId((int) number(ConfigKey.NODE_ID, 1, Integer.MAX_VALUE));
     if (members.stream().noneMatch(member -> member.id().equals(self))) {
@@ -51,6 +77,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
           ConfigKey.NODE_ID,
           "is not one of the members " + members.stream().map(MemberEndpoints::id).toList());
     }
+    MemoryPlan memory = MemoryPlan.of(process, chosenBudgets());
     return new ServerConfig(
         self,
         number(ConfigKey.CLUSTER_ID, 1, Long.MAX_VALUE),
@@ -65,30 +92,8 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         joins(members),
         timeouts(),
         failures(),
-        new EdgeSettings(
-            new EdgeSettings.Most(
-                number(ConfigKey.MAX_IN_FLIGHT_OPERATIONS, 1, 1_000_000),
-                number(ConfigKey.MAX_IN_FLIGHT_BYTES, 8L << 20, 4L << 30)),
-            new EdgeSettings.Most(
-                number(ConfigKey.MAX_WAITING_CALLS, 1, 1_000_000),
-                number(ConfigKey.MAX_WAITING_BYTES, 65_536, 4L << 30)),
-            number(ConfigKey.MAX_ANSWER_BYTES, 1L << 20, 4L << 30),
-            number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS, 1, 3_600_000),
-            number(ConfigKey.KEEP_REVISIONS, 0, 1_000_000_000_000L),
-            keepSeconds(),
-            ClientLimits.STANDARD.with(
-                new ClientLimits.Requests(
-                    (int)
-                        number(
-                            ConfigKey.MAX_REQUEST_BYTES,
-                            RequestLimits.LEAST_BYTES,
-                            RequestLimits.CEILING.valueBytes()),
-                    (int)
-                        number(
-                            ConfigKey.MAX_TXN_OPS,
-                            RequestLimits.ORIGINAL.operations(),
-                            RequestLimits.CEILING.operations()),
-                    32 << 20))),
+        memory,
+        edge(memory),
         segmentBytes(),
         whenLogIsEmpty(),
         new SnapshotOptions(
@@ -100,8 +105,42 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         number(ConfigKey.MAX_STATE_BYTES, 0, 1L << 50),
         backup(),
         new Logs(format(), level()),
-        ShownSettings.of(key -> get(key).value()),
+        ShownSettings.of(key -> inForce(key, memory)),
         warnings);
+  }
+
+  private Map<Budget, Long> chosenBudgets() {
+    Map<Budget, Long> chosen = new EnumMap<>(Budget.class);
+    for (BudgetSetting each : BUDGETS) {
+      if (!isDefault(each.key())) {
+        chosen.put(each.budget(), number(each.key(), each.least(), each.most()));
+      }
+    }
+    return chosen;
+  }
+
+  private String inForce(ConfigKey key, MemoryPlan memory) {
+    return BUDGETS.stream()
+        .filter(each -> each.key() == key)
+        .map(each -> Long.toString(memory.get(each.budget())))
+        .findFirst()
+        .orElseGet(() -> get(key).value());
+  }
+
+  private boolean isDefault(ConfigKey key) {
+    return get(key).source().equals("the default");
+  }
+
+  private EdgeSettings edge(MemoryPlan memory) {
+    return new EdgeSettings(
+        new EdgeSettings.Most(
+            memory.get(Budget.IN_FLIGHT_OPERATIONS), memory.get(Budget.IN_FLIGHT_BYTES)),
+        new EdgeSettings.Most(memory.get(Budget.WAITING_CALLS), memory.get(Budget.WAITING_BYTES)),
+        memory.get(Budget.ANSWER_BYTES),
+        number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS, 1, 3_600_000),
+        number(ConfigKey.KEEP_REVISIONS, 0, 1_000_000_000_000L),
+        keepSeconds(),
+        memory.clientLimits());
   }
 
   /**
@@ -111,7 +150,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     if (!get(ConfigKey.KEEP_SECONDS).value().isBlank()) {
       return number(ConfigKey.KEEP_SECONDS, 0, 31_536_000);
     }
-    return get(ConfigKey.KEEP_REVISIONS).source().equals("the default") ? 600 : 0;
+    return isDefault(ConfigKey.KEEP_REVISIONS) ? 600 : 0;
   }
 
   private @Nullable BackupSettings backup() {

@@ -4,6 +4,8 @@ import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.GivenSettings.Given;
+import dev.palisade.kv.server.memory.MemoryPlan;
+import dev.palisade.kv.server.memory.ProcessMemory;
 import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
@@ -45,6 +47,7 @@ public record ServerConfig(
     boolean joins,
     Timeouts timeouts,
     FailureSettings failures,
+    MemoryPlan memory,
     EdgeSettings edge,
     int segmentBytes,
     WhenEmpty whenLogIsEmpty,
@@ -120,6 +123,16 @@ public record ServerConfig(
   public static ServerConfig load(
       Map<String, String> flags, Map<String, String> environment, Optional<Path> file)
       throws IOException {
+    return load(flags, environment, file, ProcessMemory.STANDARD);
+  }
+
+  /** The same for a process with this memory, which the defaults of some limits follow. */
+  public static ServerConfig load(
+      Map<String, String> flags,
+      Map<String, String> environment,
+      Optional<Path> file,
+      ProcessMemory process)
+      throws IOException {
     Map<ConfigKey, Given> given = new EnumMap<>(ConfigKey.class);
     for (ConfigKey key : ConfigKey.values()) {
       if (key.standard() != null) {
@@ -138,7 +151,7 @@ public record ServerConfig(
     flags.forEach((name, value) -> given.put(keyOf(name, "flag --"), flag(name, value)));
     List<String> warnings = warningsOf(given);
     given.replaceAll(GivenPaths.of(environment)::resolve);
-    return new GivenSettings(given).config(warnings);
+    return new GivenSettings(given).config(process, warnings);
   }
 
   /**

@@ -8,11 +8,8 @@ package dev.palisade.kv.state.store;
  * @param pieceKeys a command that deletes more keys is written in pieces
  */
 public record StateSizes(int versionCacheBytes, int valueCacheBytes, int pieceKeys) {
-  public static final StateSizes STANDARD =
-      new StateSizes(
-          Integer.getInteger("palisade.version.cache.mib", 12) << 20,
-          Integer.getInteger("palisade.value.cache.mib", 0) << 20,
-          10_000);
+  /** Those of the smallest node, and of tools. */
+  public static final StateSizes STANDARD = new StateSizes(12 << 20, 0, 10_000);
 
   /** For a second state in a node, for which little heap is left. */
   public static final StateSizes SMALL = new StateSizes(2 << 20, 0, 10_000);

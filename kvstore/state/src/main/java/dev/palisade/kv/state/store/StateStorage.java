@@ -72,10 +72,9 @@ public interface StateStorage extends AutoCloseable {
   /**
    * Merges files now if it is this node's turn, and otherwise puts that off. Call it every second.
    *
-   * @param rank the node's position among the voters
    * @throws StoreException if the disk fails, or the store is being replaced
    */
-  default void mergeInTurn(int rank, long wallMillis) {}
+  default void mergeInTurn(boolean isInTurn) {}
 
   /**
    * Begins to write the changes in memory to a file, if they would fill it before the next call.
