@@ -48,7 +48,7 @@ public record OrdinaryLifeWorkload(int names, int visitors, int idlers) implemen
   /** The chores of the operator. */
   static final List<String> CHORES = List.of("roles", "fill", "restore");
 
-  /** A node accepts 1,000 connections. */
+  /** A node accepts at least 1,000 connections. */
   private static final int MOST_IDLERS = 800;
 
   private static final Operation CENSUS = new Operation("census", null, null);

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * write, a lookup or another reading. Thread-safe; never blocks.
  */
 final class Operations {
+  /** When a client should ask again a node that has no room for its connection. */
+  private static final long FULL_RETRY_MILLIS = 1_000;
+
   private final Calls calls;
   private final Writes writes;
   private final Lookups lookups;
@@ -103,7 +106,7 @@ final class Operations {
       calls.refuse(operation, WireErrors.answersWait(), reply);
       return;
     }
-    if (isOfOtherCluster(operation, arrival)) {
+    if (isRefusedToStay(operation, reply) || isOfOtherCluster(operation, arrival)) {
       return;
     }
     Request request = WireCommands.request(operation);
@@ -143,6 +146,17 @@ final class Operations {
       case LIST_QUOTAS -> new QuotaLookup(operation, arrival, reads);
       default -> null;
     };
+  }
+
+  /** Refuses a lease or a wait to a connection that the node may close to make room. */
+  private boolean isRefusedToStay(Operation operation, Reply reply) {
+    boolean lasts = operation.hasGrantLease() || operation.hasAwait() || operation.hasObserve();
+    String why = lasts || operation.hasRenewLeases() ? reply.connection().askToStay() : null;
+    if (why == null || !lasts) {
+      return false; // A refused renewal would cost its client more than a closed connection.
+    }
+    calls.refuse(operation, WireErrors.overloaded(why, FULL_RETRY_MILLIS), reply);
+    return true;
   }
 
   /** Handles an operation that names another identity than the one that this node knows. */

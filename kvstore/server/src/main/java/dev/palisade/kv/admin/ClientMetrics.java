@@ -91,8 +91,7 @@ final class ClientMetrics {
         node.traffic().connections().used());
     into.gauge(
         "palisade_client_connections_limit",
-        "How many connections may be open; beyond that, the node closes the one that was silent"
-            + " longest.",
+        "How many connections may be open; beyond that, the node closes an idle one.",
         node.traffic().connections().limit());
   }
 

@@ -1,7 +1,6 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.Edge;
@@ -27,6 +26,7 @@ import dev.palisade.kv.server.observe.NodeEvents;
 import dev.palisade.kv.server.observe.Observers;
 import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.kv.server.port.AccessGuard;
+import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ClientPort;
@@ -77,7 +77,6 @@ import org.slf4j.LoggerFactory;
 public final class PalisadeServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
-  private static final int MAX_CONNECTIONS = 1_000;
   private static final long DRAIN_POLL_MILLIS = 10;
   private static final long HAND_OVER_MILLIS = 2_000;
   private static final long DRAIN_MILLIS = 1_000;
@@ -158,8 +157,9 @@ public final class PalisadeServer implements AutoCloseable {
     evictions =
         new EvictionHook(
             node, config.failures(), leadership, () -> state.machine().revision(), tls);
+    ClientCapacity capacity = ClientCapacity.of(edge.limits());
     ClientConnections accepted =
-        new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config));
+        new ClientConnections(capacity, connections, ClientSecurity.of(tls, config));
     figures =
         new ServerFigures(
             node,
@@ -169,7 +169,7 @@ public final class PalisadeServer implements AutoCloseable {
             List.of(
                 new LoopProbe("clients", eventLoops.next()),
                 new LoopProbe("clients-timer", timer.thread())),
-            () -> withEtcd(accepted.traffic()));
+            capacity::traffic);
     anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
     snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
     AccessGuard access = new AccessGuard(this::policy, audit);
@@ -183,11 +183,11 @@ public final class PalisadeServer implements AutoCloseable {
                 new NativeAccess(access, passwords, this::isCurrent)),
             edge.limits(),
             e -> halted("clients", e));
-    etcd = etcdPort(access);
+    etcd = etcdPort(access, capacity);
   }
 
   /** Null if the settings ask for none. */
-  private @Nullable EtcdPort etcdPort(AccessGuard access) {
+  private @Nullable EtcdPort etcdPort(AccessGuard access, ClientCapacity capacity) {
     ServerConfig.Etcd address = config.listen().etcd();
     if (address == null) {
       return null;
@@ -203,15 +203,11 @@ public final class PalisadeServer implements AutoCloseable {
     return new EtcdPort(
         address.listen(),
         port,
-        new ClientConnections(MAX_CONNECTIONS, connections, ClientSecurity.of(tls, config)),
+        new ClientConnections(capacity, connections, ClientSecurity.of(tls, config)),
         new EtcdServices(config, node, storage, snapshots, figures, access, passwords, clients)
             .on(served),
         edge.limits(),
         e -> halted("clients", e));
-  }
-
-  private ClientTraffic withEtcd(ClientTraffic traffic) {
-    return etcd == null ? traffic : traffic.plus(etcd.traffic());
   }
 
   private Edge openEdge(CallEvents calls, PeerCalls peers) {

@@ -84,7 +84,7 @@ public final class SampleNode implements ObservedNode {
         BusyClients.counts(),
         new EventCounts(),
         List.of(new LoopFigures("clients", true, 0, 0)),
-        new ClientTraffic(new Share(3, 1_000), 123_456, 654_321),
+        new ClientTraffic(new Share(3, 1_000), new Share(5, 8_192), 123_456, 654_321),
         new ForwardedCalls(12, 34),
         certificate);
   }

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
+import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ClientSecurity;
@@ -53,8 +54,8 @@ class DirectMemoryTest {
   void aCallThatFindsNoMemoryIsToldToComeLater() {
     CallGuard guard =
         new CallGuard(
-            new ClientConnections(10, new Connections(new SystemTime()), ClientSecurity.NONE),
-            10,
+            new ClientConnections(
+                new ClientCapacity(10, 10), new Connections(new SystemTime()), ClientSecurity.NONE),
             Api.NATIVE,
             ClientLimits.STANDARD.requests(),
             broken::add);

@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
+import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.ErrorStatus;
@@ -16,6 +17,7 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.NodeGrpc;
+import dev.palisade.proto.kv.WatchesGrpc;
 import dev.palisade.raft.runtime.SystemTime;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -35,8 +37,8 @@ class OpenCallsTest {
 
   private final CallGuard guard =
       new CallGuard(
-          new ClientConnections(10, new Connections(new SystemTime()), ClientSecurity.NONE),
-          MOST,
+          new ClientConnections(
+              new ClientCapacity(10, MOST), new Connections(new SystemTime()), ClientSecurity.NONE),
           Api.NATIVE,
           ClientLimits.STANDARD.requests(),
           broken -> {
@@ -64,6 +66,30 @@ class OpenCallsTest {
     fill(NodeGrpc.getTransferLeadershipMethod(), CallGuard.RESERVE);
 
     assertThat(open(NodeGrpc.getStatusMethod())).isNotNull();
+  }
+
+  @Test
+  void watchesLeaveRoomForShortCalls() {
+    fill(WatchesGrpc.getWatchMethod(), MOST - 1);
+
+    assertThat(open(WatchesGrpc.getWatchMethod())).isNotNull();
+    assertThat(open(KvGrpc.getPutMethod())).isNull();
+  }
+
+  @Test
+  void aCallWithLongHeadersCountsAsSeveralUntilItEnds() {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("padding", Metadata.ASCII_STRING_MARSHALLER), "x".repeat(4 << 10));
+
+    var call =
+        guard.interceptCall(
+            new RecordedCall<>(KvGrpc.getPutMethod()),
+            headers,
+            (_, _) -> new ServerCall.Listener<>() {});
+    assertThat(guard.queue().length()).isEqualTo(5);
+
+    call.onCancel();
+    fill(KvGrpc.getPutMethod(), MOST);
   }
 
   @Test

@@ -7,6 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's connection, and how much memory this node uses for it. Thread-safe. */
 public abstract class Connection {
+  /** Assumed for a lease whose time to live no answer on this connection has shown. */
+  private static final long UNKNOWN_TTL_MILLIS = 3_600_000;
+
+  /** Ten years, so that times can be compared without an overflow. */
+  private static final long LONGEST_TTL_MILLIS = 315_360_000_000L;
+
   private final Gauge heldBytes = new Gauge("unread bytes of a connection");
   private final Gauge reservedBytes = new Gauge("reserved bytes of a connection");
   private final AtomicLong partialBytes = new AtomicLong();
@@ -23,6 +29,13 @@ public abstract class Connection {
 
   /** The last one that arrived on this connection, until a removal has used it. */
   final AtomicReference<@Nullable AnnouncedEviction> announced = new AtomicReference<>();
+
+  /** Where it must report that it holds bytes; null if it has done so, or is not open. */
+  volatile @Nullable Connections reportsTo;
+
+  // Guarded by this.
+  private long longestTtlMillis;
+  private long leasedUntilNanos;
 
   // Written by the connection's own thread only.
   private volatile long writtenBytes;
@@ -47,10 +60,38 @@ public abstract class Connection {
 
   public Connection(long nowNanos) {
     this.progressNanos = nowNanos;
+    leasedUntilNanos = nowNanos;
   }
 
   /** Ends the connection and all its streams and calls. Must not block. */
   public abstract void close(String why);
+
+  /**
+   * Its client wants something that lasts, such as a lease. Returns why the node cannot keep this
+   * connection for that; null if it can. Only in a turn that serves clients.
+   */
+  public @Nullable String askToStay() {
+    return null;
+  }
+
+  /** Its client was granted a lease, or has renewed one. */
+  public final synchronized void leased(long nowNanos, long ttlMillis) {
+    longestTtlMillis = Math.max(longestTtlMillis, ttlMillis);
+    long until = nowNanos + Math.min(ttlMillis, LONGEST_TTL_MILLIS) * 1_000_000;
+    if (until - leasedUntilNanos > 0) {
+      leasedUntilNanos = until;
+    }
+  }
+
+  /** The same for a renewal whose answer has no time to live. */
+  public final synchronized void leased(long nowNanos) {
+    leased(nowNanos, longestTtlMillis > 0 ? longestTtlMillis : UNKNOWN_TTL_MILLIS);
+  }
+
+  /** When the last of those leases ends unless it is renewed. */
+  public final synchronized long leasedUntilNanos() {
+    return leasedUntilNanos;
+  }
 
   /** The address of the client, for people; empty if unknown. */
   public String from() {
@@ -79,6 +120,7 @@ public abstract class Connection {
   public final void holdPartial(long bytes) {
     noteIfIdle();
     partialBytes.addAndGet(bytes);
+    reportHolding();
   }
 
   /** All bytes that this node holds for this connection. */
@@ -146,7 +188,16 @@ public abstract class Connection {
   /** Adds or subtracts bytes of unread answers; returns the new number. */
   final long hold(long bytes) {
     noteIfIdle();
-    return heldBytes.add(bytes);
+    long held = heldBytes.add(bytes);
+    reportHolding();
+    return held;
+  }
+
+  private void reportHolding() {
+    Connections all = reportsTo;
+    if (all != null) {
+      all.holds(this);
+    }
   }
 
   private void noteIfIdle() {

@@ -5,7 +5,9 @@ import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.clock.TimeSource;
 import java.util.Comparator;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,12 @@ public final class Connections {
   private static final long LITTLE_PATIENCE_NANOS = 1_000_000_000L;
 
   private final TimeSource time;
-  private final ConcurrentLinkedQueue<Connection> open = new ConcurrentLinkedQueue<>();
+
+  /** Also the lock of {@link #holders}. No other lock is taken under it. */
+  private final Set<Connection> open = new LinkedHashSet<>();
+
+  /** Those that have held bytes since the last check. So an idle connection costs no time. */
+  private final Set<Connection> holders = new LinkedHashSet<>();
 
   private final AtomicBoolean isCheckDue = new AtomicBoolean();
   private volatile long shortUntilNanos;
@@ -35,12 +42,29 @@ public final class Connections {
 
   /** A client connected. */
   public void opened(Connection connection) {
-    open.add(connection);
+    synchronized (open) {
+      open.add(connection);
+      holders.add(connection);
+    }
   }
 
   /** The connection ended. */
   public void ended(Connection connection) {
-    open.remove(connection);
+    synchronized (open) {
+      open.remove(connection);
+      holders.remove(connection);
+      connection.reportsTo = null;
+    }
+  }
+
+  /** This node has begun to hold bytes for a connection. */
+  void holds(Connection connection) {
+    synchronized (open) {
+      connection.reportsTo = null;
+      if (open.contains(connection)) {
+        holders.add(connection);
+      }
+    }
   }
 
   /**
@@ -49,7 +73,7 @@ public final class Connections {
    */
   public @Nullable Eviction takeAnnounced(int node, Proof caller) {
     Eviction found = null;
-    for (Connection each : open) {
+    for (Connection each : all()) {
       AnnouncedEviction announced = each.announced.get();
       if (announced != null
           && announced.isFor(node, caller, time.monotonicNanos())
@@ -71,10 +95,11 @@ public final class Connections {
    * closed ones and is about to be released.
    */
   public void closeGreediest(long mostBytes) {
-    if (open.stream().mapToLong(Connection::allBytes).sum() <= mostBytes) {
+    List<Connection> holding = holding();
+    if (holding.stream().mapToLong(Connection::allBytes).sum() <= mostBytes) {
       return;
     }
-    open.stream()
+    holding.stream()
         .max(Comparator.comparingLong(Connection::allBytes))
         .ifPresent(
             each ->
@@ -105,13 +130,28 @@ public final class Connections {
 
   private synchronized void closeStalled(long patienceNanos, long excusedNanos) {
     long now = time.monotonicNanos();
-    for (Connection each : open) {
+    for (Connection each : holding()) {
       long stalled = each.stalledNanos(now, LEAST_PROGRESS_BYTES, excusedNanos);
       if (stalled > patienceNanos) {
         each.close(
             "%,d bytes wait for it, and the client has read nothing for %,d ms"
                 .formatted(each.allBytes(), stalled / 1_000_000));
       }
+    }
+  }
+
+  private List<Connection> all() {
+    synchronized (open) {
+      return List.copyOf(open);
+    }
+  }
+
+  /** Those that hold bytes now. The others will report when they do. */
+  private List<Connection> holding() {
+    synchronized (open) {
+      holders.forEach(each -> each.reportsTo = this); // First, so that no new bytes are missed.
+      holders.removeIf(each -> each.allBytes() == 0);
+      return List.copyOf(holders);
     }
   }
 }

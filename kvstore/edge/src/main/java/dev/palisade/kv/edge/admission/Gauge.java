@@ -6,19 +6,21 @@ import java.util.concurrent.atomic.AtomicLong;
 /** How much of something is in use. Nobody gives back more than was taken. Thread-safe. */
 final class Gauge {
   private final AtomicLong used = new AtomicLong();
-  private final String rule;
+  private final String what;
 
   /**
    * @param what it counts
    */
   Gauge(String what) {
-    rule = what + " must not be negative: left, released";
+    this.what = what;
   }
 
   /** Takes this much, or gives it back if it is negative; returns how much is in use now. */
   long add(long change) {
     long now = used.addAndGet(change);
-    Invariant.check(now >= 0, rule, now, -change);
+    if (now < 0) { // Each connection has a dozen gauges, so none keeps a sentence of its own.
+      Invariant.check(false, what + " must not be negative: left, released", now, -change);
+    }
     return now;
   }
 

@@ -19,6 +19,7 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.replica.PendingProposal;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -345,7 +346,19 @@ public abstract class InFlight implements QueuedOperation {
         && calls.defer(repeatable, result.getError(), reply)) {
       return;
     }
+    noteLeases(result);
     calls.answers().send(result.setId(id), reply, audited, times);
+  }
+
+  /** A connection is silent between two renewals, and must not count as idle then. */
+  private void noteLeases(Result.Builder result) {
+    if (result.hasGrantLease()) {
+      connection().leased(nowNanos(), result.getGrantLease().getTtlMillis());
+    } else if (result.getRenewLeases().getTtlMillisCount() > 0) {
+      connection().leased(nowNanos(), Collections.max(result.getRenewLeases().getTtlMillisList()));
+    } else if (result.hasRenewLeases()) {
+      connection().leased(nowNanos());
+    }
   }
 
   /** Whether the operation may have had an effect, although this error refuses it. */

@@ -1,6 +1,5 @@
 package dev.palisade.kv.server.etcd;
 
-import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.etcd.gateway.Gateway;
@@ -27,12 +26,13 @@ import java.util.function.Consumer;
 
 /** The port that serves etcd's API, as gRPC and as JSON, with the guards of the native port. */
 public final class EtcdPort {
-  /** Go's client has one connection to a node for all calls, and waits beyond this many. */
-  private static final int MAX_CALLS_OF_CONNECTION = 4_000;
+  /**
+   * Of the node's open calls. Go's client has one connection to a node, and waits beyond this
+   * share. That is just before the guard would refuse short calls, and after it refuses streams,
+   * for which the client would wait for ever.
+   */
+  private static final double SHARE_OF_CONNECTION = 0.49;
 
-  private static final int MAX_CALLS = 8_192;
-
-  private final ClientConnections connections;
   private final ServerInterceptor access;
   private final CallGuard guard;
   private final LongMessages longMessages;
@@ -57,10 +57,10 @@ public final class EtcdPort {
       Served served,
       ClientLimits limits,
       Consumer<Invariant.Violation> broken) {
-    this.connections = connections;
+
     access = served.access();
-    guard = new CallGuard(connections, MAX_CALLS, Api.ETCD, limits.requests(), broken);
     longMessages = new LongMessages(served.thread());
+    guard = new CallGuard(connections, Api.ETCD, limits.requests(), broken);
     PartialMessages partial = beside.partialMessages().alsoOf(connections);
     Gateway gateway =
         new Gateway(
@@ -71,7 +71,8 @@ public final class EtcdPort {
     NettyServerBuilder builder =
         beside
             .builder(listen, connections, partial)
-            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION)
+            .maxConcurrentCallsPerConnection(
+                (int) (SHARE_OF_CONNECTION * connections.capacity().mostCalls()))
             .protocolNegotiator(new ProtocolChoice(connections, partial, gateway))
             // gRPC would wait in vain for a connection of HTTP/1. TLS has a timeout of its own.
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
@@ -89,10 +90,6 @@ public final class EtcdPort {
     QueueUse calls = guard.queue();
     return List.of(
         new QueueUse("etcd_open_calls", calls.length(), calls.limit()), guard.requests());
-  }
-
-  public ClientTraffic traffic() {
-    return connections.traffic();
   }
 
   /**

@@ -39,7 +39,16 @@ final class LimitUses {
     all.add(of("watches", node.edge().watching().count(), spread));
     all.add(of("watch-key-bytes", node.edge().watching().keyBytes(), spread));
     all.add(of("waiting-calls", node.edge().waitingCalls(), "let fewer clients wait for locks"));
-    all.add(of("connections", node.traffic().connections(), "share one client in each process"));
+    all.add(
+        of(
+            "connections",
+            node.traffic().connections(),
+            "share one client in each process, or raise PALISADE_MEMORY and the limit of open files"));
+    all.add(
+        of(
+            "open-calls",
+            node.traffic().calls(),
+            "let watches share streams, or raise PALISADE_MEMORY"));
     if (edge.isHistoryCutShort()) {
       all.add(roomForHistory(edge.space().scarcest()));
     }

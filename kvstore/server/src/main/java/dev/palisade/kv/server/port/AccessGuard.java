@@ -13,7 +13,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -31,11 +33,22 @@ public final class AccessGuard {
 
   public static final String LOST_ITS_RIGHT = "its caller lost the right to it";
 
+  static final int MOST_CALLS_OF_STRANGERS = 2_048;
+
+  private static final Status TOO_MANY_STRANGERS =
+      Status.UNAVAILABLE.withDescription(
+          "more than %,d calls without a login are open, and this is the oldest; log in"
+              .formatted(MOST_CALLS_OF_STRANGERS));
+
+  private record Stranger(Proof proof, MethodRule rule) {}
+
   private record Running(Runnable end, Proof proof, MethodRule rule, boolean isAnonymous) {}
 
   private final Supplier<Policy> policy;
   private final AuditTrail trail;
   private final Map<GuardedCall<?, ?>, Running> running = new ConcurrentHashMap<>();
+  private final SequencedMap<GuardedCall<?, ?>, Stranger> ofStrangers = new LinkedHashMap<>();
+  private Policy strangersJudged = Policy.OPEN;
   private final SubjectSpellings spellings = new SubjectSpellings();
   private volatile Policy judged = Policy.OPEN;
 
@@ -83,6 +96,7 @@ public final class AccessGuard {
             record(call, certificateOf(call), status);
           }
         });
+    countStranger(call, new Stranger(Proof.NOTHING, MethodRule.LOGIN));
     call.begin(Proof.NOTHING);
   }
 
@@ -92,7 +106,8 @@ public final class AccessGuard {
   }
 
   /**
-   * Begins a call if this node's roles allow it.
+   * Begins a call if this node's roles allow it, or ends it if its connection lacks the slot for
+   * it.
    *
    * @param end ends it, from any thread, if it is a stream and its caller loses the right to it
    * @return why they do not; null if they do
@@ -108,6 +123,13 @@ public final class AccessGuard {
     if (refusal != null || call.isClosed()) {
       return refusal;
     }
+    recognizeStrangers(now);
+    if (now.isEnforced() && !isLogin(now, proof)) {
+      countStranger(call, new Stranger(proof, rule));
+    } else if (keepConnection(call, rule) instanceof String why) {
+      CallGuard.refuse(call, Api.noSlot(call.getMethodDescriptor().getFullMethodName(), why));
+      return null;
+    }
     if (rule.isAdministration()) {
       audit(call, proof);
     }
@@ -118,6 +140,52 @@ public final class AccessGuard {
       if (policy.get() != now) {
         judged = Policy.OPEN; // Roles changed meanwhile, and the check may have missed this stream.
       }
+    }
+    return null;
+  }
+
+  /** The oldest call makes room, so that probes and logins always get through. */
+  private void countStranger(GuardedCall<?, ?> call, Stranger caller) {
+    ofStrangers.put(call, caller);
+    call.whenOver(() -> ofStrangers.remove(call));
+    if (ofStrangers.size() > MOST_CALLS_OF_STRANGERS) {
+      ofStrangers.pollFirstEntry().getKey().revoke(TOO_MANY_STRANGERS);
+    }
+  }
+
+  /** A native stream may have begun before this node knew its principal. */
+  private void recognizeStrangers(Policy now) {
+    if (now == strangersJudged) {
+      return;
+    }
+    strangersJudged = now;
+    new LinkedHashMap<>(ofStrangers)
+        .forEach(
+            (call, caller) -> {
+              if (!call.isClosed() && isLogin(now, caller.proof())) {
+                ofStrangers.remove(call);
+                String why = keepConnection(call, caller.rule());
+                if (why != null) {
+                  call.revoke(Status.RESOURCE_EXHAUSTED.withDescription(why));
+                }
+              }
+            });
+  }
+
+  /** Keeps the connection open while the call needs it; returns why it cannot, or null. */
+  private static @Nullable String keepConnection(GuardedCall<?, ?> call, MethodRule rule) {
+    ClientConnection connection = call.connection();
+    String method = call.getMethodDescriptor().getFullMethodName();
+    connection.identified();
+    boolean needsSlot = MethodRule.needsSlot(method);
+    String why = needsSlot ? connection.askToStay() : null;
+    if (why != null) {
+      connection.refused(System.nanoTime());
+      return why;
+    }
+    if (needsSlot || rule.isAdministration()) {
+      connection.addKeepingCalls(1);
+      call.whenOver(() -> connection.addKeepingCalls(-1));
     }
     return null;
   }

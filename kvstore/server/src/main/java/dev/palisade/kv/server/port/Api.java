@@ -24,6 +24,13 @@ public enum Api {
     };
   }
 
+  /** The node cannot keep the connection of a call. etcd has no text for that. */
+  static StatusRuntimeException noSlot(String method, String why) {
+    return method.startsWith("palisade.")
+        ? NATIVE.overloaded(why)
+        : EtcdErrors.own(Status.RESOURCE_EXHAUSTED, why);
+  }
+
   Status tooLarge(String why) {
     return switch (this) {
       case NATIVE ->

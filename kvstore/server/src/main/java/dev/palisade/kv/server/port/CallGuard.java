@@ -10,6 +10,7 @@ import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -37,6 +38,12 @@ public final class CallGuard implements ServerInterceptor {
   /** Any caller of the methods for operators may exceed the limit by this many calls. */
   public static final int RESERVE = 64;
 
+  /** A call keeps its headers. It counts once more for each time that they take this much heap. */
+  private static final int HEADER_BYTES_OF_CALL = 1 << 10;
+
+  /** What the array of a header's name or value takes beside its bytes. */
+  private static final int ARRAY_BYTES = 24;
+
   /** gRPC keeps the only request of a call until the call ends; shorter ones do not count. */
   private static final int LEAST_COUNTED_BYTES = 1 << 10;
 
@@ -45,6 +52,7 @@ public final class CallGuard implements ServerInterceptor {
   private final Api api;
   private final ClientLimits.Requests limits;
   private final Consumer<Invariant.Violation> broken;
+  private final AtomicLong openOnNode;
   private final AtomicLong open = new AtomicLong();
 
   /** By connection. Only for etcd's API, whose calls may wait outside the budgets of the edge. */
@@ -54,13 +62,10 @@ public final class CallGuard implements ServerInterceptor {
   private final LogLimiter failed = new LogLimiter();
 
   /**
-   * Allows at most this many open calls.
-   *
    * @param broken gets a broken invariant, after which this node must stop
    */
   public CallGuard(
       ClientConnections connections,
-      int mostOpen,
       Api api,
       ClientLimits.Requests limits,
       Consumer<Invariant.Violation> broken) {
@@ -68,7 +73,8 @@ public final class CallGuard implements ServerInterceptor {
     this.limits = limits;
     requestBytes = new Shares<>(limits.openBytes());
     this.connections = connections;
-    this.mostOpen = mostOpen;
+    mostOpen = connections.capacity().mostCalls();
+    openOnNode = connections.capacity().openCalls;
     this.broken = broken;
   }
 
@@ -77,9 +83,8 @@ public final class CallGuard implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     ClientConnection connection =
         connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-    boolean isOfOperator =
-        MethodRule.isForOperators(call.getMethodDescriptor().getFullMethodName());
-    if (!opened(connection, mostOpen + (isOfOperator ? RESERVE : 0))) {
+    int weight = weightOf(headers);
+    if (!opened(connection, weight, limitOf(call.getMethodDescriptor().getFullMethodName()))) {
       refuse(call, connection);
       return new ServerCall.Listener<>() {};
     }
@@ -88,28 +93,47 @@ public final class CallGuard implements ServerInterceptor {
     try {
       handling = Contexts.interceptCall(context, call, headers, next);
     } catch (RuntimeException e) {
-      closed(connection);
+      closed(connection, weight);
       end(call, e);
       return new ServerCall.Listener<>() {};
     }
-    return new Guarded<>(call, handling, connection);
+    return new Guarded<>(call, handling, connection, weight);
+  }
+
+  /** Calls that last leave an eighth to the others, so that watchers can still read and write. */
+  private int limitOf(String method) {
+    if (MethodRule.isLasting(method)) {
+      return mostOpen - mostOpen / 8;
+    }
+    return mostOpen + (MethodRule.isForOperators(method) ? RESERVE : 0);
+  }
+
+  private static int weightOf(Metadata headers) {
+    int bytes = 0;
+    for (byte[] part : InternalMetadata.serialize(headers)) {
+      bytes += ARRAY_BYTES + part.length;
+    }
+    return 1 + bytes / HEADER_BYTES_OF_CALL;
   }
 
   /**
    * Counts one more call, unless the connection would then have more calls than are free for all
    * others. So one client cannot use up the calls of the others.
    */
-  private boolean opened(ClientConnection connection, int most) {
-    long left = most - open.incrementAndGet();
-    long others = connection.addOpenCalls(1) - 1;
+  private boolean opened(ClientConnection connection, int weight, int most) {
+    open.addAndGet(weight);
+    long left = most - openOnNode.addAndGet(weight);
+    long others = connection.addOpenCalls(weight) - weight;
     if (left >= 0 && others <= left) {
       return true;
     }
-    closed(connection);
+    closed(connection, weight);
     return false;
   }
 
-  /** The open calls; those of operators may exceed the limit. */
+  /**
+   * The open calls of this port, and the limit of the node, which those of operators may exceed.
+   */
   public QueueUse queue() {
     return new QueueUse("open_calls", open.get(), mostOpen);
   }
@@ -121,15 +145,19 @@ public final class CallGuard implements ServerInterceptor {
   private void refuse(ServerCall<?, ?> call, ClientConnection connection) {
     String why =
         "this node has %,d open calls (the limit is %,d), %,d of them from this connection"
-            .formatted(open.get(), mostOpen, connection.addOpenCalls(0));
-    StatusRuntimeException refusal = api.overloaded(why);
+            .formatted(openOnNode.get(), mostOpen, connection.addOpenCalls(0));
+    refuse(call, api.overloaded(why));
+  }
+
+  static void refuse(ServerCall<?, ?> call, StatusRuntimeException refusal) {
     call.close(
         refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
   }
 
-  private void closed(ClientConnection connection) {
-    open.decrementAndGet();
-    connection.addOpenCalls(-1);
+  private void closed(ClientConnection connection, int weight) {
+    open.addAndGet(-weight);
+    openOnNode.addAndGet(-weight);
+    connection.addOpenCalls(-weight);
   }
 
   private void end(ServerCall<?, ?> call, Throwable cause) {
@@ -178,13 +206,19 @@ public final class CallGuard implements ServerInterceptor {
   private final class Guarded<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
     private final ClientConnection connection;
+    private final int weight;
     private final Runnable arrived = PartialMessages.ARRIVED.get();
     private final AtomicBoolean isOver = new AtomicBoolean();
     private boolean hasFailed;
     private long heldBytes;
 
-    Guarded(ServerCall<Q, ?> call, ServerCall.Listener<Q> handling, ClientConnection connection) {
+    Guarded(
+        ServerCall<Q, ?> call,
+        ServerCall.Listener<Q> handling,
+        ClientConnection connection,
+        int weight) {
       super(handling);
+      this.weight = weight;
       this.call = call;
       this.connection = connection;
     }
@@ -263,7 +297,7 @@ public final class CallGuard implements ServerInterceptor {
 
     private void over() {
       if (isOver.compareAndSet(false, true)) {
-        closed(connection);
+        closed(connection, weight);
         if (heldBytes > 0) {
           requestBytes.giveBack(connection.hashCode(), heldBytes);
         }

@@ -8,6 +8,7 @@ import io.grpc.Context;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLSession;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client's connection over its socket. Thread-safe. */
+/**
+ * A client's connection over its socket. Thread-safe, but only the thread that serves clients may
+ * use what concerns its slot.
+ */
 public final class ClientConnection extends Connection {
   /** The connection of the current call. */
   static final Context.Key<ClientConnection> KEY = Context.key("connection");
@@ -23,14 +27,32 @@ public final class ClientConnection extends Connection {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
   private static final LogLimiter CLOSED = new LogLimiter();
 
+  /** A connection must have been idle for this long before it is closed to make room. */
+  private static final long LEAST_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** After this time in the reserve, a connection makes room even if it is not idle. */
+  private static final long RESERVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The same after a refusal, which must leave first. */
+  private static final long REFUSED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final @Nullable Channel channel;
   private final AtomicLong openCalls = new AtomicLong();
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   private volatile @Nullable Proof certificate;
 
-  // Written by the connection's own thread only.
-  private volatile long heardNanos;
+  /** Where it has a slot; null if it is not open on a port. */
+  private @Nullable ConnectionSlots slots;
+
+  /** Where it needs a slot to stay; null unless it is in a reserve. */
+  private @Nullable ConnectionSlots wanted;
+
+  private long reservedUntilNanos;
+  private long activeNanos;
+  private long updatedNanos;
+  private int keepingCalls;
+  private boolean isIdentified;
 
   /**
    * A call that did not come through this server's port, as in tests within the process, has no
@@ -39,7 +61,8 @@ public final class ClientConnection extends Connection {
   public ClientConnection(@Nullable Channel channel, long nowNanos) {
     super(nowNanos);
     this.channel = channel;
-    this.heardNanos = nowNanos;
+    activeNanos = nowNanos;
+    updatedNanos = nowNanos;
   }
 
   /** The connection of the current call. */
@@ -95,20 +118,97 @@ public final class ClientConnection extends Connection {
     return openCalls.addAndGet(change);
   }
 
-  /** The client sent something. */
-  void heard(long nowNanos) {
-    heardNanos = nowNanos;
+  /** Takes a free slot, which is one of the node's or one of a reserve. */
+  void enter(ConnectionSlots room, ConnectionSlots ofNode, long nowNanos) {
+    slots = room;
+    wanted = room == ofNode ? null : ofNode;
+    reservedUntilNanos = nowNanos + RESERVE_NANOS;
+    room.add(this, nowNanos);
   }
 
-  /** For how many nanoseconds the client has sent nothing; 0 while it waits for an answer. */
-  long silentNanos(long nowNanos) {
-    return isBusy() ? 0 : nowNanos - heardNanos;
+  void leave() {
+    if (slots != null) {
+      slots.remove(this);
+    }
+    slots = null;
+    wanted = null;
+  }
+
+  @Override
+  public @Nullable String askToStay() {
+    ConnectionSlots ofNode = wanted;
+    if (ofNode == null) {
+      return null;
+    }
+    long now = System.nanoTime();
+    if (ofNode.makeRoom(now)) {
+      leave();
+      enter(ofNode, ofNode, now);
+      return null;
+    }
+    return "all %,d connections of this node are in use, so this one gets no watch, lease or lock;"
+            .formatted(ofNode.most())
+        + " use another node, or raise its PALISADE_MEMORY and its limit of open files";
+  }
+
+  /** Its client has learned that it cannot stay, so the next newcomer may replace it. */
+  void refused(long nowNanos) {
+    reservedUntilNanos = nowNanos + Math.min(REFUSED_NANOS, reservedUntilNanos - nowNanos);
+    updateSlot(nowNanos);
+  }
+
+  /** It has carried a call of a principal, or any call while roles are not enforced. */
+  void identified() {
+    if (!isIdentified) {
+      isIdentified = true;
+      active(System.nanoTime());
+    }
+  }
+
+  /** Bytes have moved. Those of strangers do not count, or pings could hold all slots. */
+  void active(long nowNanos) {
+    if (!isIdentified) {
+      return;
+    }
+    activeNanos = nowNanos;
+    if (!isKeptOpen() && nowNanos - updatedNanos > LEAST_IDLE_NANOS / 2) {
+      updateSlot(nowNanos);
+    }
+  }
+
+  /** Adds or subtracts a call during which it is never closed to make room. */
+  void addKeepingCalls(int change) {
+    keepingCalls += change;
+    updateSlot(System.nanoTime());
+  }
+
+  boolean isKeptOpen() {
+    return keepingCalls > 0;
+  }
+
+  /** From when it may be closed to make room, if nothing more happens and no call keeps it open. */
+  long closableFromNanos(long nowNanos) {
+    boolean isStarting = channel != null && channel.isOpen() && !channel.isRegistered();
+    boolean isInUse = isIdentified && (isBusy() || heldBytes() > 0);
+    long idleIn = LEAST_IDLE_NANOS - (isStarting || isInUse ? 0 : nowNanos - activeNanos);
+    long closableIn = Math.max(idleIn, leasedUntilNanos() - nowNanos);
+    return nowNanos
+        + (wanted == null || isStarting
+            ? closableIn
+            : Math.min(closableIn, reservedUntilNanos - nowNanos));
+  }
+
+  private void updateSlot(long nowNanos) {
+    updatedNanos = nowNanos;
+    if (slots != null) {
+      slots.update(this, nowNanos);
+    }
   }
 
   @Override
   public void close(String why) {
     Channel of = channel;
-    if (of == null || !isClosed.compareAndSet(false, true)) {
+    if (of == null || !of.isOpen() || !isClosed.compareAndSet(false, true)) {
       return;
     }
     CLOSED.note(

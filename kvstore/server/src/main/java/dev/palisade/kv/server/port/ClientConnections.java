@@ -1,8 +1,7 @@
 package dev.palisade.kv.server.port;
 
-import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.edge.admission.Connections;
-import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.raft.LogLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
@@ -14,32 +13,31 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The connections of clients to this node's port, and their limit. Thread-safe. */
+/**
+ * The connections of clients to one port. A new one takes a free slot of the node, or that of an
+ * idle connection. If there is none, it enters the port's reserve: there it can make short calls,
+ * as operators and probes do, and learns why it gets no watch or lease. If the reserve has no room
+ * either, it is closed at once. Thread-safe.
+ */
 public final class ClientConnections {
-  /**
-   * A connection must have been idle for this long before it is closed to make room for another.
-   */
-  private static final long LEAST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
 
-  private final int most;
+  private final ClientCapacity capacity;
+  private final ConnectionSlots reserve;
+  private final LogLimiter full = new LogLimiter();
   private final Connections open;
-  private final LongAdder receivedBytes = new LongAdder();
-  private final LongAdder sentBytes = new LongAdder();
   private final ClientSecurity security;
   private final Map<SocketAddress, ClientConnection> byAddress = new ConcurrentHashMap<>();
 
-  /**
-   * Accepts at most this many connections. Beyond that, a new one replaces the connection that has
-   * been idle longest; if none has been idle, the new one is closed at once.
-   */
-  public ClientConnections(int most, Connections open, ClientSecurity security) {
-    this.most = most;
+  public ClientConnections(ClientCapacity capacity, Connections open, ClientSecurity security) {
+    this.capacity = capacity;
     this.open = open;
     this.security = security;
+    reserve = capacity.newReserve();
   }
 
   /** Prepares a port that uses these connections. */
@@ -62,9 +60,8 @@ public final class ClientConnections {
     return byAddress.size();
   }
 
-  public ClientTraffic traffic() {
-    return new ClientTraffic(
-        new EdgeFigures.Share(byAddress.size(), most), receivedBytes.sum(), sentBytes.sum());
+  public ClientCapacity capacity() {
+    return capacity;
   }
 
   /** All connections, in the form that the edge uses. */
@@ -72,27 +69,18 @@ public final class ClientConnections {
     return open;
   }
 
-  /**
-   * Closes an idle connection; returns whether there was one. Idle clients connect again when they
-   * need to.
-   */
-  private boolean closeSilent(long nowNanos) {
-    ClientConnection silent = null;
-    long longest = LEAST_SILENCE_NANOS;
-    for (ClientConnection each : byAddress.values()) {
-      long nanos = each.silentNanos(nowNanos);
-      if (nanos > longest) {
-        silent = each;
-        longest = nanos;
-      }
+  /** Where a new connection has room; null if nowhere. */
+  private @Nullable ConnectionSlots makeRoom(long nowNanos) {
+    if (capacity.slots.makeRoom(nowNanos)) {
+      return capacity.slots;
     }
-    if (silent == null) {
-      return false;
-    }
-    silent.close(
-        "there are %,d connections, and it has been silent for %,d ms, longer than all others"
-            .formatted(most, TimeUnit.NANOSECONDS.toMillis(longest)));
-    return true;
+    full.note(
+        times ->
+            LOG.warn(
+                "all {} connections are in use, so a new one gets no watch or lease ({} times)",
+                capacity.slots.most(),
+                times));
+    return reserve.makeRoom(nowNanos) ? reserve : null;
   }
 
   private final class Listening extends NioServerSocketChannel {
@@ -103,11 +91,12 @@ public final class ClientConnections {
         return 0;
       }
       long now = System.nanoTime();
-      if (!security.hasRoom(now) || byAddress.size() >= most && !closeSilent(now)) {
+      ConnectionSlots room = security.hasRoom(now) ? makeRoom(now) : null;
+      if (room == null) {
         socket.close();
         return 0;
       }
-      Accepted connection = new Accepted(this, socket);
+      Accepted connection = new Accepted(this, socket, room);
       security.accepted(connection, now);
       accepted.add(connection);
       return 1;
@@ -118,7 +107,7 @@ public final class ClientConnections {
   private final class Accepted extends NioSocketChannel {
     private final ClientConnection connection;
 
-    Accepted(Listening parent, SocketChannel socket) {
+    Accepted(Listening parent, SocketChannel socket, ConnectionSlots room) {
       super(parent, socket);
       // Connections take turns after 64 KiB at most, so that a flood does not delay the others.
       config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
@@ -127,20 +116,22 @@ public final class ClientConnections {
       if (remote != null) {
         byAddress.put(remote, connection);
         open.opened(connection);
+        connection.enter(room, capacity.slots, System.nanoTime());
         closeFuture()
             .addListener(
                 _ -> {
                   byAddress.remove(remote, connection);
                   open.ended(connection);
+                  connection.leave();
                 });
       }
     }
 
     @Override
     protected int doReadBytes(ByteBuf into) throws Exception {
-      connection.heard(System.nanoTime());
+      connection.active(System.nanoTime());
       int bytes = super.doReadBytes(into);
-      receivedBytes.add(Math.max(0, bytes));
+      capacity.receivedBytes.add(Math.max(0, bytes));
       return bytes;
     }
 
@@ -149,8 +140,9 @@ public final class ClientConnections {
       long before = out.totalPendingWriteBytes();
       super.doWrite(out);
       long written = Math.max(0, before - out.totalPendingWriteBytes());
-      sentBytes.add(written);
+      capacity.sentBytes.add(written);
       connection.wrote(written);
+      connection.active(System.nanoTime());
     }
   }
 }

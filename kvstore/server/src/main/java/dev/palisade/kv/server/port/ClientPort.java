@@ -39,7 +39,6 @@ public final class ClientPort {
   private static final int MAX_HEADER_BYTES = 8 << 10;
 
   private static final int MAX_CALLS_OF_CONNECTION = 1_024;
-  private static final int MAX_CALLS = 4_096;
 
   private final List<BindableService> services;
   private final NativeAccess access;
@@ -75,7 +74,7 @@ public final class ClientPort {
         builder(listen, connections, partial)
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     connections.security().listening(builder);
-    guard = new CallGuard(connections, MAX_CALLS, Api.NATIVE, limits.requests(), broken);
+    guard = new CallGuard(connections, Api.NATIVE, limits.requests(), broken);
     services.forEach(service -> builder.addService(guarded(service)));
     builder.addService(guarded(health.getHealthService()));
     builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));

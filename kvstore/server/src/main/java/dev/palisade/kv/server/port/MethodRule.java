@@ -3,6 +3,7 @@ package dev.palisade.kv.server.port;
 import dev.palisade.kv.access.Verb;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,15 @@ public enum MethodRule {
     put(maintenance, ADMIN, "Defragment", "Hash", "HashKV", "Downgrade");
   }
 
+  private static final Set<String> LASTING =
+      Set.of(
+          "palisade.kv.v1.Watches/Watch",
+          "etcdserverpb.Watch/Watch",
+          "etcdserverpb.Lease/LeaseKeepAlive",
+          "v3lockpb.Lock/Lock",
+          "v3electionpb.Election/Campaign",
+          "v3electionpb.Election/Observe");
+
   private static final int MOST_BYTES_OF_A_NAME = 1 << 10;
   private static final int MOST_BYTES = 64 << 10;
 
@@ -94,6 +104,16 @@ public enum MethodRule {
   static boolean isForOperators(String fullMethodName) {
     return !fullMethodName.startsWith("grpc.")
         && of(fullMethodName).filter(rule -> rule != BY_OPERATION && rule != LOGIN).isPresent();
+  }
+
+  /** Whether a call may be silent for as long as its client watches, holds or waits. */
+  static boolean isLasting(String fullMethodName) {
+    return LASTING.contains(fullMethodName);
+  }
+
+  /** Whether its connection must be able to stay. The edge decides that for native operations. */
+  static boolean needsSlot(String fullMethodName) {
+    return isLasting(fullMethodName) || fullMethodName.equals("etcdserverpb.Lease/LeaseGrant");
   }
 
   /** The same rule, except that strangers do not reach the edge. */

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.server.RecordedCall;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
+import dev.palisade.proto.kv.WatchesGrpc;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
@@ -31,6 +34,44 @@ class AccessGuardTest {
     TreeMap<String, Principal> principals = new TreeMap<>();
     principals.put("ann", ann);
     return new Policy(true, new TreeMap<>(), principals);
+  }
+
+  @Test
+  void strangersKeepNoConnectionOpenUntilTheNodeKnowsThem() throws Exception {
+    AtomicReference<Policy> policy =
+        new AtomicReference<>(new Policy(true, new TreeMap<>(), new TreeMap<>()));
+    AccessGuard guard = new AccessGuard(policy::get, AuditTrail.NONE);
+    GuardedCall<?, ?> early = watch(guard, AuthorizationHeader.proofOf("Bearer secret"));
+    assertThat(early.connection().isKeptOpen()).isFalse();
+
+    policy.set(policyOf());
+
+    assertThat(watch(guard, Proof.NOTHING).connection().isKeptOpen()).isFalse();
+    assertThat(early.connection().isKeptOpen()).isTrue();
+  }
+
+  @Test
+  void theOldestCallOfStrangersMakesRoomForTheNext() throws Exception {
+    Policy policy = policyOf();
+    AccessGuard guard = new AccessGuard(() -> policy, AuditTrail.NONE);
+    List<GuardedCall<?, ?>> calls = new ArrayList<>();
+    calls.add(watch(guard, AuthorizationHeader.proofOf("Bearer secret")));
+
+    for (int i = 0; i <= AccessGuard.MOST_CALLS_OF_STRANGERS; i++) {
+      calls.add(watch(guard, Proof.NOTHING));
+    }
+
+    assertThat(calls).filteredOn(GuardedCall::isClosed).containsExactly(calls.get(1));
+  }
+
+  private static GuardedCall<?, ?> watch(AccessGuard guard, Proof proof) {
+    var call =
+        new GuardedCall<>(
+            new RecordedCall<>(WatchesGrpc.getWatchMethod()),
+            new Metadata(),
+            (_, _) -> new ServerCall.Listener<>() {});
+    assertThat(guard.admit(call, MethodRule.BY_OPERATION, proof, () -> {})).isNull();
+    return call;
   }
 
   @Test

@@ -2,8 +2,6 @@ package dev.palisade.kv.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.edge.admission.Admission;
-import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.OperationBatch;
@@ -46,7 +44,8 @@ class ClientConnectionsTest {
   private static final int MOST = 2;
 
   private final ClientConnections connections =
-      new ClientConnections(MOST, new Connections(new SystemTime()), ClientSecurity.NONE);
+      new ClientConnections(
+          new ClientCapacity(MOST, 10), new Connections(new SystemTime()), ClientSecurity.NONE);
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final BlockingQueue<SocketAddress> opened = new LinkedBlockingQueue<>();
@@ -100,21 +99,21 @@ class ClientConnectionsTest {
   }
 
   @Test
-  void aConnectionBeyondTheBoundIsClosedAndOneMoreIsTakenWhenAnotherEnds() throws Exception {
-    try (Socket first = connect();
-        Socket second = connect()) {
-      opened.take();
-      opened.take();
-      try (Socket third = connect()) {
-        assertThat(isEnded(third)).isTrue();
+  void aConnectionBeyondTheReserveIsClosedAndOneMoreIsTakenWhenAnotherEnds() throws Exception {
+    try (Socket first = keptOpen();
+        Socket _ = keptOpen();
+        Socket _ = keptOpen()) {
+      try (Socket beyond = connect()) {
+        assertThat(isEnded(beyond)).isTrue();
       }
-      assertThat(connections.count()).isEqualTo(MOST);
+      assertThat(connections.count()).isEqualTo(MOST + 1);
+
       first.close();
       ended.take();
-      try (Socket fourth = connect()) {
-        assertThat(opened.take()).isEqualTo(fourth.getLocalSocketAddress());
+
+      try (Socket next = connect()) {
+        assertThat(opened.take()).isEqualTo(next.getLocalSocketAddress());
       }
-      assertThat(second.isConnected()).isTrue();
     }
   }
 
@@ -125,25 +124,6 @@ class ClientConnectionsTest {
       bytesRead.acquire(1 << 20);
     }
     assertThat(mostReadsOfTurn).hasValue(1);
-  }
-
-  @Test
-  void aNewConnectionTakesThePlaceOfTheOneThatIsSilentForLongest() throws Exception {
-    try (Socket silent = connect();
-        Socket waiting = connect()) {
-      opened.take();
-      opened.take();
-      long now = System.nanoTime();
-      connections.of(silent.getLocalSocketAddress()).heard(now - TimeUnit.SECONDS.toNanos(5));
-      ClientConnection asks = connections.of(waiting.getLocalSocketAddress());
-      asks.heard(now - TimeUnit.SECONDS.toNanos(9));
-      assertThat(new Admission(1, 1, Connection::use).admit(asks, 1)).isTrue();
-      try (Socket fresh = connect()) {
-        assertThat(opened.take()).isEqualTo(fresh.getLocalSocketAddress());
-        assertThat(ended.take()).isEqualTo(silent.getLocalSocketAddress());
-        assertThat(connections.count()).isEqualTo(MOST);
-      }
-    }
   }
 
   @Test
@@ -189,6 +169,13 @@ class ClientConnectionsTest {
           }
         });
     return tracer;
+  }
+
+  private Socket keptOpen() throws Exception {
+    Socket socket = connect();
+    ClientConnection connection = connections.of(opened.take());
+    loops.submit(() -> connection.addKeepingCalls(1)).sync();
+    return socket;
   }
 
   private Socket connect() throws IOException {

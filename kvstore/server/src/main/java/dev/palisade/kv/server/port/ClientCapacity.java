@@ -1,0 +1,87 @@
+package dev.palisade.kv.server.port;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.palisade.kv.admin.ClientTraffic;
+import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.edge.observe.EdgeFigures;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections and open calls that the client ports of a node share, and their traffic. */
+public final class ClientCapacity {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
+
+  /** For two databases, the log, snapshots, long answers, peers, the admin port and the JVM. */
+  private static final int FILES_OF_NODE = 1_280;
+
+  private static final int MOST_RESERVED = 128;
+
+  /** With the reserves of both ports. */
+  private static final int OTHER_FILES = FILES_OF_NODE + 2 * MOST_RESERVED;
+
+  final ConnectionSlots slots;
+  final AtomicLong openCalls = new AtomicLong();
+  final LongAdder receivedBytes = new LongAdder();
+  final LongAdder sentBytes = new LongAdder();
+  private final int mostCalls;
+
+  public ClientCapacity(int mostConnections, int mostCalls) {
+    this.mostCalls = mostCalls;
+    slots =
+        new ConnectionSlots(
+            mostConnections,
+            "there are %,d connections, and it has been idle the longest"
+                .formatted(mostConnections));
+  }
+
+  /** These limits, or fewer connections and a warning if this process may not open enough files. */
+  public static ClientCapacity of(ClientLimits limits) {
+    long files =
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+            ? system.getMaxFileDescriptorCount()
+            : -1;
+    int connections = connectionsWithin(files, limits.connections());
+    if (connections < limits.connections()) {
+      LOG.warn(
+          "the limit of {} open files allows only {} of {} connections; raise it to {}",
+          files,
+          connections,
+          limits.connections(),
+          limits.connections() + OTHER_FILES);
+    }
+    return new ClientCapacity(connections, limits.nativeCalls() + limits.etcdCalls());
+  }
+
+  /**
+   * Clients get what the node leaves. A limit that leaves next to nothing is still enough for a
+   * small database, so they get an eighth of it.
+   *
+   * @param files negative if there is no limit
+   */
+  static int connectionsWithin(long files, int planned) {
+    return files < 0 ? planned : Math.clamp(Math.max(files - OTHER_FILES, files / 8), 1, planned);
+  }
+
+  /** For the connections of one port that find no slot. */
+  ConnectionSlots newReserve() {
+    return new ConnectionSlots(
+        Math.clamp(slots.most() / 4, 1, MOST_RESERVED),
+        "there are %,d connections, and its time in the reserve is over".formatted(slots.most()));
+  }
+
+  public int mostCalls() {
+    return mostCalls;
+  }
+
+  /** Without the connections in the reserves. Any thread may ask. */
+  public ClientTraffic traffic() {
+    return new ClientTraffic(
+        new EdgeFigures.Share(slots.used(), slots.most()),
+        new EdgeFigures.Share(openCalls.get(), mostCalls),
+        receivedBytes.sum(),
+        sentBytes.sum());
+  }
+}
