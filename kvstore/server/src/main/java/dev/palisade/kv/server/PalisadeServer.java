@@ -13,7 +13,6 @@ import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeConfigs;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdPort;
-import dev.palisade.kv.server.etcd.EtcdScheduler;
 import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.eviction.EvictionHook;
 import dev.palisade.kv.server.observe.AnomalyWatch;
@@ -30,6 +29,7 @@ import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ClientPort;
+import dev.palisade.kv.server.port.ClientScheduler;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
@@ -199,7 +199,7 @@ public final class PalisadeServer implements AutoCloseable {
             edge,
             state::machine,
             leadership,
-            new EtcdScheduler(eventLoops.next()));
+            new ClientScheduler(eventLoops.next()));
     return new EtcdPort(
         address.listen(),
         port,

@@ -8,12 +8,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.function.LongConsumer;
 
 /**
  * Writes to the streams of a connection of HTTP/2 past gRPC, under Netty's flow control. Only for
  * the thread of its connection, and not while Netty reads frames: a flush can close streams.
+ *
+ * @param leaving gets each change of the bytes that wait for the connection as a whole
  */
-public record Http2Output(Http2ConnectionHandler grpc, Visitor visitor) {
+public record Http2Output(Http2ConnectionHandler grpc, LongConsumer leaving) {
   /** The id of the stream that the client has opened last. */
   public int newestStream() {
     return grpc.connection().remote().lastStreamCreated();
@@ -44,10 +47,10 @@ public record Http2Output(Http2ConnectionHandler grpc, Visitor visitor) {
         grpc.resetStream(channel, id, Http2Error.INTERNAL_ERROR.code(), channel.newPromise());
     stream.close(); // Netty would wait until the socket has taken the reset.
     // What has left the stream stays with the connection, which is closed if it never moves.
-    visitor.leaving().accept(LongMessageCall.WRITE_BYTES);
+    leaving.accept(LongMessageCall.WRITE_BYTES);
     channel
         .write(Unpooled.EMPTY_BUFFER)
-        .addListener(_ -> visitor.leaving().accept(-LongMessageCall.WRITE_BYTES));
+        .addListener(_ -> leaving.accept(-LongMessageCall.WRITE_BYTES));
     channel.channel().flush();
   }
 

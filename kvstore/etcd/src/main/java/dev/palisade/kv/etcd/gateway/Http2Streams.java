@@ -158,7 +158,7 @@ final class Http2Streams extends Http2FrameListenerDecorator {
 
     @Override
     public void reset() {
-      new Http2Output(grpc, visitor).reset(id);
+      new Http2Output(grpc, visitor.leaving()).reset(id);
     }
 
     /** Later, as gRPC does it: a flush can close streams while Netty is reading their frames. */

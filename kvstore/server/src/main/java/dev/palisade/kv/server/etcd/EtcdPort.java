@@ -8,6 +8,7 @@ import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientPort;
+import dev.palisade.kv.server.port.LongMessages;
 import dev.palisade.kv.server.port.PartialMessages;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.raft.Invariant;
@@ -59,8 +60,8 @@ public final class EtcdPort {
       Consumer<Invariant.Violation> broken) {
 
     access = served.access();
-    longMessages = new LongMessages(served.thread());
     guard = new CallGuard(connections, Api.ETCD, limits.requests(), broken);
+    longMessages = new LongMessages(connections, served.thread());
     PartialMessages partial = beside.partialMessages().alsoOf(connections);
     Gateway gateway =
         new Gateway(

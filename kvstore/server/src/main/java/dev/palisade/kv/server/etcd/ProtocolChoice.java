@@ -1,7 +1,6 @@
 package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.gateway.Gateway;
-import dev.palisade.kv.etcd.gateway.Http2Output;
 import dev.palisade.kv.etcd.gateway.Visitor;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientConnections;
@@ -107,14 +106,9 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
         InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(channel.channel());
         channel.pipeline().remove(this);
       } else if (known == preface.readableBytes()) {
-        Visitor visitor = visitor();
-        gateway.joinHttp2(grpc, visitor);
+        gateway.joinHttp2(grpc, visitor());
         channel.pipeline().addAfter(channel.name(), null, grpc);
-        grpc.handleProtocolNegotiationCompleted(
-            attributes.toBuilder()
-                .set(GrpcPieceSink.OUTPUT, new Http2Output(grpc, visitor))
-                .build(),
-            null);
+        grpc.handleProtocolNegotiationCompleted(attributes, null);
         channel.pipeline().remove(this);
       }
     }

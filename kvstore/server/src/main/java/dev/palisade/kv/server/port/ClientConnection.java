@@ -2,10 +2,12 @@ package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.etcd.gateway.Http2Output;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.tls.Handshakes;
 import io.grpc.Context;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -84,6 +86,13 @@ public final class ClientConnection extends Connection {
   /** Whether it uses TLS, and the client has shown no certificate. */
   boolean isAnonymous(@Nullable SSLSession session) {
     return session != null && certificate(session) instanceof Proof.Nothing;
+  }
+
+  /** Null unless it is open, and speaks HTTP/2. */
+  @Nullable Http2Output http2() {
+    Http2ConnectionHandler grpc =
+        channel == null ? null : channel.pipeline().get(Http2ConnectionHandler.class);
+    return grpc == null ? null : new Http2Output(grpc, this::holdPartial);
   }
 
   /** A call had a valid token or password. */

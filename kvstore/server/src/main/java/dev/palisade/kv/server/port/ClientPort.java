@@ -4,6 +4,7 @@ import dev.palisade.kv.admin.Health;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.proto.kv.WatchesGrpc;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
 import io.grpc.BindableService;
@@ -75,7 +76,13 @@ public final class ClientPort {
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     connections.security().listening(builder);
     guard = new CallGuard(connections, Api.NATIVE, limits.requests(), broken);
-    services.forEach(service -> builder.addService(guarded(service)));
+    LongMessages longMessages =
+        new LongMessages(connections, new ClientScheduler(eventLoops.next()));
+    for (BindableService service : services) {
+      ServerServiceDefinition guarded = guarded(service);
+      boolean isWatches = guarded.getServiceDescriptor().getName().equals(WatchesGrpc.SERVICE_NAME);
+      builder.addService(isWatches ? longMessages.enableFor(guarded) : guarded);
+    }
     builder.addService(guarded(health.getHealthService()));
     builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));
     server = builder.build();

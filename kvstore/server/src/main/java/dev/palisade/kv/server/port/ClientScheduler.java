@@ -1,12 +1,12 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.etcd.call.Scheduler;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the tasks of etcd's services on the thread that serves clients. */
-public record EtcdScheduler(ScheduledExecutorService thread) implements Scheduler {
+/** Runs tasks and timers on the thread that serves clients. */
+public record ClientScheduler(ScheduledExecutorService thread) implements Scheduler {
   @Override
   public long nowNanos() {
     return System.nanoTime();

@@ -1,11 +1,9 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.server.port;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.etcd.call.PieceSink;
 import dev.palisade.kv.etcd.gateway.Http2Output;
-import io.grpc.Attributes;
 import io.netty.buffer.ByteBuf;
-import java.util.Objects;
 
 /**
  * Frames the long messages of a gRPC call, because gRPC's own framer takes a whole message at once.
@@ -16,8 +14,6 @@ import java.util.Objects;
  * what a call sends reaches Netty in a task that is queued at once.
  */
 final class GrpcPieceSink implements PieceSink {
-  /** Among the attributes of each connection of HTTP/2. */
-  static final Attributes.Key<Http2Output> OUTPUT = Attributes.Key.create("http2-output");
 
   private static final int PREFIX_BYTES = 5;
 
@@ -30,8 +26,8 @@ final class GrpcPieceSink implements PieceSink {
   private boolean needsPrefix;
 
   /** Create it while the call starts. */
-  GrpcPieceSink(Attributes connection) {
-    output = Objects.requireNonNull(connection.get(OUTPUT));
+  GrpcPieceSink(Http2Output output) {
+    this.output = output;
     stream = output.newestStream();
   }
 

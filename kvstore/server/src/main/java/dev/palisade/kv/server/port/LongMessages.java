@@ -1,22 +1,45 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.server.port;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.etcd.call.PieceSink;
 import dev.palisade.kv.etcd.call.Scheduler;
+import dev.palisade.kv.etcd.gateway.Http2Output;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import java.util.List;
 
 /** Makes each call of a service a {@link LongMessageCall}, whether it comes as gRPC or as JSON. */
-record LongMessages(Scheduler thread) {
+public record LongMessages(ClientConnections connections, Scheduler thread) {
+  /** gRPC still starts the calls that it has read from a closed connection, and cancels them. */
+  private static final PieceSink CLOSED =
+      new PieceSink() {
+        @Override
+        public void begin(int length) {}
+
+        @Override
+        public void write(ByteString bytes, Runnable written) {}
+
+        @Override
+        public void reset() {}
+      };
+
   /** No interceptor may come between the transport and the result. */
-  ServerServiceDefinition enableFor(ServerServiceDefinition service) {
-    ServerServiceDefinition.Builder enabled =
-        ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
-    service.getMethods().forEach(method -> enabled.addMethod(enableFor(method)));
+  public ServerServiceDefinition enableFor(ServerServiceDefinition service) {
+    List<ServerMethodDefinition<?, ?>> methods =
+        service.getMethods().stream().<ServerMethodDefinition<?, ?>>map(this::enableFor).toList();
+    ServiceDescriptor.Builder descriptor =
+        ServiceDescriptor.newBuilder(service.getServiceDescriptor().getName())
+            .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
+    methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+    ServerServiceDefinition.Builder enabled = ServerServiceDefinition.builder(descriptor.build());
+    methods.forEach(enabled::addMethod);
     return enabled.build();
   }
 
@@ -41,8 +64,13 @@ record LongMessages(Scheduler thread) {
                 thread));
   }
 
-  private static PieceSink sinkOf(ServerCall<?, ?> call) {
-    return call instanceof PieceSink json ? json : new GrpcPieceSink(call.getAttributes());
+  private PieceSink sinkOf(ServerCall<?, ?> call) {
+    if (call instanceof PieceSink json) {
+      return json;
+    }
+    Http2Output output =
+        connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)).http2();
+    return output == null ? CLOSED : new GrpcPieceSink(output);
   }
 
   /** The guards treat streams differently. */
