@@ -140,7 +140,7 @@ public final class PalisadeClient implements AutoCloseable {
     return delete(Bytes.of(key));
   }
 
-  /** Deletes the keys of a range, at most 10,000. */
+  /** Deletes the keys of a range, at one revision. */
   public DeleteResult delete(KeyRange range) {
     return delete(range, WriteOptions.none());
   }

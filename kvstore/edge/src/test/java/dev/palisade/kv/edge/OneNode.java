@@ -62,6 +62,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   private final ArrayDeque<Runnable> forClients = new ArrayDeque<>();
   private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
   private long wallOriginMillis = 1_000_000;
+  private long lookMillis;
   private long nowNanos = 1_000_000_000;
 
   /** The calls that observers got. */
@@ -212,6 +213,20 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
     replica.applier().runOnce();
   }
 
+  /** Waiting operations are committed, and reads confirmed, but the applier does not run. */
+  public void commitButDoNotApply() throws IOException {
+    replica.runOnce();
+    replica.logWriter().runOnce();
+    replica.runOnce();
+  }
+
+  /** Runs a turn of the applier in which each look at the clock takes this long. */
+  public void applySlowly(long millis) throws IOException {
+    lookMillis = millis;
+    replica.applier().runOnce();
+    lookMillis = 0;
+  }
+
   /** The applier runs reads and decides what to propose. Nothing is proposed. */
   public void decideButDoNotWrite() throws IOException {
     replica.applier().runOnce();
@@ -266,6 +281,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
 
   @Override
   public long monotonicNanos() {
+    sleep(lookMillis);
     return nowNanos;
   }
 

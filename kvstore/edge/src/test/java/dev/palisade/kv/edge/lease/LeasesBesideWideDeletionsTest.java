@@ -1,0 +1,76 @@
+package dev.palisade.kv.edge.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.TextFormat;
+import dev.palisade.kv.edge.OneNode;
+import dev.palisade.kv.edge.TestClient;
+import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.FeatureLevel;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** In each test, the deletion of 12,000 keys is committed, and not applied yet. */
+class LeasesBesideWideDeletionsTest {
+  private static final long DELETION = 1;
+
+  private final OneNode node = OneNode.leadingAt(FeatureLevel.ANY_SIZE);
+  private final TestClient client = new TestClient(node);
+
+  LeasesBesideWideDeletionsTest() throws IOException {
+    for (int first = 0; first < 12_000; first += 200) {
+      client.sendPuts(first, 200);
+      node.settle();
+    }
+    send(0, "grant_lease {lease: 7 ttl_millis: 5000}");
+    send(0, "grant_lease {lease: 8 ttl_millis: 5000}");
+    send(0, "open_session {ttl_millis: 5000}");
+    node.pass(1_200);
+    client.results.clear();
+    send(DELETION, "delete {key: 'k' range_end: 'l'}");
+    node.decideButDoNotWrite(); // Its first proposal allows only a few keys.
+    node.commitButDoNotApply();
+  }
+
+  @Test
+  void aRenewalOvertakesItButNotARevokeOfItsLease() throws IOException {
+    send(2, "revoke_lease {lease: 8}");
+    send(3, "renew_leases {leases: 8}");
+    send(4, "renew_leases {leases: 7}");
+    node.settle();
+
+    assertThat(client.answeredIds()).containsExactly(4L, DELETION, 2L, 3L);
+    assertThat(client.results.getFirst().getRenewLeases().getEndedList()).isEmpty();
+    assertThat(client.results.get(1).getDelete().getDeleted()).isEqualTo(12_000);
+    assertThat(client.results.getLast().getRenewLeases().getEndedList()).containsExactly(8L);
+  }
+
+  @Test
+  void aLeaseThatIsGrantedBehindItIsNotReportedAsEnded() throws IOException {
+    send(2, "grant_lease {lease: 9 ttl_millis: 5000}");
+    send(3, "renew_leases {leases: 9}");
+    node.settle();
+
+    assertThat(client.answeredIds()).containsExactly(DELETION, 2L, 3L);
+    assertThat(client.results.getLast().getRenewLeases().getEndedList()).isEmpty();
+  }
+
+  @Test
+  void itsTimeCountsNeitherForLeasesNorForSessions() throws IOException {
+    long began = node.monotonicNanos();
+    node.applySlowly(150);
+    assertThat(node.monotonicNanos() - began).isGreaterThan(7_000_000_000L);
+
+    node.pass(1_100);
+    assertThat(node.ownership().leaseCount()).isEqualTo(2);
+    assertThat(node.sessions()).hasSize(1);
+    node.pass(5_000);
+    assertThat(node.ownership().leaseCount()).isZero();
+    assertThat(node.sessions()).isEmpty();
+  }
+
+  private void send(long id, String operation) throws IOException {
+    client.send(TextFormat.parse(operation, Operation.class).toBuilder().setId(id));
+    node.commitButDoNotApply();
+  }
+}
