@@ -103,7 +103,7 @@ final class Comparison {
   }
 
   /** Empties both stores, and brings them to one revision, which it returns. */
-  private long reset() {
+  long reset() {
     long ofEtcd = empty(etcd);
     long ofOther = empty(other);
     if (ofEtcd == ofOther) {
@@ -130,7 +130,7 @@ final class Comparison {
     return revision(must(store, all));
   }
 
-  private static Message must(Endpoint store, Message request) {
+  static Message must(Endpoint store, Message request) {
     Answer answer = store.call(request);
     if (answer instanceof Answer.Response(Message response)) {
       return response;
@@ -138,7 +138,7 @@ final class Comparison {
     throw new AssertionError(Answer.text(request) + " failed: " + answer);
   }
 
-  private static long revision(Message response) {
+  static long revision(Message response) {
     Object header = response.getField(response.getDescriptorForType().findFieldByName("header"));
     return ((ResponseHeader) header).getRevision();
   }

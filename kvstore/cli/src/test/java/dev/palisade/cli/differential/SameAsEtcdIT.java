@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.harness.net.Programs;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
@@ -68,16 +69,16 @@ class SameAsEtcdIT {
   }
 
   @Test
-  void overGrpc() {
+  void overGrpc() throws IOException {
     compare(GrpcEndpoint::new);
   }
 
   @Test
-  void overJson() {
+  void overJson() throws IOException {
     compare(JsonEndpoint::new);
   }
 
-  private void compare(Function<String, Endpoint> protocol) {
+  private void compare(Function<String, Endpoint> protocol) throws IOException {
     try (Endpoint expected = protocol.apply(addresses[0]);
         Endpoint actual = protocol.apply(addresses[1])) {
       Comparison comparison = new Comparison(expected, actual);
@@ -93,6 +94,8 @@ class SameAsEtcdIT {
               "%d differences; repeat a seed with -Dpalisade.firstSeed=N -Dpalisade.seeds=1%s",
               found.count(), String.join("", found.shortest(MOST_SHOWN)))
           .isZero();
+      comparison.reset();
+      new WideRequests(expected, actual).run();
       System.out.println("no difference in " + found.compared());
     }
   }
