@@ -221,4 +221,9 @@ public abstract class Call {
   final boolean needsLeader() {
     return kind != Kind.STALE_READ;
   }
+
+  /** A renewal of leases does not wait for the answers to other calls. */
+  boolean isRenewal() {
+    return false;
+  }
 }

@@ -269,6 +269,11 @@ public final class LeaseKeeper {
       cluster = leases.get(0).cluster;
     }
 
+    @Override
+    boolean isRenewal() {
+      return true;
+    }
+
     private static long latestEnd(List<Kept> leases) {
       long latest = leases.get(0).window.safeUntilNanos();
       for (Kept kept : leases) {

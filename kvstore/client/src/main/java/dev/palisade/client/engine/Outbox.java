@@ -25,9 +25,10 @@ final class Outbox {
 
   private final ClientEngine engine;
   private final CallQueue staleReads = new CallQueue();
+  private final CallQueue renewals = new CallQueue();
   private final CallQueue repeatable = new CallQueue();
   private final CallQueue mutations = new CallQueue();
-  private final List<CallQueue> queues = List.of(staleReads, repeatable, mutations);
+  private final List<CallQueue> queues = List.of(staleReads, renewals, repeatable, mutations);
 
   /** Calls that an overloaded server refused, by the time when they may be sent again. */
   private final PriorityQueue<Call> parked =
@@ -62,6 +63,9 @@ final class Outbox {
   private CallQueue queueOf(Call call) {
     if (call.kind == Call.Kind.STALE_READ) {
       return staleReads;
+    }
+    if (call.isRenewal()) {
+      return renewals;
     }
     return call.kind == Call.Kind.MUTATION ? mutations : repeatable;
   }
@@ -138,6 +142,7 @@ final class Outbox {
     Batch batch = new Batch(link, nowNanos);
     batch.take(staleReads);
     if (reach == Reach.ALL) {
+      batch.take(renewals);
       batch.take(repeatable);
       batch.take(mutations);
     }
@@ -186,6 +191,7 @@ final class Outbox {
       return operations.getOperationsCount() < MAX_OPERATIONS
           && (bytes == 0 || bytes + call.bytes <= MAX_BYTES)
           && (!call.needsLeader()
+              || call.isRenewal()
               || link.leaderCalls < (link.confirmed ? window.calls() : MAX_UNCONFIRMED));
     }
 

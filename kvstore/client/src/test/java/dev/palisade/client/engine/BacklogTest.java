@@ -112,6 +112,34 @@ class BacklogTest {
   }
 
   @Test
+  void aRenewalPassesCallsThatFillTheWindow() {
+    put(1);
+    refuse(next());
+    put(2_000, 10 * TIMEOUT_NANOS);
+    Supplier<ClockReading> clocks = () -> new ClockReading(time.nanoTime(), time.nanoTime());
+    LeaseKeeper.Holder holder =
+        new LeaseKeeper.Holder() {
+          @Override
+          public boolean wantsRenewal() {
+            return true;
+          }
+
+          @Override
+          public void renewed(LeaseWindow window) {}
+
+          @Override
+          public void lost(LeaseLoss loss) {}
+        };
+    var unused =
+        new LeaseKeeper(time, clocks, engine::add)
+            .keep(7, 0, new LeaseWindow(clocks.get(), 900_000_000), holder);
+    time.passMillis(400);
+
+    assertThat(hasNext()).isTrue();
+    assertThat(received).hasSizeLessThan(2_000).anyMatch(Operation::hasRenewLeases);
+  }
+
+  @Test
   void aRefusedMutationDoesNotStopTheOthersWhileItPauses() {
     RecordingCall refused = put(1).get(0);
     refuse(next());

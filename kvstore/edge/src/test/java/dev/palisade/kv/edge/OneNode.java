@@ -6,10 +6,12 @@ import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.edge.forward.Peers;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.observe.CallObserver;
 import dev.palisade.kv.edge.observe.EndedCall;
 import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.StoreWithoutSnapshots;
+import dev.palisade.kv.state.Progress;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
@@ -170,6 +172,14 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
 
   long compactedRevision() {
     return state.machine().compactedRevision();
+  }
+
+  public Progress progress() {
+    return state.machine().progress();
+  }
+
+  public void observe(ObserverRead read) {
+    replica.readForObserver(read);
   }
 
   public Ownership ownership() {

@@ -109,6 +109,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   private Batch batch = new Batch();
 
+  /** Null unless a call of {@link #apply} runs. */
+  private @Nullable Progress beforeCall;
+
   /** The size of keys and values in the outcomes of the current call of {@link #apply}. */
   private long answeredBytes;
 
@@ -197,6 +200,14 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   @Override
   public boolean needsWallClock() {
     return pendingJump == RevisionJump.SMALL || pendingJump == RevisionJump.LARGE;
+  }
+
+  /** The applying thread may ask also in the middle of a long entry. */
+  public Progress progress() {
+    return beforeCall != null
+        ? beforeCall
+        : new Progress(
+            position.appliedIndex, revision(), compactedRevision(), lastHlc(), stateHash());
   }
 
   /** The newest revision; 1 for an empty store. */
@@ -414,6 +425,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   public List<Outcome> apply(List<Entry> entries, Runnable meanwhile) {
     pieces.meanwhile(meanwhile);
     leasesAhead.clear();
+    beforeCall = progress();
     List<Outcome> outcomes = new ArrayList<>(entries.size());
     RequestLimits sizes = RequestLimits.atLevel(featureLevel());
     List<DecodedEntry> decoded = DecodedEntry.allOf(entries, sizes);
@@ -437,6 +449,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     if (!entries.isEmpty()) {
       writeOut();
     }
+    beforeCall = null;
     return outcomes;
   }
 

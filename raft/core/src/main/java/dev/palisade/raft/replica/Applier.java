@@ -374,9 +374,20 @@ public final class Applier<R> {
     }
     overtakenNanos = now;
     longSteps.progressed(now);
-    if (reads.stream().noneMatch(each -> each.read().mayOvertake()) || !preview()) {
-      return;
+    for (Iterator<PendingRead> each = localReads.iterator(); each.hasNext(); ) {
+      PendingRead next = each.next();
+      if (next.mayOvertake()) {
+        each.remove();
+        serve(next, Asked.REPLICA);
+      }
     }
+    if (reads.stream().anyMatch(each -> each.read().mayOvertake()) && preview()) {
+      servePreviewed();
+    }
+    turnEnded.run();
+  }
+
+  private void servePreviewed() {
     for (Iterator<Waiting> each = reads.iterator(); each.hasNext(); ) {
       Waiting next = each.next();
       if (next.atIndex() <= previewedIndex && next.read().mayOvertake()) {
@@ -384,7 +395,6 @@ public final class Applier<R> {
         serve(next.read(), Asked.LEADER);
       }
     }
-    turnEnded.run();
   }
 
   /** Shows the state machine all committed entries; returns false if the log cannot give them. */

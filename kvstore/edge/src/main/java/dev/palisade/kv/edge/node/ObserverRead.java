@@ -9,8 +9,13 @@ import dev.palisade.raft.replica.PendingRead;
  * @param looked runs on the applying thread
  * @param missed runs if the read was not possible in time
  */
-public record ObserverRead(long deadlineNanos, Runnable looked, Runnable missed)
+public record ObserverRead(
+    long deadlineNanos, Runnable looked, Runnable missed, boolean mayOvertake)
     implements PendingRead {
+  public ObserverRead(long deadlineNanos, Runnable looked, Runnable missed) {
+    this(deadlineNanos, looked, missed, false);
+  }
+
   @Override
   public void ready() {
     looked.run();

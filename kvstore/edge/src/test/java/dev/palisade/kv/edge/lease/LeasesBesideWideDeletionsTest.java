@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.TextFormat;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.edge.node.ObserverRead;
+import dev.palisade.kv.state.Progress;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** In each test, the deletion of 12,000 keys is committed, and not applied yet. */
@@ -53,6 +57,19 @@ class LeasesBesideWideDeletionsTest {
 
     assertThat(client.answeredIds()).containsExactly(DELETION, 2L, 3L);
     assertThat(client.results.getLast().getRenewLeases().getEndedList()).isEmpty();
+  }
+
+  @Test
+  void anObserverThatOvertakesItSeesTheStateBeforeIt() throws IOException {
+    Progress before = node.progress();
+    List<Progress> seen = new ArrayList<>();
+    node.observe(
+        new ObserverRead(
+            node.monotonicNanos() + 1, () -> seen.add(node.progress()), () -> {}, true));
+    node.settle();
+
+    assertThat(seen).usingRecursiveFieldByFieldElementComparator().containsExactly(before);
+    assertThat(node.progress().revision()).isEqualTo(before.revision() + 1);
   }
 
   @Test

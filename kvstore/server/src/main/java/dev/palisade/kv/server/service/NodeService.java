@@ -17,6 +17,7 @@ import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.Progress;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
@@ -113,7 +114,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
     if (statusCalls.add(new LoopObserver<>(caller, clients), request.getWithTermStarts())) {
-      look(statusCalls, () -> statusCalls.onNext(statusNow()));
+      // A client that misses an answer asks for this before it sends its next renewal.
+      look(statusCalls, true, () -> statusCalls.onNext(statusNow()));
     }
   }
 
@@ -232,6 +234,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
       waited.run();
       look(
           observer,
+          false,
           () -> {
             if (request.getRecompute()) {
               recompute(observer);
@@ -270,6 +273,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     Status status = replica.status();
     NodeId leader = status.leader();
     KvStateMachine stateMachine = state.machine();
+    Progress progress = stateMachine.progress();
     NodeReadings readings = figures.readings();
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
@@ -280,15 +284,15 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
             .setLeader(leader == null ? 0 : leader.value())
             .setLastIndex(status.lastIndex())
             .setDurableIndex(status.durableIndex())
-            .setCommitIndex(Math.max(status.commitIndex(), stateMachine.appliedIndex()))
-            .setAppliedIndex(stateMachine.appliedIndex())
-            .setRevision(stateMachine.revision())
-            .setCompactedRevision(stateMachine.compactedRevision())
-            .setHlc(stateMachine.lastHlc())
+            .setCommitIndex(Math.max(status.commitIndex(), progress.appliedIndex()))
+            .setAppliedIndex(progress.appliedIndex())
+            .setRevision(progress.revision())
+            .setCompactedRevision(progress.compactedRevision())
+            .setHlc(progress.lastHlc())
             .setCluster(stateMachine.lineage().identity())
             .setVersion(version)
             .setUptimeMillis((System.nanoTime() - startedNanos) / 1_000_000)
-            .setStateHash(ByteString.copyFrom(stateMachine.stateHash()))
+            .setStateHash(ByteString.copyFrom(progress.stateHash()))
             .setRepairing(replica.isRepairing())
             .setAdminEndpoint(figures.adminEndpoint())
             .setHeadroom(HeadroomWire.of(figures.headroom()))
@@ -339,8 +343,8 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         .build();
   }
 
-  /** Runs between two batches of the applier. */
-  private void look(StreamObserver<?> observer, Runnable looked) {
+  /** Runs between two batches of the applier, or if it may overtake, also during a long entry. */
+  private void look(StreamObserver<?> observer, boolean mayOvertake, Runnable looked) {
     replica.readForObserver(
         new ObserverRead(
             System.nanoTime() + LOOK_TIMEOUT_NANOS,
@@ -350,6 +354,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
                     ErrorStatus.of(
                         WireErrors.deadline(
                             "the state was busy for too long",
-                            dev.palisade.proto.kv.Error.Outcome.REFUSED)))));
+                            dev.palisade.proto.kv.Error.Outcome.REFUSED))),
+            mayOvertake));
   }
 }
