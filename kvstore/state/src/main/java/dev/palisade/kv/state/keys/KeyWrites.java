@@ -33,6 +33,9 @@ public final class KeyWrites {
   /** The holder's key of each lock that was looked at; empty if it has no holder. */
   private final TreeMap<byte[], byte[]> holders = new TreeMap<>(Arrays::compareUnsigned);
 
+  /** The evidence that last showed the holder of each lock; most steps share theirs. */
+  private final TreeMap<byte[], Shown> proofs = new TreeMap<>(Arrays::compareUnsigned);
+
   private long deleted;
   private long deletedBytes;
 
@@ -76,8 +79,19 @@ public final class KeyWrites {
     return attaches ? leased.refusalOf(requireNonNull(lease), put.key()) : null;
   }
 
-  /** A waiter's compare of its own key holds too, so the key must be the one that came first. */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost what this saves.
   private boolean showsHolder(Shown shown, LockKeys lock) {
+    for (Shown level = shown; level != null; level = level.above()) {
+      if (level == proofs.get(lock.key()) || comparesHolder(level, lock)) {
+        proofs.put(lock.key(), level);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A waiter's compare of its own key holds too, so the key must be the one that came first. */
+  private boolean comparesHolder(Shown shown, LockKeys lock) {
     for (Condition.OfKeys equality : shown.equalities()) {
       if (namesOneHolder(equality, lock)
           && Arrays.equals(

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.fence.LiveTokens;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way that a transaction takes through its choices. All conditions on it are judged before the
@@ -34,12 +35,13 @@ public final class TxnPath {
   /**
    * The evidence for a step: the guards, and the conditions of all choices above it that succeeded.
    *
-   * @param equalities the conditions that a single key equals something
+   * @param equalities the conditions that a single key equals something, of the innermost choice
+   * @param above has those of the others; a copy for each nested choice could fill the heap
    */
-  record Shown(List<Guard> tokens, List<Condition.OfKeys> equalities) {
+  record Shown(List<Guard> tokens, List<Condition.OfKeys> equalities, @Nullable Shown above) {
     Shown and(List<Condition> held) {
       List<Guard> moreTokens = new ArrayList<>(tokens);
-      List<Condition.OfKeys> moreEqualities = new ArrayList<>(equalities);
+      List<Condition.OfKeys> moreEqualities = new ArrayList<>();
       for (Condition condition : held) {
         switch (condition) {
           case Condition.Token(var token) -> moreTokens.add(token);
@@ -51,7 +53,7 @@ public final class TxnPath {
           }
         }
       }
-      return new Shown(moreTokens, moreEqualities);
+      return new Shown(moreTokens, moreEqualities, this);
     }
   }
 
@@ -62,7 +64,7 @@ public final class TxnPath {
     this.fences = fences;
     this.dialect = dialect;
     tokens.addAll(guards);
-    follow(root, new Shown(guards, List.of()));
+    follow(root, new Shown(guards, List.of(), null));
   }
 
   /** The guards, and the tokens of all choices that succeeded. */
