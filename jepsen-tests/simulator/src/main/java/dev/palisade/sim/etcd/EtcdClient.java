@@ -41,6 +41,11 @@ final class EtcdClient {
     return workload.hasOneTransaction(node);
   }
 
+  /** The setting of the node that gets its next call. */
+  int maxTxnOps() {
+    return node.maxTxnOps();
+  }
+
   /** Sends the next calls to any node. */
   void move() {
     node = rng.pick(workload.world().nodes());

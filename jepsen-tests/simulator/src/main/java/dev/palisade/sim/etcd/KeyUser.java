@@ -16,6 +16,7 @@ import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.Rng;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -47,6 +48,9 @@ final class KeyUser {
     repeat("tokens", 700, this::writeWithToken);
     repeat("locks of one key", 1_500, this::takeKeyLock);
     repeat("compares", 400, this::writeWithSeenKey);
+    if (Rng.of(workload.world().seed(), "wide transactions").chance(0.25)) {
+      workload.repeat(2_000 * Workload.MILLI, this::writeWide);
+    }
   }
 
   private void repeat(String kind, long meanMillis, Runnable work) {
@@ -100,6 +104,37 @@ final class KeyUser {
         rng.chance(0.7) ? List.of(token) : List.of(),
         answer -> calls.succeeded(value, answer.getHeader().getRevision()),
         status -> failed(value, status));
+  }
+
+  /** A transaction that only some nodes take. */
+  private void writeWide() {
+    String key = rng.pick(Workload.PLAIN_KEYS);
+    String value = workload.newValue();
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addAllCompare(Collections.nCopies(129, Messages.created(key, -1)))
+            .addFailure(Messages.put(key, value, 0))
+            .build();
+    boolean fits = txn.getCompareCount() <= client.maxTxnOps();
+    AtomicCalls calls = workload.history().calls();
+    calls.sent(new AtomicCalls.Intent(value, List.of(key), List.of(), List.of()));
+    client.call(
+        KVGrpc.getTxnMethod(),
+        txn,
+        List.of(),
+        answer -> {
+          if (!fits) {
+            throw new Violation(Oracle.OWN_SETTINGS, "a node takes more than its max-txn-ops");
+          }
+          calls.succeeded(value, answer.getHeader().getRevision());
+        },
+        status -> {
+          String why = String.valueOf(status.getDescription());
+          if (fits && (why.contains("max-txn-ops") || why.contains("too many operations"))) {
+            throw new Violation(Oracle.OWN_SETTINGS, "a transaction that fits is refused: " + why);
+          }
+          failed(value, status);
+        });
   }
 
   private void delete() {

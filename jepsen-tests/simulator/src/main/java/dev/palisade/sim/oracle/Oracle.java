@@ -31,6 +31,7 @@ public enum Oracle {
   ACKNOWLEDGED_WRITES("every acknowledged write is in the log, with the answer that was given"),
   LINEARIZABILITY("reads and writes fit one order that agrees with real time"),
   ANY_NODE("a node redirects only a client that asks for it, and answers only what it has applied"),
+  OWN_SETTINGS("only the node that a client calls judges the size of a request by its settings"),
   CALLERS_RIGHTS("a client's command is in the log under its name, whichever node it called"),
   SNAPSHOT_READS(
       "all reads at one timestamp have one answer, on every replica and under every leader"),

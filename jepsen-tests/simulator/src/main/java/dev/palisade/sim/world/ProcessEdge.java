@@ -3,8 +3,10 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.ClientStream;
 import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.ResultStream;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.admission.Space;
@@ -17,6 +19,7 @@ import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.edge.watch.WatchSink;
 import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.proto.kv.ErrorCode;
@@ -92,7 +95,23 @@ public final class ProcessEdge {
             AuditTrail.NONE,
             CallObserver.NONE,
             new ProcessPeers(node, process, turns, () -> edge().peersReady()));
-    edge = new Edge(served, process::machine, leadership, ports, node.world().server().edge());
+    edge =
+        new Edge(
+            served,
+            process::machine,
+            leadership,
+            ports,
+            withOwnRequests(node.world().server().edge()));
+  }
+
+  private EdgeSettings withOwnRequests(EdgeSettings settings) {
+    ClientLimits.Requests usual = settings.limits().requests();
+    int maxBytes =
+        node.maxTxnOps() > usual.maxTxnOps() ? Limits.LARGEST_VALUE_BYTES : usual.maxBytes();
+    return settings.with(
+        settings
+            .limits()
+            .with(new ClientLimits.Requests(maxBytes, node.maxTxnOps(), usual.openBytes())));
   }
 
   void start() {

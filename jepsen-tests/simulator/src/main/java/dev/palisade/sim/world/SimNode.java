@@ -7,6 +7,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.replica.Replica;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -300,5 +301,10 @@ public final class SimNode {
   /** The log could not be read. */
   void failed(SimProcess of, IOException cause) {
     supervisor.failed(of, cause);
+  }
+
+  /** Its setting max-txn-ops: half of the nodes have raised it. */
+  public int maxTxnOps() {
+    return Rng.of(world().seed(), "max-txn-ops of " + id()).pick(List.of(128, 4_096));
   }
 }
