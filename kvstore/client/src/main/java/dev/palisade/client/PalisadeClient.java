@@ -77,7 +77,10 @@ public final class PalisadeClient implements AutoCloseable {
 
   // ---- put
 
-  /** Sets one key. A key has 1 to 4,096 bytes, a value up to 1 MiB. */
+  /**
+   * Sets one key. A key has 1 to 4,096 bytes, a value up to the leader's max-request-bytes: 1.5 MiB
+   * by default.
+   */
   public PutResult put(Bytes key, Bytes value) {
     return put(key, value, WriteOptions.none());
   }

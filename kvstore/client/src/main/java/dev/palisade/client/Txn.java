@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * Builds a transaction: conditions, the operations to run if all of them are true, and those to run
  * otherwise. A transaction runs atomically at one revision, and later operations see earlier ones.
- * At most 128 operations and 4 MiB.
+ * At most 128 operations and 4 MiB, unless the nodes' settings allow more.
  *
  * <p>{@link #then} and {@link #orElse} take any {@link TxnStep}; {@code thenPut} and its like are
  * short for the common ones.
@@ -287,9 +287,8 @@ public final class Txn {
   }
 
   /**
-   * Makes this a whole transaction, which follows etcd's rules and needs feature level 4: a value
-   * may have 1.5 MiB, ranges are refused rather than shortened, and no condition on the value of an
-   * absent key is true.
+   * Makes this a whole transaction, which follows etcd's rules and needs feature level 4: ranges
+   * are refused rather than shortened, and no condition on the value of an absent key is true.
    *
    * <p>A transaction is whole by itself if it nests, runs as a read, has a step on a fence,
    * compares a range, a lease or a fence, keeps a value or a lease, or has a range that is sorted,

@@ -12,6 +12,7 @@ import dev.palisade.kv.backup.file.BackupWriter;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.ForeignState;
+import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.keys.StoredKeys;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Membership;
@@ -114,6 +115,11 @@ final class EtcdMove {
     ForeignState copy = isDry ? null : new ForeignState(store, revision.number(), hlc);
     KeyCensus census = revision.read(copy, options::warn);
     requireWithinLimits(census.excesses(), options);
+    if (census.largestPairBytes() > RequestLimits.ORIGINAL.valueBytes()) {
+      options.warn(
+          "the largest key and its value have %,d bytes; to write it again, give the nodes etcd's max-request-bytes"
+              .formatted(census.largestPairBytes()));
+    }
     if (copy != null) {
       copy.finish();
       store.flush();

@@ -20,10 +20,12 @@ final class KeyCensus {
   private final List<String> tooLarge = new ArrayList<>();
   private long keys;
   private long bytes;
+  private int largestPairBytes;
   private @Nullable String sha256;
 
   void add(KeyValue pair) {
     keys++;
+    largestPairBytes = Math.max(largestPairBytes, pair.key().length + pair.value().length);
     bytes += pair.key().length + pair.value().length;
     hasher
         .putInt(pair.key().length)
@@ -62,6 +64,10 @@ final class KeyCensus {
 
   long bytes() {
     return bytes;
+  }
+
+  int largestPairBytes() {
+    return largestPairBytes;
   }
 
   long keys() {

@@ -11,12 +11,15 @@ import dev.palisade.client.OverloadedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.client.RefusedException;
+import dev.palisade.client.TooLargeException;
 import dev.palisade.client.Txn;
 import dev.palisade.client.TxnResult;
 import dev.palisade.client.TxnStep;
+import dev.palisade.kv.state.command.RequestLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,8 @@ final class Preflight {
   private final @Nullable QuotaForecast quotas;
   private @Nullable Bytes lowest;
   private Bytes highest = Bytes.EMPTY;
+  private Bytes longestValue = Bytes.EMPTY;
+  private Bytes keyOfLongest = Bytes.EMPTY;
   private boolean addsBytes;
   private boolean isGrowthExact = true;
   private volatile boolean checkedOnlyRights;
@@ -67,6 +72,11 @@ final class Preflight {
   /** Counts a change without asking the cluster, for {@link #acceptsWholeRange}. */
   void count(Change change) {
     addsBytes |= change.addedBytes() > 0;
+    Bytes value = change.value();
+    if (value != null && value.size() > longestValue.size()) {
+      longestValue = value;
+      keyOfLongest = change.key();
+    }
     if (quotas != null) {
       quotas.add(change);
     }
@@ -85,7 +95,8 @@ final class Preflight {
   boolean acceptsWholeRange() {
     if (lowest == null
         || lowest.equals(highest)
-        || (quotas != null && quotas.refusal().isPresent())) {
+        || (quotas != null && quotas.refusal().isPresent())
+        || refusalOfSize().isPresent()) {
       return false;
     }
     KeyRange below = KeyRange.between(lowest, highest);
@@ -110,6 +121,10 @@ final class Preflight {
 
   void finish() {
     probes.finish();
+    Optional<TooLargeException> tooLarge = refusalOfSize();
+    if (tooLarge.isPresent()) {
+      throw tooLarge.get();
+    }
     if (checkedOnlyRights) {
       warnings.accept(
           "tokens and protected prefixes were not checked beforehand; that needs the verb read and feature level 4");
@@ -118,6 +133,21 @@ final class Preflight {
       quotas.refusal().ifPresent(this::exceeded);
     } else if (addsBytes) {
       warnings.accept("quotas were not checked beforehand; that needs the verb admin");
+    }
+  }
+
+  /** A node limits a compared value like a written one, and a read costs no room in the log. */
+  private Optional<TooLargeException> refusalOfSize() {
+    if (longestValue.size() <= RequestLimits.LEAST_BYTES) {
+      return Optional.empty();
+    }
+    try {
+      client.txn().asRead().ifValueEquals(keyOfLongest, longestValue).commit();
+      return Optional.empty();
+    } catch (TooLargeException refusal) {
+      return Optional.of(refusal);
+    } catch (AccessDeniedException | InvalidRequestException judgedAfterTheSize) {
+      return Optional.empty();
     }
   }
 

@@ -3,8 +3,11 @@ package dev.palisade.kv.console;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.GetResponse;
+import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.RangeRequest;
+import dev.palisade.proto.kv.RangeResponse;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 final class Queries {
   private static final int MOST_KEYS = 100;
   private static final long ANSWER_MILLIS = 5_000;
+
+  /** A longer value would cost the node and the browser many times its size. */
+  private static final int MOST_VALUE_BYTES = 3 << 19;
 
   private final Channels channels;
 
@@ -40,24 +46,46 @@ final class Queries {
     ByteString common = bytes(given, "common");
     return switch (what) {
       case "get" ->
-          leader.get(
-              GetRequest.newBuilder()
-                  .setKey(bytes(given, "key"))
-                  .setAtRevision(number(given, "revision"))
-                  .setAtHlc(number(given, "millis") << 16)
-                  .build());
+          shown(
+              leader.get(
+                  GetRequest.newBuilder()
+                      .setKey(bytes(given, "key"))
+                      .setAtRevision(number(given, "revision"))
+                      .setAtHlc(number(given, "millis") << 16)
+                      .build()));
       case "range" ->
-          leader.range(
-              RangeRequest.newBuilder()
-                  .setKey(common.concat(bytes(given, "from")))
-                  .setRangeEnd(common.concat(bytes(given, "to")))
-                  .setDescending(given.containsKey("descending"))
-                  .setLimit(MOST_KEYS)
-                  .setAtRevision(number(given, "revision"))
-                  .setAtHlc(number(given, "millis") << 16)
-                  .build());
+          shown(
+              leader.range(
+                  RangeRequest.newBuilder()
+                      .setKey(common.concat(bytes(given, "from")))
+                      .setRangeEnd(common.concat(bytes(given, "to")))
+                      .setDescending(given.containsKey("descending"))
+                      .setLimit(MOST_KEYS)
+                      .setAtRevision(number(given, "revision"))
+                      .setAtHlc(number(given, "millis") << 16)
+                      .build()));
       default -> throw new IllegalArgumentException("there is no request '%s'".formatted(what));
     };
+  }
+
+  private static GetResponse shown(GetResponse got) {
+    return got.hasKv() ? got.toBuilder().setKv(shown(got.getKv())).build() : got;
+  }
+
+  private static RangeResponse shown(RangeResponse page) {
+    return page.toBuilder()
+        .clearKvs()
+        .addAllKvs(page.getKvsList().stream().map(Queries::shown).toList())
+        .build();
+  }
+
+  private static KeyValue shown(KeyValue pair) {
+    int bytes = pair.getValue().size();
+    if (bytes <= MOST_VALUE_BYTES) {
+      return pair;
+    }
+    String note = "(%,d bytes, too long to show; use 'palisade get')".formatted(bytes);
+    return pair.toBuilder().setValue(ByteString.copyFromUtf8(note)).build();
   }
 
   private static Map<String, String> parameters(URI address) {

@@ -10,6 +10,7 @@ import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.ConsoleKeys;
 import dev.palisade.kv.server.port.ConsoleHeader;
 import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NegotiationType;
@@ -104,6 +105,7 @@ final class OperatorPort implements AutoCloseable {
     InetSocketAddress address = MemberEndpoints.endpoint(endpoint);
     NettyChannelBuilder channel =
         NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
+            .maxInboundMessageSize(2 * Limits.LARGEST_VALUE_BYTES)
             .intercept(ConsoleHeader.attached());
     return tls == null
         ? channel.negotiationType(NegotiationType.PLAINTEXT).build()

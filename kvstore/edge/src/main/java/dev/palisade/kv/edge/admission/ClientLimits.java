@@ -41,7 +41,8 @@ public record ClientLimits(
    *
    * @param maxBytes the setting max-request-bytes
    * @param maxTxnOps the setting max-txn-ops
-   * @param openBytes the requests of all open calls of one port
+   * @param openBytes the requests of all open calls of one port, and again those that have arrived
+   *     in part
    */
   public record Requests(int maxBytes, int maxTxnOps, long openBytes) {}
 

@@ -89,4 +89,18 @@ class AdmissionTest {
         .isInstanceOf(Invariant.Violation.class)
         .hasMessageContaining("operations in flight must not be negative: left, released (-1, 1)");
   }
+
+  @Test
+  void anOperationBeyondTheLimitPassesBesideSmallOnesButOnlyOneAtATime() {
+    Admission admission = new Admission(100, 8 << 20, Connection::use);
+    Connection busy = new SilentConnection();
+    assertThat(admission.admit(busy, 100)).isTrue();
+
+    assertThat(admission.admit(busy, 10 << 20)).isTrue();
+    assertThat(admission.admit(new SilentConnection(), 10 << 20)).isFalse();
+
+    admission.release(busy, 10 << 20);
+    admission.release(busy, 100);
+    admission.requireNone();
+  }
 }

@@ -237,6 +237,17 @@ class WholeTxnsTest {
   }
 
   @Test
+  void aPlainPutOfMoreThanOneMebibyteNamesTheLevelThatItNeeds() throws IOException {
+    Operation.Builder put = Operation.newBuilder();
+    put.getPutBuilder()
+        .setKey(copyFromUtf8("a"))
+        .setValue(ByteString.copyFrom(new byte[1_200_000]));
+
+    assertThat(client.ask(put).getError().getMessage())
+        .endsWith("the limit is 1048576 until the cluster runs at feature level 7");
+  }
+
+  @Test
   void tooMuchIsRefusedAndNeverShortened() throws IOException {
     for (String key : List.of("a", "b", "c")) {
       assertThat(put(key, RequestLimits.ORIGINAL.valueBytes()).hasError()).isFalse();

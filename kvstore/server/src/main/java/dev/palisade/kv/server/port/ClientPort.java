@@ -33,9 +33,6 @@ public final class ClientPort {
    */
   private static final int MAX_MESSAGE_BYTES = 12 << 20;
 
-  /** The limit for messages of clients that have arrived only in part. */
-  private static final long MAX_PARTIAL_BYTES = 32L << 20;
-
   /** The HTTP/2 headers of one call, with its token. */
   private static final int MAX_HEADER_BYTES = 8 << 10;
 
@@ -70,7 +67,7 @@ public final class ClientPort {
     services = served.services();
     access = served.access();
     this.eventLoops = eventLoops;
-    partial = new PartialMessages(connections, MAX_PARTIAL_BYTES);
+    partial = new PartialMessages(connections, limits.requests().openBytes());
     NettyServerBuilder builder =
         builder(listen, connections, partial)
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);

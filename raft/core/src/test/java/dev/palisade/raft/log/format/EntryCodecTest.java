@@ -129,7 +129,7 @@ class EntryCodecTest {
     ByteBuffer payload = ByteBuffer.allocate(EntryCodec.MAX_PAYLOAD_BYTES + 1);
     assertThatThrownBy(() -> EntryCodec.encode(new EntryId(4, 2), EntryKind.COMMAND, 0, payload))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("payload of 8,388,609 bytes of entry 4@2 exceeds 8,388,608");
+        .hasMessage("payload of 14,680,065 bytes of entry 4@2 exceeds 14,680,064");
     ByteBuffer longest = payload.limit(EntryCodec.MAX_PAYLOAD_BYTES);
     ByteBuffer record = EntryCodec.encode(new EntryId(4, 2), EntryKind.COMMAND, 0, longest);
     assertThat(EntryCodec.decode(record).payload()).isEqualTo(longest);
