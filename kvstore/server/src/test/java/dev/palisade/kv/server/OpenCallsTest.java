@@ -35,15 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OpenCallsTest {
   private static final int MOST = 10;
 
-  private final CallGuard guard =
-      new CallGuard(
-          new ClientConnections(
-              new ClientCapacity(10, MOST), new Connections(new SystemTime()), ClientSecurity.NONE),
-          Api.NATIVE,
-          ClientLimits.STANDARD.requests(),
-          broken -> {
-            throw broken;
-          });
+  private final CallGuard guard = guardOf(MOST);
 
   @Test
   void aCallBeyondTheLimitIsCertainlyNotAppliedAndIsToldWhenToRetry() {
@@ -93,6 +85,20 @@ class OpenCallsTest {
   }
 
   @Test
+  void tenThousandStreamsBufferLittleThatNoBudgetCounts() {
+    CallGuard large = guardOf(20_000);
+    long uncountedBytes = 0;
+
+    for (int i = 0; i < 10_000; i++) {
+      var call = new RecordedCall<>(WatchesGrpc.getWatchMethod());
+      var _ = large.interceptCall(call, new Metadata(), (_, _) -> new ServerCall.Listener<>() {});
+      uncountedBytes += call.readyBelowBytes;
+    }
+
+    assertThat(uncountedBytes).isLessThan(20 << 20);
+  }
+
+  @Test
   void headersBeyondTheLimitEndOnlyTheirCall(@TempDir Path folder) throws Exception {
     try (ServerCluster cluster = ServerCluster.of(folder)) {
       assertThat(getWithHeader(cluster, 4 << 10)).isNull();
@@ -124,5 +130,18 @@ class OpenCallsTest {
     RecordedCall<Q, R> call = new RecordedCall<>(method);
     var _ = guard.interceptCall(call, new Metadata(), (_, _) -> new ServerCall.Listener<>() {});
     return call.ends.isEmpty() ? null : call.ends.getFirst();
+  }
+
+  private static CallGuard guardOf(int mostCalls) {
+    return new CallGuard(
+        new ClientConnections(
+            new ClientCapacity(10, mostCalls),
+            new Connections(new SystemTime()),
+            ClientSecurity.NONE),
+        Api.NATIVE,
+        ClientLimits.STANDARD.requests(),
+        broken -> {
+          throw broken;
+        });
   }
 }

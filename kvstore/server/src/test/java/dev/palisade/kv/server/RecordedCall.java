@@ -11,10 +11,16 @@ import java.util.List;
 /** A call without a connection, which records how the server ends it. */
 public final class RecordedCall<Q, R> extends ServerCall<Q, R> {
   final List<StatusRuntimeException> ends = new ArrayList<>();
+  int readyBelowBytes = 32 << 10;
   private final MethodDescriptor<Q, R> method;
 
   public RecordedCall(MethodDescriptor<Q, R> method) {
     this.method = method;
+  }
+
+  @Override
+  public void setOnReadyThreshold(int bytes) {
+    readyBelowBytes = bytes;
   }
 
   @Override

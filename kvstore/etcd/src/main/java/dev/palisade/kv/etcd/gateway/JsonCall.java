@@ -62,6 +62,7 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
   private @Nullable Message answer;
   private @Nullable JsonTranscoder longMessage;
   private long unwrittenBytes;
+  private int readyBelowBytes = READY_BELOW_BYTES;
 
   JsonCall(Route route, Visitor visitor, Reply reply, EventExecutor thread, int mostBodyBytes) {
     this.route = route;
@@ -320,7 +321,12 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
 
   @Override
   public boolean isReady() {
-    return stage == Stage.OPEN && unwrittenBytes < READY_BELOW_BYTES;
+    return stage == Stage.OPEN && unwrittenBytes < readyBelowBytes;
+  }
+
+  @Override
+  public void setOnReadyThreshold(int bytes) {
+    readyBelowBytes = bytes;
   }
 
   @Override

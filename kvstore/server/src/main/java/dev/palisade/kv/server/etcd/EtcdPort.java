@@ -9,6 +9,7 @@ import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.LongMessages;
+import dev.palisade.kv.server.port.MessageBytes;
 import dev.palisade.kv.server.port.PartialMessages;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.raft.Invariant;
@@ -111,7 +112,6 @@ public final class EtcdPort {
   /** The last interceptor is the first that gets a call. */
   private ServerServiceDefinition guarded(ServerServiceDefinition service) {
     return longMessages.enableFor(
-        ServerInterceptors.intercept(
-            ServerInterceptors.useInputStreamMessages(service), new EtcdCallers(), access, guard));
+        ServerInterceptors.intercept(MessageBytes.of(service), new EtcdCallers(), access, guard));
   }
 }

@@ -38,6 +38,14 @@ public final class CallGuard implements ServerInterceptor {
   /** Any caller of the methods for operators may exceed the limit by this many calls. */
   public static final int RESERVE = 64;
 
+  /**
+   * No budget counts what a stream has not sent while it calls itself ready, by default 32 KiB. One
+   * put can fill that for all streams, so beyond this many calls they get less.
+   */
+  private static final int FEW_CALLS = 256;
+
+  private static final int UNSENT_BYTES_OF_MANY = 1 << 10;
+
   /** A call keeps its headers. It counts once more for each time that they take this much heap. */
   private static final int HEADER_BYTES_OF_CALL = 1 << 10;
 
@@ -83,10 +91,14 @@ public final class CallGuard implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     ClientConnection connection =
         connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    String method = call.getMethodDescriptor().getFullMethodName();
     int weight = weightOf(headers);
-    if (!opened(connection, weight, limitOf(call.getMethodDescriptor().getFullMethodName()))) {
+    if (!opened(connection, weight, limitOf(method))) {
       refuse(call, connection);
       return new ServerCall.Listener<>() {};
+    }
+    if (openOnNode.get() > FEW_CALLS && MethodRule.isLasting(method)) {
+      call.setOnReadyThreshold(UNSENT_BYTES_OF_MANY);
     }
     Context context = Context.current().withValue(ClientConnection.KEY, connection);
     ServerCall.Listener<Q> handling;

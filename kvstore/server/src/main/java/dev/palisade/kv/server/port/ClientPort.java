@@ -180,8 +180,7 @@ public final class ClientPort {
 
   /** The last interceptor is the first that gets a call. */
   private ServerServiceDefinition guarded(BindableService service) {
-    ServerServiceDefinition bytes =
-        ServerInterceptors.useInputStreamMessages(service.bindService());
+    ServerServiceDefinition bytes = MessageBytes.of(service.bindService());
     return ServerInterceptors.intercept(
         bytes,
         new OnceHeader(),
