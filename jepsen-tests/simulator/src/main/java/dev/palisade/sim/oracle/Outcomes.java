@@ -10,6 +10,7 @@ import dev.palisade.kv.state.command.Outcome.Granted;
 import dev.palisade.kv.state.command.Outcome.Unguarded;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.log.format.MembershipCodec;
@@ -66,7 +67,11 @@ final class Outcomes {
     Request.Once once = request.once();
     boolean isRepeat = once != null && model.hasAnswered(once);
     Outcome expected = model.apply(entry.id(), entry.hlc(), request);
-    if (!Descriptions.of(outcome).equals(Descriptions.of(expected))) {
+    String found = Descriptions.of(outcome);
+    // The client of such an entry checks the pairs that it has left out.
+    boolean isOutline =
+        request.room().inlineBytes() > 0 && found.equals(Descriptions.of(outlineOf(expected)));
+    if (!isOutline && !found.equals(Descriptions.of(expected))) {
       throw new Violation(
           isRepeat ? Oracle.EXACTLY_ONCE : broken(expected, outcome),
           "entry %s: %s gives '%s', but the model gives '%s'"
@@ -78,6 +83,17 @@ final class Outcomes {
   /** Whether the answer is correct for the state of this revision. */
   boolean isRight(long revision, Query query, Query.Answer answer) {
     return Descriptions.of(answer).equals(Descriptions.of(model.stateOf(revision, query)));
+  }
+
+  private static Outcome outlineOf(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.PutDone(var revision, var hlc, _) -> new Outcome.PutDone(revision, hlc, null);
+      case Outcome.DeleteDone(var revision, var hlc, var deleted, _) ->
+          new Outcome.DeleteDone(revision, hlc, deleted, List.of());
+      case Outcome.TxnDone(var root, var hlc, var dialect) ->
+          new Outcome.TxnDone((StepResult.Chosen) root.outline(), hlc, dialect);
+      default -> outcome;
+    };
   }
 
   /** The oracle that an unexpected outcome violates. */

@@ -7,6 +7,10 @@ import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Patience;
 import dev.palisade.kv.edge.call.Reply;
+import dev.palisade.kv.edge.read.LongAnswer;
+import dev.palisade.kv.edge.read.LongAnswers;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import java.util.List;
@@ -24,6 +28,8 @@ public final class ClientCall implements Reply {
   private final Calls calls;
   private final Operations operations;
   private final AnswerDelivery answering;
+  private volatile @Nullable InPieces inPieces;
+  private @Nullable LongAnswer longAnswer;
   private long heldBytes;
   private boolean isOver;
   private volatile boolean isTraffic = true;
@@ -74,12 +80,56 @@ public final class ClientCall implements Reply {
     run(operation);
   }
 
+  /** Lets the result leave out pairs of more than this size. Call it before the operation runs. */
+  public void acceptPieces(LongAnswers answers, int inlineBytes) {
+    inPieces =
+        new InPieces() {
+          @Override
+          public int inlineBytes() {
+            return inlineBytes;
+          }
+
+          @Override
+          public boolean hasRoom(boolean isOfWrite) {
+            return answers.hasRoom(connection, isOfWrite);
+          }
+
+          @Override
+          public void attach(StateView view, List<PairSource> sources) {
+            keep(answers.open(connection, view, sources));
+          }
+        };
+  }
+
+  private synchronized void keep(LongAnswer answer) {
+    if (isOver) {
+      answer.close();
+    } else {
+      longAnswer = answer;
+    }
+  }
+
+  /** What the result has left out, until the call is {@link #over}; null if it is complete. */
+  public synchronized @Nullable LongAnswer longAnswer() {
+    return longAnswer;
+  }
+
+  @Override
+  public @Nullable InPieces inPieces() {
+    return inPieces;
+  }
+
   /** The caller has received the result or has disconnected. */
   public synchronized void over() {
     isOver = true;
     answering.memory().release(connection, heldBytes);
+    boolean heldRoom = heldBytes > 0 || longAnswer != null;
+    if (longAnswer != null) {
+      longAnswer.close();
+      longAnswer = null;
+    }
     WorkClass kind = makesRoomIn;
-    if (kind != null && heldBytes > 0) {
+    if (kind != null && heldRoom) {
       calls.delivered(connection, kind);
     }
     heldBytes = 0;
@@ -119,7 +169,8 @@ public final class ClientCall implements Reply {
       if (result.getError().hasOverloaded()) {
         makesRoomIn = null;
       }
-      heldBytes = result.getSerializedSize();
+      // An outline is not sent, and a client that stalls on its pieces must keep its connection.
+      heldBytes = longAnswer == null ? result.getSerializedSize() : 0;
       answering.memory().hold(connection, heldBytes);
     }
     answering.turns().add(() -> send(result));

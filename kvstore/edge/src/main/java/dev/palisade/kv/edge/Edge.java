@@ -24,6 +24,7 @@ import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.observe.CallReporter;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.observe.OperationCounts;
+import dev.palisade.kv.edge.read.LongAnswers;
 import dev.palisade.kv.edge.read.Lookups;
 import dev.palisade.kv.edge.read.RefusedReads;
 import dev.palisade.kv.edge.session.SessionExpiry;
@@ -66,6 +67,7 @@ public final class Edge {
   private final LockWaiters lockWaiters;
   private final Operations operations;
   private final AnswerDelivery answering;
+  private final LongAnswers longAnswers;
   private final HistoryCompaction history;
   private final Maintenance maintenance;
   private final Watches watches;
@@ -97,6 +99,7 @@ public final class Edge {
     queue = new AdmissionQueue(replica, turns, ports.peers()::soon, time);
     AnswerMemory memory = new AnswerMemory(settings.maxAnswerBytes(), connections);
     answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
+    longAnswers = new LongAnswers(settings.limits().longAnswers(), memory, ports.reader(), turns);
     reporter = new CallReporter(replica.self(), ports.calls(), time);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
     RequestSizes sizes =
@@ -161,6 +164,10 @@ public final class Edge {
   /** The budget of unread answers, for a caller that joins several results into one answer. */
   public AnswerMemory answerMemory() {
     return answering.memory();
+  }
+
+  public LongAnswers longAnswers() {
+    return longAnswers;
   }
 
   /** A frame of another node arrived. Call it in a turn that serves clients. */

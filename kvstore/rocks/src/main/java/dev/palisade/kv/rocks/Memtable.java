@@ -37,7 +37,7 @@ final class Memtable {
   private static final int KEY_LENGTH = 8;
   private static final int VALUE_LENGTH = 12;
   private static final int KEY = 16;
-  private static final int FIRST = 8;
+  static final int FIRST = 8;
 
   /** The length of the value of a deletion. */
   private static final int DELETED = -1;

@@ -1,13 +1,10 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.store.Batch;
-import dev.palisade.kv.state.store.SnapshotGivenUpException;
 import dev.palisade.kv.state.store.StoreException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -36,6 +33,9 @@ final class Memtables {
   @FunctionalInterface
   interface Files {
     void add(Memtable table) throws RocksDBException;
+
+    /** No new view has the table, and the files have nothing newer yet. It must not block. */
+    default void added(Memtable table) {}
   }
 
   private final int tableBytes;
@@ -46,8 +46,6 @@ final class Memtables {
 
   /** Written tables, whose memory the next ones take over unless somebody still reads them. */
   private final ArrayDeque<Memtable> spare = new ArrayDeque<>();
-
-  private final Set<OfSnapshot> ofSnapshots = ConcurrentHashMap.newKeySet();
 
   /** What all tables had that were written to files. */
   private volatile long writtenBytes;
@@ -69,14 +67,6 @@ final class Memtables {
   static int tableBytesOn(long diskBytes, int wantedBytes) {
     return (int)
         Math.min(wantedBytes, Math.max(StoreSizes.STANDARD.memtableBytes(), diskBytes / 256));
-  }
-
-  /**
-   * A snapshot that nobody has read while this much was written to files is given up. It could wait
-   * for its turn for a long time, and many of them would keep as many tables in memory.
-   */
-  static long mostIdleBytes(int tableBytes) {
-    return 8L * Math.max(tableBytes, StoreSizes.STANDARD.memtableBytes()) / 3;
   }
 
   /** Waits while too many tables are full. */
@@ -158,7 +148,7 @@ final class Memtables {
           tables = Arrays.copyOf(tables, tables.length - 1);
           written++;
           writtenBytes += oldest.usedBytes();
-          ofSnapshots.removeIf(OfSnapshot::giveUpIfIdle);
+          files.added(oldest);
           if (oldest.capacity() == tableBytes && spare.size() < MOST_FULL) {
             spare.add(oldest);
           }
@@ -305,6 +295,29 @@ final class Memtables {
       return table == 0 ? limit : newestFirst[table].end();
     }
 
+    /** Where its changes in this table end; {@link Memtable#NONE} if it does not read the table. */
+    int limitIn(Memtable table) {
+      int at = Arrays.asList(newestFirst).indexOf(table);
+      return at < 0 ? Memtable.NONE : limitOf(at);
+    }
+
+    /**
+     * Replaces this view, which nobody has read yet, by one without a table that tells it nothing.
+     */
+    View withoutEmpty() {
+      if (limit != Memtable.FIRST) {
+        return this;
+      }
+      newestFirst[0].endRead();
+      Memtable[] full = Arrays.copyOfRange(newestFirst, 1, newestFirst.length);
+      return new View(full, full.length == 0 ? limit : full[0].end());
+    }
+
+    /** Replaces this view. A cursor may still read the dropped table, so that is never reused. */
+    View withoutOldest() {
+      return new View(Arrays.copyOf(newestFirst, newestFirst.length - 1), limit);
+    }
+
     /** As {@link Memtables#get}, at the moment of this view. */
     byte @Nullable [] get(byte[] key) {
       int hash = Memtable.hashOf(key);
@@ -340,60 +353,6 @@ final class Memtables {
     @Override
     public void close() {
       endReads(newestFirst);
-    }
-  }
-
-  /** The view of a snapshot, which may wait for its first read. */
-  final class OfSnapshot implements AutoCloseable {
-    /** Null once it was given up. */
-    private volatile @Nullable View view;
-
-    /** What had been written when somebody read this for the last time. */
-    private volatile long readAtBytes = writtenBytes;
-
-    OfSnapshot(View view) {
-      this.view = view;
-      ofSnapshots.add(this);
-    }
-
-    /** Somebody reads it now. */
-    void touch() {
-      long now = writtenBytes;
-      if (readAtBytes != now) {
-        readAtBytes = now;
-      }
-    }
-
-    /**
-     * The view, for a read.
-     *
-     * @throws SnapshotGivenUpException if it was given up
-     */
-    View toRead() {
-      touch();
-      View now = view;
-      if (now == null) {
-        throw new SnapshotGivenUpException(
-            "more than %,d bytes were written while this read waited for its turn; read again"
-                .formatted(mostIdleBytes(tableBytes)));
-      }
-      return now;
-    }
-
-    /** The view stays open: somebody may have just begun to read, so its tables are not reused. */
-    private boolean giveUpIfIdle() {
-      boolean isIdle = writtenBytes - readAtBytes > mostIdleBytes(tableBytes);
-      view = isIdle ? null : view;
-      return isIdle;
-    }
-
-    @Override
-    public void close() {
-      ofSnapshots.remove(this);
-      View now = view;
-      if (now != null) {
-        now.close();
-      }
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.LargeBatch;
+import dev.palisade.kv.state.store.Scratch;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
@@ -17,7 +18,6 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /**
@@ -37,6 +37,8 @@ public final class RocksStore implements Store {
   private final OpenSnapshots snapshots = new OpenSnapshots();
   private final TableFiles files;
   private final Memtables memtables;
+  private final Moments moments;
+  private final ScratchFiles scratch;
   private final SpaceReclaim reclaim;
   private final MergeTurns merges;
   private @Nullable StagedFiles staged;
@@ -73,9 +75,11 @@ public final class RocksStore implements Store {
       throw damaged;
     }
     files = new TableFiles(db);
+    moments = new Moments(db, files);
+    scratch = new ScratchFiles(directory, ScratchFiles.MOST_BYTES);
     memtables =
         new Memtables(
-            Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes), files::add);
+            Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes), moments);
     reclaim = new SpaceReclaim(db, files);
     merges = new MergeTurns(db);
   }
@@ -220,16 +224,7 @@ public final class RocksStore implements Store {
   @Override
   public Store snapshot() {
     snapshots.begin();
-    while (true) {
-      Memtables.View recent = memtables.view();
-      Snapshot moment = db.getSnapshot();
-      if (recent.fitsFiles()) {
-        return new RocksSnapshot(recent, moment);
-      }
-      db.releaseSnapshot(moment);
-      moment.close();
-      recent.close();
-    }
+    return new RocksSnapshot(moments.now(memtables));
   }
 
   @Override
@@ -337,6 +332,7 @@ public final class RocksStore implements Store {
     }
     snapshots.end();
     memtables.end();
+    moments.closeAll();
     files.close();
     db.close();
     options.close();
@@ -417,36 +413,51 @@ public final class RocksStore implements Store {
 
   /** The store as it was at some moment. Its reads fail once the store is being closed. */
   private final class RocksSnapshot implements Store {
-    private final Memtables.OfSnapshot recent;
-    private final Snapshot moment;
-    private final ReadOptions asOf;
-    private boolean closed;
+    private final Moments.Moment moment;
 
-    RocksSnapshot(Memtables.View recent, Snapshot moment) {
-      this.recent = memtables.new OfSnapshot(recent);
+    /** Whether closing the store waits for it. */
+    private boolean isReading = true;
+
+    RocksSnapshot(Moments.Moment moment) {
       this.moment = moment;
-      asOf = new ReadOptions().setSnapshot(moment);
     }
 
-    private void requireOpen() {
-      snapshots.requireOpen();
-      recent.touch();
+    private Moments.Rows toRead() {
+      if (isReading) {
+        snapshots.requireOpen();
+      } else {
+        snapshots.begin();
+        isReading = true;
+      }
+      return moment.rows();
     }
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-      snapshots.requireOpen();
-      byte[] changed = recent.toRead().get(key);
-      return changed == null ? read(key, asOf) : valueOf(changed);
+      Moments.Rows then = toRead();
+      byte[] changed = then.recent().get(key);
+      return changed == null ? read(key, then.asOf()) : valueOf(changed);
     }
 
     @Override
     public Cursor scan(byte[] from, byte[] toExclusive, Direction direction) {
-      snapshots.requireOpen();
-      Memtables.View view = recent.toRead();
+      Moments.Rows then = toRead();
       RowSource.Bounds bounds = boundsOf(from, toExclusive, direction);
-      FileRows rows = new FileRows(db, bounds, moment, failure -> failed("scan", failure));
-      return merged(rows, view, bounds, this::requireOpen, () -> {});
+      FileRows rows = new FileRows(db, bounds, then.ofFiles(), failure -> failed("scan", failure));
+      return merged(rows, then.recent(), bounds, snapshots::requireOpen, () -> {});
+    }
+
+    @Override
+    public void idle() {
+      if (isReading) {
+        isReading = false;
+        snapshots.ended();
+      }
+    }
+
+    @Override
+    public Scratch scratch() {
+      return scratch.open();
     }
 
     @Override
@@ -464,14 +475,8 @@ public final class RocksStore implements Store {
 
     @Override
     public void close() {
-      if (!closed) {
-        closed = true;
-        recent.close();
-        asOf.close();
-        db.releaseSnapshot(moment);
-        moment.close();
-        snapshots.ended();
-      }
+      moment.close();
+      idle();
     }
   }
 }

@@ -2,6 +2,9 @@ package dev.palisade.kv.rocks;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDB;
@@ -31,18 +34,57 @@ final class TableFiles implements AutoCloseable {
   }
 
   /** Adds the newest change of each key, deletions included. */
-  synchronized void add(Memtable table) throws RocksDBException {
+  void add(Memtable table) throws RocksDBException {
+    add(table, new int[0], _ -> {});
+  }
+
+  /**
+   * The same in stages: the database passes through the state at each of these limits.
+   *
+   * @param limits ascending
+   * @param reached gets each limit while the database has exactly the changes below it
+   */
+  synchronized void add(Memtable table, int[] limits, IntConsumer reached) throws RocksDBException {
     BatchRep rows = new BatchRep(CHUNK_BYTES);
+    List<IntStream.Builder> stages = stagesOf(table, limits);
+    for (int i = 0; i < limits.length; i++) {
+      copy(table, stages.get(i).build().toArray(), Memtable.NONE, rows);
+      write(rows);
+      reached.accept(limits[i]);
+    }
+    int rest = limits.length == 0 ? Memtable.NONE : limits[limits.length - 1];
     for (int code = 0; code < Memtable.TABLES; code++) {
-      for (int entry : table.allSorted(code)) {
-        if (!table.copyTo(entry, rows)) {
-          write(rows);
-          table.copyTo(entry, rows);
-        }
-      }
+      copy(table, table.allSorted(code), rest, rows);
     }
     write(rows);
     db.flush(whole);
+  }
+
+  /** For each limit, the last change of each key since the limit before, in the order of keys. */
+  private static List<IntStream.Builder> stagesOf(Memtable table, int[] limits) {
+    List<IntStream.Builder> stages =
+        Stream.generate(IntStream::builder).limit(limits.length).toList();
+    for (int code = 0; limits.length > 0 && code < Memtable.TABLES; code++) {
+      for (int newest : table.allSorted(code)) {
+        int entry = table.asOf(newest, limits[limits.length - 1]);
+        while (entry != Memtable.NONE) {
+          int stage = Math.abs(Arrays.binarySearch(limits, entry) + 1); // The first limit above it.
+          stages.get(stage).add(entry);
+          entry = stage == 0 ? Memtable.NONE : table.asOf(entry, limits[stage - 1]);
+        }
+      }
+    }
+    return stages;
+  }
+
+  private void copy(Memtable table, int[] entries, int fromEntry, BatchRep rows)
+      throws RocksDBException {
+    for (int entry : entries) {
+      if (entry >= fromEntry && !table.copyTo(entry, rows)) {
+        write(rows);
+        table.copyTo(entry, rows);
+      }
+    }
   }
 
   private void write(BatchRep rows) throws RocksDBException {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.store.Batch;
-import dev.palisade.kv.state.store.SnapshotGivenUpException;
 import dev.palisade.kv.state.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -108,29 +107,15 @@ class MemtableTurnoverTest {
   }
 
   @Test
-  void aSnapshotThatIsClosedFreesItsTable() {
+  void aViewThatIsClosedFreesItsTable() {
     write(100);
-    tables.new OfSnapshot(tables.view()).close();
+    tables.view().close();
 
     for (int i = 0; i < 3; i++) {
       writeAndFlush(100);
     }
 
     assertThat(written.get(2)).isSameAs(written.get(0));
-  }
-
-  @Test
-  void aSnapshotIsGivenUpOnlyBeyondTheLimitSinceItsLastUse() {
-    writeAndFlush(100);
-    try (Memtables.OfSnapshot idle = tables.new OfSnapshot(tables.view());
-        Memtables.OfSnapshot used = tables.new OfSnapshot(tables.view())) {
-      writeAndFlush((int) Memtables.mostIdleBytes(TABLE_BYTES));
-      used.touch();
-      writeAndFlush(OVERHEAD);
-
-      assertThat(used.toRead().get(KEY)).isNull();
-      assertThatThrownBy(idle::toRead).isInstanceOf(SnapshotGivenUpException.class);
-    }
   }
 
   @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.LargeBatch;
 import dev.palisade.kv.state.store.MemoryStore;
-import dev.palisade.kv.state.store.SnapshotGivenUpException;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.kv.state.store.StoreException;
@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Memtables so small that they are written to files all the time. */
@@ -209,22 +210,57 @@ class MemtablesTest {
   }
 
   @Test
-  void aSnapshotThatWaitsForItsFirstReadKeepsFewMemtables() {
-    try (RocksStore store = new RocksStore(directory, SMALL)) {
-      store.write(numbered(0));
-      try (Store waiting = store.snapshot();
-          Store used = store.snapshot()) {
-        for (long bytes = 0; bytes <= Memtables.mostIdleBytes(SMALL); bytes += 4 << 20) {
-          Batch batch = new Batch();
-          batch.put(bytes("a"), new byte[4 << 20]);
-          store.write(batch);
-          store.flush();
-          assertThat(text(used.get(bytes("a")))).isEqualTo("00000000");
-        }
-        assertThatThrownBy(() -> waiting.get(bytes("a")))
-            .isInstanceOf(SnapshotGivenUpException.class)
-            .hasMessageContaining("read again");
+  void aSnapshotKeepsItsRowsButNoMemtableThatWasWritten() throws Exception {
+    RocksOptions options = RocksOptions.small();
+    try (options;
+        RocksDB db = RocksDB.open(options.forDatabase(), directory.toString());
+        TableFiles files = new TableFiles(db)) {
+      Moments moments = new Moments(db, files);
+      Memtables tables = new Memtables(SMALL, moments);
+      List<Moments.Moment> all = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        tables.write(numbered(i));
+        all.add(moments.now(tables));
       }
+      tables.flush();
+      tables.end();
+
+      for (int i = 0; i < all.size(); i++) {
+        Moments.Rows rows = all.get(i).rows();
+        assertThat(rows.recent().get(bytes("a"))).isNull();
+        assertThat(text(db.get(rows.asOf(), bytes("a")))).isEqualTo("%08d".formatted(i));
+      }
+      moments.closeAll();
+    }
+  }
+
+  @Test
+  void aSnapshotDoesNotSeeFilesThatAreIngestedLater() {
+    try (RocksStore store = new RocksStore(directory, SMALL);
+        Store empty = store.snapshot()) {
+      LargeBatch large = store.largeBatch();
+      large.add(numbered(1));
+      large.commit(() -> {});
+      store.write(numbered(2));
+      store.flush();
+
+      assertThat(empty.get(bytes("a"))).isNull();
+    }
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aStoreClosesUnderAnIdleSnapshot() {
+    RocksStore store = new RocksStore(directory, SMALL);
+    store.write(numbered(1));
+    try (Store snapshot = store.snapshot()) {
+      snapshot.idle();
+      assertThat(text(snapshot.get(bytes("a")))).isEqualTo("00000001");
+      snapshot.idle();
+
+      store.close();
+
+      assertThatThrownBy(() -> snapshot.get(bytes("a"))).hasMessageContaining("being closed");
     }
   }
 
@@ -292,19 +328,19 @@ class MemtablesTest {
   }
 
   @Test
-  void aSnapshotWhoseCursorMovesIsNotGivenUp() {
+  void aCursorOutlastsTheWritingOfItsMemtable() {
     try (RocksStore store = new RocksStore(directory, SMALL)) {
       Batch rows = new Batch();
       IntStream.range(100, 1_000).forEach(i -> rows.put(bytes("k" + i), bytes("v")));
       store.write(rows);
       try (Store snapshot = store.snapshot();
           Store.Cursor cursor = snapshot.scan(bytes("k"), bytes("l"), Direction.ASCENDING)) {
-        for (long bytes = 0; bytes <= Memtables.mostIdleBytes(SMALL); bytes += 4 << 20) {
+        for (int i = 100; i < 105; i++) {
           Batch batch = new Batch();
-          batch.put(bytes("a"), new byte[4 << 20]);
+          batch.put(bytes("a"), new byte[SMALL / 2]);
           store.write(batch);
           store.flush();
-          assertThat(cursor.valid()).isTrue();
+          assertThat(text(cursor.key())).isEqualTo("k" + i);
           cursor.next();
         }
         assertThat(text(snapshot.get(bytes("k999")))).isEqualTo("v");

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest.SortOrder;
@@ -27,6 +28,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,11 +36,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store has 70 values of 1,000,000 bytes; 67 of them fit into one answer. */
+/** The store has 70 values of 1,000,000 bytes. */
 class EtcdLargeRangesTest {
   private static final int VALUES = 70;
   private static final List<String> KEYS =
@@ -60,7 +61,7 @@ class EtcdLargeRangesTest {
   }
 
   @Test
-  void largeRangesOfOneConnectionWaitForEachOtherAndAreComplete() throws Exception {
+  void largeRangesOfOneConnectionAreComplete() throws Exception {
     var stub = KVGrpc.newFutureStub(cluster.channel());
 
     var largest = stub.range(below("large").setLimit(67).build());
@@ -107,13 +108,29 @@ class EtcdLargeRangesTest {
   }
 
   @Test
-  void anAnswerBeyondTheBudgetIsRefusedAndGivesItsRoomBack() {
-    assertThat(errorOf(() -> kv.range(below("large").build())))
-        .startsWith("INVALID_ARGUMENT palisade: the answer to this range exceeds 67,108,864 bytes");
-    assertThat(errorOf(() -> kv.range(below("large").setSortTarget(SortTarget.MOD).build())))
-        .startsWith("INVALID_ARGUMENT palisade: ");
+  void anAnswerBeyondWhatGrpcAllowsIsRefusedBeforeAnythingChanges() {
+    var reads = txn().addAllSuccess(Collections.nCopies(31, op(below("large"))));
 
-    assertThat(kv.range(below("large").setLimit(6).build()).getKvsCount()).isEqualTo(6);
+    assertThat(errorOf(() -> kv.txn(reads.build())))
+        .startsWith("INVALID_ARGUMENT palisade: the answer exceeds 2,147,483,647 bytes");
+    assertThat(errorOf(() -> kv.txn(reads.addSuccess(0, op(put("refused", ""))).build())))
+        .startsWith(
+            "INVALID_ARGUMENT palisade: a transaction that writes may answer 1,073,741,824");
+    assertThat(kv.range(get("refused").build()).getCount()).isZero();
+  }
+
+  @Test
+  void aSortedAnswerIsCompleteUpToItsLimit() {
+    var newestFirst = below("large").setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND);
+    var byValue =
+        txn()
+            .addAllSuccess(
+                Collections.nCopies(4, op(below("large").setSortTarget(SortTarget.VALUE))));
+
+    assertThat(keysOf(kv.range(newestFirst.build()))).isEqualTo(KEYS.reversed());
+    assertThat(errorOf(() -> kv.txn(byValue.build()))).contains("to sort exceed 268,435,456 bytes");
+    assertThat(errorOf(() -> kv.txn(byValue.addSuccess(op(put("refused", ""))).build())))
+        .contains("sort 268,435,456");
   }
 
   @Test
@@ -135,33 +152,46 @@ class EtcdLargeRangesTest {
   }
 
   @Test
-  @Tag("slow")
-  void aClientThatDoesNotReadMakesWayForOthers() throws Exception {
-    ManagedChannel stalled =
+  void anUnreadAnswerHoldsNobodyUpAndOutlastsACompaction() throws Exception {
+    List<String> keys = IntStream.range(10, 30).mapToObj(i -> "gone/" + i).toList();
+    keys.forEach(key -> kv.put(large(key)));
+    ManagedChannel slow =
         NettyChannelBuilder.forTarget(cluster.endpoint(cluster.nodes().leader()))
             .usePlaintext()
+            .flowControlWindow(1 << 16)
+            .maxInboundMessageSize(Integer.MAX_VALUE)
             .build();
     try {
       CompletableFuture<Metadata> begun = new CompletableFuture<>();
-      var call = stalled.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+      CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
+      var call = slow.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
       call.start(
           new ClientCall.Listener<>() {
             @Override
             public void onHeaders(Metadata headers) {
               begun.complete(headers);
             }
+
+            @Override
+            public void onMessage(RangeResponse message) {
+              answer.complete(message);
+            }
           },
           new Metadata());
-      call.sendMessage(below("large").setLimit(64).build());
+      call.sendMessage(below("gone").build());
       call.halfClose();
       begun.get(60, TimeUnit.SECONDS);
 
-      RangeResponse answer =
-          kv.withDeadlineAfter(90, TimeUnit.SECONDS).range(below("large").setLimit(6).build());
+      var deleted =
+          kv.deleteRange(delete("gone/").setRangeEnd(bytes("gone0")).setPrevKv(true).build());
+      long later = kv.put(put("after", "").build()).getHeader().getRevision();
+      kv.compact(CompactionRequest.newBuilder().setRevision(later).build());
+      call.request(1);
 
-      assertThat(answer.getKvsCount()).isEqualTo(6);
+      assertThat(keysOf(answer.get(60, TimeUnit.SECONDS))).isEqualTo(keys);
+      assertThat(answer.get().getKvsList().equals(deleted.getPrevKvsList())).isTrue();
     } finally {
-      stalled.shutdownNow();
+      slow.shutdownNow();
     }
   }
 

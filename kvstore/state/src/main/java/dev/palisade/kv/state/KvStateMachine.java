@@ -19,9 +19,11 @@ import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
+import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.KnownCounts;
+import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
@@ -114,6 +116,14 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The size of keys and values in the outcomes of the current call of {@link #apply}. */
   private long answeredBytes;
+
+  /**
+   * It ends its call of {@link #apply}, so that no compaction drops its pairs before they are in a
+   * view.
+   */
+  private @Nullable Outline outline;
+
+  private record Outline(Outcome outcome, List<PairSource> sources) {}
 
   /** Opens the state in this store, empty or not, with the default limits. */
   public KvStateMachine(Store store) {
@@ -409,7 +419,21 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The same, but a read that takes long calls the pause, which may throw to end it. */
   public Query.Answer read(Query query, Runnable pause) {
-    return reads.answer(query, new KeyReader(keyspace, history, counts), pause);
+    return reads.answer(query, new KeyReader(keyspace, history, counts, Deferral.never()), pause);
+  }
+
+  /** The same for a caller that can read the pairs of a long answer from a {@link #view}. */
+  public Query.Answer read(Query.Scan query, Deferral deferral, Runnable pause) {
+    return reads.answer(query, new KeyReader(keyspace, history, counts, deferral), pause);
+  }
+
+  /**
+   * Where a {@link #view} has the pairs that an outcome of the last {@link #apply} has left out;
+   * null if it is complete. Called by the applying thread.
+   */
+  @SuppressWarnings("ReferenceEquality") // An earlier entry may have an equal outcome.
+  public @Nullable List<PairSource> leftOutOf(Outcome outcome) {
+    return outline != null && outline.outcome() == outcome ? outline.sources() : null;
   }
 
   /**
@@ -431,7 +455,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     List<DecodedEntry> decoded = DecodedEntry.allOf(entries, sizes);
     keyspace.prefetch(DecodedEntry.keysOf(decoded));
     answeredBytes = 0;
-    for (int i = 0; i < entries.size(); i++) {
+    outline = null;
+    for (int i = 0; i < entries.size() && outline == null; i++) {
       if (Math.max(answeredBytes, batch.bytes() + fences.changedBytes()) >= MOST_AT_ONCE_BYTES) {
         break;
       }
@@ -585,6 +610,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
             : AnswerBudget.of(request, answerBytes, bounds.rules());
     Outcome outcome = executor.run(request, batch, at, hlc, answer);
     answeredBytes += answer.takenBytes();
+    if (answer.deferral().isDeferred() && !(outcome instanceof Outcome.Refused)) {
+      outline = new Outline(outcome, answer.deferral().sources());
+    }
     if (!answer.isTooShort()) {
       return outcome;
     }

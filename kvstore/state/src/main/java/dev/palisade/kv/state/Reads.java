@@ -13,6 +13,7 @@ import dev.palisade.kv.state.fence.FenceHistoryRow;
 import dev.palisade.kv.state.fence.FenceList;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.LiveTokens;
+import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
 import dev.palisade.kv.state.keys.Transaction;
@@ -69,6 +70,10 @@ record Reads(Store store, Fences fences, LiveTokens tokens) {
 
   private static Answer range(RangeQuery range, long revision, KeyReader reader) {
     RangeResult result = reader.read(range, revision);
+    Deferral deferral = reader.budget().deferral();
+    if (deferral.isDeferred()) {
+      deferral.leftOut(List.of(reader.sourceOf(range, revision)));
+    }
     return result == null
         ? new Answer.Refused(reader.budget().refusal())
         : new Answer.Ranged(result, revision);

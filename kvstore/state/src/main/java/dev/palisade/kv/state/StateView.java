@@ -3,18 +3,25 @@ package dev.palisade.kv.state;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.LiveTokens;
+import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.KnownCounts;
+import dev.palisade.kv.state.keys.PairReader;
+import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
+import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Scratch;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +39,8 @@ public final class StateView implements AutoCloseable {
   private final RecentRevisions recent;
   private final KnownCounts counts;
   private final Reads reads;
+  private final AtomicInteger owners = new AtomicInteger(1);
+  private @Nullable Scratch scratch;
 
   /** The work of the query that a pause has interrupted. */
   private @Nullable KeyReader interrupted;
@@ -73,10 +82,43 @@ public final class StateView implements AutoCloseable {
    *     next call must have the same query, and continues where this one stopped
    */
   public Query.Answer read(Query.Scan query, Runnable pause) {
-    interrupted = interrupted == null ? new KeyReader(keyspace, past, counts) : interrupted;
+    return read(query, Deferral.never(), pause);
+  }
+
+  /** The same for a caller that can read the {@link #pairs} of a long answer afterwards. */
+  public Query.Answer read(Query.Scan query, Deferral deferral, Runnable pause) {
+    interrupted =
+        interrupted == null ? new KeyReader(keyspace, past, counts, deferral) : interrupted;
     Query.Answer answer = reads.answer(query, interrupted, pause);
     interrupted = null;
     return answer;
+  }
+
+  /** Prepares to read what an answer has left out, in pieces of this size. */
+  public PairReader pairs(PairSource source, int pieceBytes) {
+    return new KeyReader(keyspace, past, counts, Deferral.never())
+        .inPieces(source, pieceBytes, this::scratch);
+  }
+
+  private Scratch scratch() {
+    scratch = scratch == null ? snapshot.scratch() : scratch;
+    return scratch;
+  }
+
+  /** The next keys of a lease after this one, up to about this size; none after the last. */
+  public List<byte[]> keysOf(long lease, byte[] afterKey, int bytes) {
+    return LeasedKeys.page(LeasedKeys.after(snapshot, lease, afterKey), bytes);
+  }
+
+  /** Adds an owner. The view stays open until each has closed it, which any thread may do. */
+  public StateView retain() {
+    owners.incrementAndGet();
+    return this;
+  }
+
+  /** The next read may be far off, so the store need not wait for it if it is being closed. */
+  public void idle() {
+    snapshot.idle();
   }
 
   /** If an interrupted query holds more bytes than these, it drops them and will start again. */
@@ -111,6 +153,11 @@ public final class StateView implements AutoCloseable {
 
   @Override
   public void close() {
-    snapshot.close();
+    if (owners.decrementAndGet() == 0) {
+      snapshot.close();
+      if (scratch != null) {
+        scratch.close();
+      }
+    }
   }
 }

@@ -1,6 +1,8 @@
 package dev.palisade.kv.edge.admission;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.state.command.Limits;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the bytes of answers that clients have not read yet, from the creation of an answer until
@@ -17,6 +19,15 @@ public final class AnswerMemory {
   private static final int LARGE_PARTS_OF_FOUR = 3;
 
   private static final int SHARES = 4;
+
+  /** An event with its previous value. */
+  private static final long MOST_OVERSIZE_BYTES = 2L * Limits.LARGEST_VALUE_BYTES;
+
+  /**
+   * The largest answer so far that its values have taken beyond the usual limit. Every connection
+   * may hold one more.
+   */
+  private final AtomicLong oversizeBytes = new AtomicLong();
 
   private final long mostBytes;
   private final Connections connections;
@@ -78,6 +89,12 @@ public final class AnswerMemory {
     return taken < most || taken == justNow;
   }
 
+  /** Like {@link #reserve}, for bytes that exist already and have a limit of their own. */
+  public void reserveAnyway(Connection connection, long bytes) {
+    reservedBytes.add(bytes);
+    connection.reserve(bytes);
+  }
+
   public void unreserve(Connection connection, long bytes) {
     reservedBytes.add(-bytes);
     connection.reserve(-bytes);
@@ -86,10 +103,14 @@ public final class AnswerMemory {
   /** Counts an answer that was created; {@link #release} follows once it was sent or dropped. */
   public void hold(Connection connection, long bytes) {
     long all = heldBytes.add(bytes);
-    if (connection.hold(bytes) > 2 * shareBytes()) {
+    if (bytes > Limits.ANSWER_BYTES) {
+      oversizeBytes.accumulateAndGet(Math.min(bytes, MOST_OVERSIZE_BYTES), Math::max);
+    }
+    long most = 2 * shareBytes() + oversizeBytes.get();
+    if (connection.hold(bytes) > most) {
       connection.close(
           "%,d bytes of answers wait for it, more than %,d"
-              .formatted(connection.heldBytes(), 2 * shareBytes()));
+              .formatted(connection.heldBytes(), most));
     } else if (all > 2 * mostBytes) {
       connections.closeGreediest(2 * mostBytes);
     }

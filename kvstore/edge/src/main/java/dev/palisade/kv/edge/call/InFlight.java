@@ -297,6 +297,11 @@ public abstract class InFlight implements QueuedOperation {
     return reply.hasRoom(workClass, isSmall);
   }
 
+  /** Null if the caller needs its answer in one result. */
+  protected final Reply.@Nullable InPieces inPieces() {
+    return reply.inPieces();
+  }
+
   /** Claims the operation; returns whether the caller must {@link #answer} it. */
   protected final boolean claim() {
     return stage.compareAndSet(WAITING, CLAIMED);

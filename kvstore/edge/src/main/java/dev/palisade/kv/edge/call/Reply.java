@@ -3,9 +3,13 @@ package dev.palisade.kv.edge.call;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.WorkClass;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.keys.Deferral;
+import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Origin;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Where the results of a caller's operations go. Thread-safe; never blocks, never throws. */
@@ -15,8 +19,36 @@ public interface Reply {
    *
    * @param term the only one in which it may be appended
    * @param allowsLongAnswer whether the follower has room for an answer that is not short
+   * @param inlineBytes of the follower's caller
    */
-  record OfFollower(NodeId node, Origin origin, long term, boolean allowsLongAnswer) {}
+  record OfFollower(
+      NodeId node, Origin origin, long term, boolean allowsLongAnswer, int inlineBytes) {}
+
+  /** A caller that reads the pairs of a long answer from a view. */
+  interface InPieces {
+    /** See {@link Deferral}. */
+    int inlineBytes();
+
+    /** Whether another such answer may begin. */
+    boolean hasRoom(boolean isOfWrite);
+
+    /** The result that follows has left these pairs out. The caller closes the view. */
+    void attach(StateView view, List<PairSource> sources);
+  }
+
+  /** Null if the caller needs each answer in one result. */
+  default @Nullable InPieces inPieces() {
+    return null;
+  }
+
+  /** Beyond this size, the client reads its answer in pieces, here or at its follower. */
+  default int inlineBytes() {
+    OfFollower follower = ofFollower();
+    InPieces own = inPieces();
+    return follower != null
+        ? follower.inlineBytes()
+        : own != null ? own.inlineBytes() : Deferral.NEVER;
+  }
 
   /**
    * Whether a result for this caller may be created now. If not, the caller must read earlier ones

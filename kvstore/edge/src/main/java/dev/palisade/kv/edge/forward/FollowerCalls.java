@@ -93,7 +93,12 @@ final class FollowerCalls {
       ForwardedCall call, ForwardFrame frame, FollowerRun follower, long nowNanos) {
     Origin origin = new Origin(frame.getRun(), call.getAttempt().getNumber());
     Reply.OfFollower wanted =
-        new Reply.OfFollower(follower.node(), origin, frame.getTerm(), call.getAllowsLongAnswer());
+        new Reply.OfFollower(
+            follower.node(),
+            origin,
+            frame.getTerm(),
+            call.getAllowsLongAnswer(),
+            call.getInlineBytes());
     Connection connection = follower.connection(call.getConnection(), call.getNetwork(), nowNanos);
     return new FollowerReply(call, wanted, connection, follower, turns);
   }

@@ -1,6 +1,5 @@
 package dev.palisade.kv.edge.lease;
 
-import dev.palisade.kv.access.Interval;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
@@ -12,6 +11,7 @@ import dev.palisade.kv.state.auth.Need;
 import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Outcome.Denied;
 import dev.palisade.kv.state.lease.LeaseView;
+import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.proto.kv.LeaseState;
 import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
@@ -19,10 +19,15 @@ import dev.palisade.proto.kv.LeaseTimeToLiveResponse;
 import dev.palisade.proto.kv.ListLeasesResponse;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 
 /** Reads leases, whose remaining time only the leader knows. */
 final class LeaseLookup extends Reading {
+
+  /** All keys that a lease can have below feature level 7 fit into one page. */
+  private static final int PAGE_BYTES = 2 << 20;
 
   private final LeaseClock clock;
   private final Operation operation;
@@ -48,7 +53,11 @@ final class LeaseLookup extends Reading {
     }
     Ownership state = state().ownership();
     LeaseTimeToLiveRequest asked = operation.getLeaseTimeToLive();
-    List<byte[]> keys = asked.getWithKeys() ? state.keysOf(asked.getLease()) : List.of();
+    Iterator<byte[]> rest =
+        asked.getWithKeys()
+            ? state.keysOf(asked.getLease(), asked.getAfterKey().toByteArray())
+            : Collections.emptyIterator();
+    List<byte[]> keys = LeasedKeys.page(rest, PAGE_BYTES);
     if (!mayRead(keys)) {
       // The authorizer's own text would name one of them.
       String why =
@@ -61,16 +70,17 @@ final class LeaseLookup extends Reading {
         result.setListLeases(leases(state));
       } else {
         result.setLeaseTimeToLive(
-            timeToLive(state).addAllKeys(keys.stream().map(WireValues::bytes).toList()));
+            timeToLive(state)
+                .setMore(rest.hasNext())
+                .addAllKeys(keys.stream().map(WireValues::bytes).toList()));
       }
       acknowledge(result);
     }
   }
 
   private boolean mayRead(List<byte[]> keys) {
-    List<Need> needs =
-        keys.stream().<Need>map(key -> new Need.OfKeys(Verb.READ, Interval.of(key))).toList();
-    return state().denialOf(state().policy().callerOf(proof()), needs) == null;
+
+    return state().denialOf(state().policy().callerOf(proof()), Needs.toRead(keys)) == null;
   }
 
   private LeaseTimeToLiveResponse.Builder timeToLive(Ownership state) {

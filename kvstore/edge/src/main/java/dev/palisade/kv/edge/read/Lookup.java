@@ -4,6 +4,7 @@ import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.wire.EarlyRequests;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireOutcomes;
@@ -14,6 +15,7 @@ import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -21,12 +23,14 @@ import dev.palisade.raft.clock.Hlc;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** A read of keys or fences. A range is read on another thread than the applying one. */
 final class Lookup extends Reading {
   private final Lookups lookups;
   private final WireQueries.Lookup lookup;
   private final boolean needsWholeList;
+  private final Deferral deferral;
 
   Lookup(
       Operation operation,
@@ -37,6 +41,9 @@ final class Lookup extends Reading {
     super(operation, arrival, reads);
     this.lookups = lookups;
     this.lookup = lookup;
+    deferral =
+        new Deferral(
+            lookup.query() instanceof Query.Scan ? arrival.reply().inlineBytes() : Deferral.NEVER);
     needsWholeList = arrival.reply().isEarlyClient() && EarlyRequests.asksForWholeList(operation);
   }
 
@@ -105,7 +112,7 @@ final class Lookup extends Reading {
     }
     long newestRevision = state().revision();
     if (!(lookup.query() instanceof Query.Scan scan)) {
-      read(state().read(lookup.query()), newestRevision);
+      read(state().read(lookup.query()), newestRevision, state()::view);
     } else if (!scan.isOfSingleKeys() || !readIfShort(scan, newestRevision)) {
       lookups.readLong(connection(), state().view(scan), new ScanRead(scan, newestRevision));
     }
@@ -118,7 +125,7 @@ final class Lookup extends Reading {
           throw new OutOfTime();
         };
     try {
-      read(state().read(scan, giveUp), newestRevision);
+      read(state().read(scan, deferral, giveUp), newestRevision, state()::view);
       return true;
     } catch (OutOfTime takesLong) {
       return false;
@@ -136,7 +143,7 @@ final class Lookup extends Reading {
   }
 
   /** Most answers are short. Whether one is long shows only when it is there. */
-  private void read(Query.Answer found, long newestRevision) {
+  private void read(Query.Answer found, long newestRevision, Supplier<StateView> view) {
     if (needsWholeList && found instanceof Query.Answer.FencesListed page && page.more()) {
       end(EarlyRequests.listTooLong());
       return;
@@ -148,9 +155,17 @@ final class Lookup extends Reading {
     Result.Builder result = Result.newBuilder();
     WireOutcomes.write(found, lookup.stale(), newestRevision, result);
     Result built = result.build();
-    if (built.getSerializedSize() > AnswerMemory.SMALL_BYTES && !hasRoom(false)) {
+    Reply.InPieces caller = deferral.isDeferred() && !built.hasError() ? inPieces() : null;
+    if (caller != null && !caller.hasRoom(false)) {
+      answer(
+          Result.newBuilder()
+              .setError(WireErrors.overloaded("too many long answers are under way")));
+    } else if (built.getSerializedSize() > AnswerMemory.SMALL_BYTES && !hasRoom(false)) {
       answer(Result.newBuilder().setError(WireErrors.answersWait()));
     } else {
+      if (caller != null) {
+        caller.attach(view.get(), deferral.sources());
+      }
       acknowledge(built.toBuilder());
     }
   }
@@ -169,7 +184,7 @@ final class Lookup extends Reading {
     public void run(StateView view, Runnable pause) {
       try {
         if (hasRoom(true)) {
-          read(view.read(scan, () -> goOn(pause)), newestRevision);
+          read(view.read(scan, deferral, () -> goOn(pause)), newestRevision, view::retain);
         } else {
           end(WireErrors.answersWait());
         }

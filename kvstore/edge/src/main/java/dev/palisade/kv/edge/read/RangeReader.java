@@ -14,6 +14,14 @@ public interface RangeReader {
   void run(Connection connection, StateView view, LongRead read);
 
   /**
+   * The same for a step of a {@link LongAnswer}, from any thread. Steps are short and few, so they
+   * run one after the other, wait for no other reads, and are refused only if the node stops.
+   */
+  default void runStep(Connection connection, StateView view, LongRead step) {
+    run(connection, view, step);
+  }
+
+  /**
    * A read that is ready. Both methods end it; {@code failed} may follow a {@code run} that failed.
    */
   interface LongRead {

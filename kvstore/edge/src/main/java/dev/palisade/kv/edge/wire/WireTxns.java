@@ -224,7 +224,7 @@ public final class WireTxns {
             : range.getAfterCompacted() ? new At.Watchable(revision) : new At.Revision(revision));
   }
 
-  static RangeQuery wholeRange(
+  public static RangeQuery wholeRange(
       KeyRange keys, long limit, Direction direction, Shape shape, WholeRange whole) {
     RangeQuery.Order order =
         switch (whole.getOrder()) {

@@ -27,6 +27,7 @@ final class ForwardedMutation extends ForwardedOperation {
 
   private final Mutations mutations;
   private final long readBytes;
+  private final int inlineBytes;
   private final Request.@Nullable Once once;
 
   /** The compacted revision when a compaction arrived; its steps are entries without a mark. */
@@ -45,13 +46,14 @@ final class ForwardedMutation extends ForwardedOperation {
     super(operation, plan.countedBytes(), arrival, calls, forwarder);
     this.mutations = mutations;
     readBytes = plan.readBytes();
+    inlineBytes = plan.request().room().inlineBytes();
     once = plan.request().once();
     compactedBefore = operation.hasCompact() ? mutations.compactedRevision() : NO_COMPACTION;
   }
 
   /** Reserves room for the longest answer; if there is none, ends this operation. */
   boolean reserve() {
-    if (!mutations.reserve(connection(), readBytes)) {
+    if (!mutations.reserve(connection(), inPieces(), readBytes)) {
       end(WireErrors.answersWait());
       return false;
     }
@@ -75,6 +77,7 @@ final class ForwardedMutation extends ForwardedOperation {
   @Override
   protected void departs(Attempt attempt, ForwardedCall.Builder call) {
     call.setAllowsLongAnswer(readBytes == 0 || reservedBytes.get() > 0);
+    call.setInlineBytes(inlineBytes);
     mutations.await(attempt.origin(), attempt.term(), new InLog(attempt));
   }
 
@@ -137,6 +140,7 @@ final class ForwardedMutation extends ForwardedOperation {
       if (claim()) {
         Result.Builder result = Result.newBuilder();
         WireOutcomes.write(outcome, result);
+        mutations.attachPairs(outcome, inPieces());
         if (result.hasError() && mutations.hidesAnswer(result.getError(), once)) {
           result.getErrorBuilder().setOutcome(Error.Outcome.UNKNOWN);
         }

@@ -133,7 +133,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
         "O3: an operation reserves room for one answer: reserved %d, needed %d",
         reservedBytes,
         readBytes);
-    if (!mutations.reserve(connection(), readBytes)) {
+    if (!mutations.reserve(connection(), inPieces(), readBytes)) {
       end(WireErrors.answersWait());
       return false;
     }
@@ -179,6 +179,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     if (claim()) {
       Result.Builder result = Result.newBuilder();
       WireOutcomes.write(outcome, result);
+      mutations.attachPairs(outcome, inPieces());
       acknowledge(result);
     }
     if (outcome instanceof Outcome.LeaseGranted) {

@@ -4,12 +4,14 @@ import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.forward.Forwarder;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LockWaiters;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Origin;
@@ -86,8 +88,19 @@ public final class Mutations {
   }
 
   /** Takes room for a long answer; returns false if there is not enough. */
-  boolean reserve(Connection connection, long bytes) {
-    return memory.reserve(connection, bytes);
+  boolean reserve(Connection connection, Reply.@Nullable InPieces caller, long bytes) {
+    return (caller == null || caller.hasRoom(true)) && memory.reserve(connection, bytes);
+  }
+
+  /**
+   * Gives the caller a view with the pairs that an outcome has left out. Only for the applying
+   * thread.
+   */
+  void attachPairs(Outcome outcome, Reply.@Nullable InPieces caller) {
+    List<PairSource> sources = state.get().leftOutOf(outcome);
+    if (sources != null && caller != null) {
+      caller.attach(state.get().view(), sources);
+    }
   }
 
   void unreserve(Connection connection, long bytes) {

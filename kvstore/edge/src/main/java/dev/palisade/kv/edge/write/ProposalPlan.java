@@ -8,6 +8,7 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.keys.Deferral;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -39,7 +40,9 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
       return new ProposalPlan(request, requestBytes, 0, false);
     }
     long readBytes = Math.min(readBytes(write.root()), Limits.ANSWER_BYTES);
-    boolean beginsShort = readBytes > 0 && requestBytes < ONLY_ONCE_BYTES;
+    int inlineBytes = request.room().inlineBytes();
+    boolean takesShort = inlineBytes == Deferral.NEVER || inlineBytes >= Limits.SMALL_ANSWER_BYTES;
+    boolean beginsShort = readBytes > 0 && takesShort && requestBytes < ONLY_ONCE_BYTES;
     // It is kept for the second proposal.
     long bytes = beginsShort ? 2L * requestBytes : requestBytes;
     long operations = write instanceof Command.Txn ? operationsOf(write.root()) - 1 : 0;
@@ -51,7 +54,7 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
     return beginsShort ? request.shortly() : request;
   }
 
-  private static long readBytes(Step step) {
+  static long readBytes(Step step) {
     return switch (step) {
       case Step.Put put -> put.returnPrevious() || put.value() == null ? PAIR_BYTES : 0;
       case Step.Delete delete -> readBytes(delete.range(), delete.returnPrevious());

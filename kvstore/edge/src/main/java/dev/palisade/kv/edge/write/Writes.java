@@ -88,7 +88,7 @@ public final class Writes {
   }
 
   private void forward(Operation operation, Request request, Arrival arrival) {
-    ProposalPlan plan = ProposalPlan.of(request, operation.getSerializedSize());
+    ProposalPlan plan = ProposalPlan.of(withRoom(request, arrival), operation.getSerializedSize());
     if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
@@ -114,7 +114,7 @@ public final class Writes {
       calls.refuse(operation, noRoom, arrival.reply());
       return;
     }
-    ProposalPlan plan = ProposalPlan.of(withRoom(request, level), operation.getSerializedSize());
+    ProposalPlan plan = ProposalPlan.of(withRoom(request, arrival), operation.getSerializedSize());
     if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
@@ -145,17 +145,19 @@ public final class Writes {
         : command.featureLevel();
   }
 
-  private Request withRoom(Request request, int level) {
+  private Request withRoom(Request request, Arrival arrival) {
+    if (!(request.command() instanceof Command.Write write)
+        || state.get().featureLevel() < FeatureLevel.ANY_SIZE) {
+      return request;
+    }
+    Step.Choice root = write.root();
+    if (ProposalPlan.readBytes(root) == 0) {
+      return request;
+    }
     boolean deletesRange =
-        request.command() instanceof Command.Write write
-            && write
-                .root()
-                .has(
-                    step ->
-                        step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range()));
-    return deletesRange && level >= FeatureLevel.ANY_SIZE
-        ? request.with(new Request.Room(space.deletionBytes()))
-        : request;
+        root.has(step -> step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range()));
+    return request.with(
+        new Request.Room(deletesRange ? space.deletionBytes() : 0, arrival.reply().inlineBytes()));
   }
 
   private static boolean mayAnswerLong(ProposalPlan plan) {

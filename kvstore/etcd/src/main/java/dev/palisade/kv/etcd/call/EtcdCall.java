@@ -1,6 +1,8 @@
 package dev.palisade.kv.etcd.call;
 
 import dev.palisade.kv.edge.ClientCall;
+import dev.palisade.kv.edge.read.LongAnswer;
+import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
@@ -33,6 +35,7 @@ public final class EtcdCall<R> {
   private final Context context = Context.current();
   private @Nullable ClientCall running;
   private Runnable whenOver = () -> {};
+  private int inlineBytes = Deferral.NEVER;
   private boolean outlastsElections;
   private boolean isRepeatable;
   private boolean hasEnded;
@@ -78,6 +81,16 @@ public final class EtcdCall<R> {
   /** From now on its operations wait for an election, even if the caller needs a leader. */
   public void outlastElections() {
     outlastsElections = true;
+  }
+
+  /** From now on, a result with more bytes of pairs leaves them to its {@link #longAnswer}. */
+  public void deferBeyond(int bytes) {
+    inlineBytes = bytes;
+  }
+
+  /** What the last result has left out, until it is released; null if it is complete. */
+  public @Nullable LongAnswer longAnswer() {
+    return running == null ? null : running.longAnswer();
   }
 
   /** Ends the call with this answer. */
@@ -156,6 +169,9 @@ public final class EtcdCall<R> {
     running =
         node.edge()
             .call(caller.connection(), caller.proof(), result -> received(operation, result, then));
+    if (inlineBytes != Deferral.NEVER) {
+      running.acceptPieces(node.edge().longAnswers(), inlineBytes);
+    }
     running.runWaiting(
         operation, Math.max(caller.quorumNanos(), outlastsElections ? NANOS_FOR_AN_ELECTION : 0));
   }

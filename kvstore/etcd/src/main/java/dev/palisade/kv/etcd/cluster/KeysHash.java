@@ -1,55 +1,57 @@
 package dev.palisade.kv.etcd.cluster;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.read.LongAnswer;
+import dev.palisade.kv.edge.wire.WireValues;
 import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.state.keys.Deferral;
+import dev.palisade.kv.state.keys.PairReader;
 import dev.palisade.proto.kv.Consistency;
-import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RangeRequest;
-import dev.palisade.proto.kv.RangeResponse;
+import dev.palisade.proto.kv.WholeRange;
+import io.grpc.Status;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
 
 /**
- * A checksum of all pairs of this node at one revision, read page by page with the caller's rights.
- * The hash of the state cannot serve: it also covers sessions, which change without a revision.
+ * A checksum of all pairs of this node at one revision, read from one view with the caller's
+ * rights. The hash of the state cannot serve: it also covers sessions, which change without a
+ * revision.
  */
 final class KeysHash {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final EtcdCall<?> call;
-  private final long revision;
-  private final IntConsumer then;
-  private final CRC32C checksum = new CRC32C();
-
-  private KeysHash(EtcdCall<?> call, long revision, IntConsumer then) {
-    this.call = call;
-    this.revision = revision;
-    this.then = then;
-  }
+  private KeysHash() {}
 
   static void compute(EtcdCall<?> call, long revision, IntConsumer then) {
-    new KeysHash(call, revision, then).readFrom(ByteString.EMPTY);
-  }
-
-  private void readFrom(ByteString key) {
-    RangeRequest.Builder page =
+    RangeRequest.Builder all =
         RangeRequest.newBuilder()
-            .setKey(key)
             .setRangeEnd(ZERO)
+            .setWhole(WholeRange.getDefaultInstance())
             .setAtRevision(revision)
             .setConsistency(Consistency.STALE);
-    call.run(Operation.newBuilder().setRange(page), result -> add(result.getRange()));
+    call.deferBeyond(Deferral.ALWAYS);
+    call.run(Operation.newBuilder().setRange(all), _ -> sum(call, then));
   }
 
-  private void add(RangeResponse page) {
-    for (KeyValue pair : page.getKvsList()) {
-      checksum.update(pair.toByteArray());
-    }
-    if (page.getMore()) {
-      readFrom(page.getKvsList().getLast().getKey().concat(ZERO));
-    } else {
-      then.accept((int) checksum.getValue());
-    }
+  private static void sum(EtcdCall<?> call, IntConsumer then) {
+    LongAnswer answer = Objects.requireNonNull(call.longAnswer());
+    PairReader pairs = answer.pairs(answer.sources().getFirst());
+    CRC32C checksum = new CRC32C();
+    answer.repeat(
+        _ -> {
+          pairs
+              .read()
+              .forEach(pair -> checksum.update(WireValues.pair(pair).build().toByteArray()));
+          return pairs.hasEnded();
+        },
+        () -> {
+          call.release();
+          then.accept((int) checksum.getValue());
+        },
+        why -> call.fail(EtcdErrors.own(Status.UNAVAILABLE, why)));
   }
 }

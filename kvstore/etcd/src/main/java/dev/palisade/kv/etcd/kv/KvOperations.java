@@ -117,7 +117,7 @@ record KvOperations(List<Guard> guards, long compactedRevision, long importedRev
     if (guards.stream().noneMatch(guard -> guard.getFence().equals(taken))) {
       txn.addAllGuards(guards);
     }
-    if (!writes(request.getSuccessList()) && !writes(request.getFailureList())) {
+    if (!writes(request)) {
       txn.setRead(isSerializable(request) ? Consistency.STALE : Consistency.LINEARIZABLE);
     }
     return Operation.newBuilder().setTxn(txn);
@@ -132,6 +132,10 @@ record KvOperations(List<Guard> guards, long compactedRevision, long importedRev
     return txn.getComparesList().stream()
             .allMatch(free -> free.getTarget() == Target.FREE && free.getKey().equals(fence))
         && txn.getFailureList().stream().allMatch(get -> get.getGetFenceBytes().equals(fence));
+  }
+
+  static boolean writes(TxnRequest txn) {
+    return writes(txn.getSuccessList()) || writes(txn.getFailureList());
   }
 
   /** Whether one of these operations, or one that is nested in them, is a put or a deletion. */

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.proto.kv.Compare.Target;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.ErrorCode;
@@ -36,6 +37,7 @@ record LegacyFences(EtcdNode node, EtcdCall<?> call, Consumer<Result> then) {
       call.run(operation, then);
       return;
     }
+    call.deferBeyond(Deferral.NEVER); // Its answer joins several results.
     TxnRequest.Builder check =
         read()
             .addAllGuards(txn.getGuardsList())

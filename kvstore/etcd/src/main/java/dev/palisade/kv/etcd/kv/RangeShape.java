@@ -1,7 +1,10 @@
 package dev.palisade.kv.etcd.kv;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.etcd.call.FenceKeys;
+import dev.palisade.kv.edge.wire.WireTxns;
+import dev.palisade.kv.state.command.RangeQuery;
+import dev.palisade.kv.state.keys.PairSource;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeRequest.SortOrder;
@@ -31,12 +34,17 @@ record RangeShape(RangeRequest request) {
         || request.getMaxCreateRevision() != 0;
   }
 
-  /** Whether its answer can continue after any key. */
-  boolean comesInPieces() {
-    return isInKeyOrder()
-        && !isOneKey()
-        && !request.getCountOnly()
-        && !FenceKeys.isFence(request.getKey());
+  /** Exactly the pairs of etcd's answer, from the keys and the moment that the store has named. */
+  PairSource selectionOf(PairSource source) {
+    RangeQuery.Shape shown = request.getKeysOnly() ? RangeQuery.Shape.KEYS : RangeQuery.Shape.PAIRS;
+    RangeQuery query =
+        WireTxns.wholeRange(
+            source.range().keys(),
+            Math.max(0, request.getLimit()),
+            isDescending() ? Store.Direction.DESCENDING : Store.Direction.ASCENDING,
+            request.getCountOnly() ? RangeQuery.Shape.COUNT : shown,
+            whole().toBuilder().setOrder(order()).build());
+    return source.selecting(query, sortsFirstKeys() ? limit() : 0);
   }
 
   private boolean isInKeyOrder() {

@@ -1,36 +1,32 @@
 package dev.palisade.kv.etcd.kv;
 
+import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.read.LongAnswer;
 import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
-import dev.palisade.kv.etcd.call.Scheduler;
+import dev.palisade.kv.etcd.call.LongMessage;
+import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.keys.PairReader;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.RangeStreamResponse;
-import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** One call of RangeStream. It reads the next piece once the client has taken the one before. */
 final class StreamedRange {
-  /** Only the end of its connection frees a piece that a client does not take. */
-  private static final long MOST_SECONDS_FOR_A_PIECE = 60;
 
   private final EtcdNode node;
-  private final ServerCallStreamObserver<RangeStreamResponse> client;
+  private final LongMessageCall<?, ?> out = LongMessageCall.current();
   private final EtcdCall<RangeStreamResponse> call;
-  private @Nullable RangeContinuation pieces;
-
-  /** Set while it waits for the client. */
-  private Scheduler.@Nullable Timer patience;
+  private Runnable readPiece = () -> {};
 
   StreamedRange(EtcdNode node, StreamObserver<RangeStreamResponse> observer) {
     this.node = node;
-    client = (ServerCallStreamObserver<RangeStreamResponse>) observer;
+
     call = new EtcdCall<>(node, observer);
-    client.setOnReadyHandler(this::continueIfTaken);
-    call.whenOver(this::stopWaiting);
   }
 
   void run(KvRequests requests, RangeRequest request) {
@@ -38,44 +34,60 @@ final class StreamedRange {
         call,
         () -> {
           RequestChecks.checkStreamed(request);
-          if (!new RangeShape(request).comesInPieces()) {
-            requests.range(call, request, this::send);
-            return;
-          }
-          var whole = requests.operations(call.caller()).range(request);
-          pieces = new RangeContinuation(node, call, request, whole.build(), Limits.RANGE_BYTES);
-          pieces.next(this::send);
+          call.deferBeyond(Math.min(Limits.RANGE_BYTES, node.edge().longAnswers().inlineBytes()));
+          requests.range(call, request, this::begin);
         });
   }
 
-  private void send(RangeResponse piece) {
-    RangeStreamResponse message = RangeStreamResponse.newBuilder().setRangeResponse(piece).build();
-    if (piece.hasHeader()) {
-      call.answer(message);
+  private void begin(RangeResponse answer) {
+    LongAnswer rest = call.longAnswer();
+    if (rest == null) {
+      call.answer(messageOf(answer));
       return;
     }
-    client.onNext(message);
-    patience = node.clients().schedule(this::giveUp, MOST_SECONDS_FOR_A_PIECE, TimeUnit.SECONDS);
-    continueIfTaken();
+    PairReader pairs = rest.pairs(rest.sources().getFirst());
+    readPiece =
+        () ->
+            rest.step(
+                _ -> pieceOf(pairs, answer),
+                RangeResponse::getSerializedSize,
+                this::send,
+                why -> call.fail(EtcdErrors.own(Status.UNAVAILABLE, why)));
+    readPiece.run();
   }
 
-  private void continueIfTaken() {
-    if (patience != null && pieces != null && client.isReady()) {
-      stopWaiting();
-      pieces.next(this::send);
+  /** Only the last has a header, the count and {@code more}; all of them merged are the answer. */
+  private static RangeResponse pieceOf(PairReader pairs, RangeResponse outline) {
+    RangeResponse.Builder piece = RangeResponse.newBuilder();
+    pairs.read().forEach(pair -> piece.addKvs(EtcdPairs.ofStored(pair)));
+    if (pairs.hasEnded()) {
+      piece.setHeader(outline.getHeader()).setMore(pairs.hasMore()).setCount(pairs.count());
     }
+    return piece.build();
   }
 
-  private void stopWaiting() {
-    if (patience != null) {
-      patience.cancel();
-      patience = null;
+  /** Each piece is a long message, so a client that stalls loses only this call. */
+  private void send(RangeResponse piece) {
+    ByteString bytes = messageOf(piece).toByteString();
+    out.send(new Ready(bytes), piece.hasHeader() ? call::complete : readPiece);
+  }
+
+  private static RangeStreamResponse messageOf(RangeResponse piece) {
+    return RangeStreamResponse.newBuilder().setRangeResponse(piece).build();
+  }
+
+  private record Ready(ByteString bytes) implements LongMessage {
+    @Override
+    public int length() {
+      return bytes.size();
     }
-  }
 
-  private void giveUp() {
-    call.caller()
-        .connection()
-        .close("it has not read a piece of a range for " + MOST_SECONDS_FOR_A_PIECE + " s");
+    @Override
+    public void pull(Receiver receiver) {
+      receiver.piece(bytes);
+    }
+
+    @Override
+    public void close() {}
   }
 }

@@ -114,10 +114,13 @@ public final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
           if (found.hasState()) {
             answer
                 .setTTL(remainingSeconds(found.getState()))
-                .setGrantedTTL(secondsOf(found.getState().getTtlMillis()))
-                .addAllKeys(found.getKeysList());
+                .setGrantedTTL(secondsOf(found.getState().getTtlMillis()));
           }
-          call.answer(answer.build());
+          if (found.getMore()) {
+            LeaseKeys.send(node, call, answer.build());
+          } else {
+            call.answer(answer.addAllKeys(found.getKeysList()).build());
+          }
         });
   }
 

@@ -11,7 +11,6 @@ import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.LongMessages;
 import dev.palisade.kv.server.port.MessageBytes;
 import dev.palisade.kv.server.port.PartialMessages;
-import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
 import io.grpc.BindableService;
@@ -66,7 +65,7 @@ public final class EtcdPort {
     PartialMessages partial = beside.partialMessages().alsoOf(connections);
     Gateway gateway =
         new Gateway(
-            served.services().stream().map(EtcdPort::withMessagesOnHeap).toList(),
+            served.services().stream().map(BindableService::bindService).toList(),
             this::guarded,
             served.probes(),
             limits.requests());
@@ -100,13 +99,6 @@ public final class EtcdPort {
    */
   public void close() {
     server.shutdown();
-  }
-
-  /** Over gRPC, the answer to a range is written from direct memory, and is never a message. */
-  private static ServerServiceDefinition withMessagesOnHeap(BindableService service) {
-    return service instanceof KVGrpc.AsyncService kv
-        ? KVGrpc.bindService(kv)
-        : service.bindService();
   }
 
   /** The last interceptor is the first that gets a call. */

@@ -5,7 +5,7 @@ import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.observe.LowPriority;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Limits;
-import dev.palisade.kv.state.store.SnapshotGivenUpException;
+import dev.palisade.kv.state.store.ScratchFullException;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * was when the read became ready. Most take less than a millisecond, and must not wait for the long
  * ones: each read first runs for at most 2 ms on the first thread. If that is not enough, it
  * continues on the second, which has a low priority. The number of waiting reads is limited, in
- * total and for each connection, so that no client keeps the others from reading. Thread-safe.
+ * total and for each connection, so that no client keeps the others from reading. A third thread
+ * runs the steps of long answers. Thread-safe.
  */
 public final class LongReads implements RangeReader, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
@@ -47,6 +48,11 @@ public final class LongReads implements RangeReader, AutoCloseable {
       Executors.newSingleThreadExecutor(
           work -> Thread.ofPlatform().daemon().name("long-reader").unstarted(LowPriority.of(work)));
 
+  private final ExecutorService steps =
+      Executors.newSingleThreadExecutor(
+          work ->
+              Thread.ofPlatform().daemon().name("piece-reader").unstarted(LowPriority.of(work)));
+
   /**
    * @param broken gets damage that a read finds, or a broken invariant
    */
@@ -58,6 +64,20 @@ public final class LongReads implements RangeReader, AutoCloseable {
   public void run(Connection connection, StateView view, LongRead read) {
     Waiting waiting = new Waiting(connection, view, read);
     run(waiting, first, waiting::runFirst);
+  }
+
+  @Override
+  public void runStep(Connection connection, StateView view, LongRead step) {
+    Runnable work =
+        () -> {
+          try (view) {
+            runGuarded(view, step, () -> {});
+          }
+        };
+    if (!hand(steps, work)) {
+      view.close();
+      step.failed("this node stops");
+    }
   }
 
   /** Like {@link #run}, for a read that always takes long and never pauses. */
@@ -84,6 +104,25 @@ public final class LongReads implements RangeReader, AutoCloseable {
       return true;
     } catch (RejectedExecutionException stopped) {
       return false;
+    }
+  }
+
+  /** A failure ends only this read, unless the state is damaged. */
+  private void runGuarded(StateView view, LongRead read, Runnable pause) {
+    try {
+      read.run(view, pause);
+    } catch (TakesLong later) {
+      throw later;
+    } catch (StateDamagedException e) {
+      broken.accept(e);
+      read.failed("the state of this node is damaged");
+    } catch (Invariant.Violation e) {
+      broken.accept(e);
+    } catch (ScratchFullException e) {
+      read.failed(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      LOG.warn("a long read failed: {}", e.toString());
+      read.failed("the state could not be read");
     }
   }
 
@@ -125,20 +164,10 @@ public final class LongReads implements RangeReader, AutoCloseable {
     private void run(Runnable pause) {
       boolean goesOn = false;
       try {
-        read.run(view, pause);
+        runGuarded(view, read, pause);
       } catch (TakesLong later) {
         goesOn = true;
         throw later;
-      } catch (StateDamagedException e) {
-        broken.accept(e);
-        read.failed("the state of this node is damaged");
-      } catch (Invariant.Violation e) {
-        broken.accept(e);
-      } catch (SnapshotGivenUpException e) {
-        read.failed(String.valueOf(e.getMessage()));
-      } catch (RuntimeException e) {
-        LOG.warn("a long read failed: {}", e.toString());
-        read.failed("the state could not be read");
       } finally {
         if (!goesOn) {
           end();
@@ -169,17 +198,20 @@ public final class LongReads implements RangeReader, AutoCloseable {
 
   /** Whether no read runs here or will run. */
   public boolean hasEnded() {
-    return first.isTerminated() && second.isTerminated();
+    return first.isTerminated() && second.isTerminated() && steps.isTerminated();
   }
 
   /** Refuses new reads, and waits at most ten seconds for the others to end. */
   @Override
   public void close() {
     first.shutdown();
+    steps.shutdown();
     try {
       boolean ended = first.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS);
       second.shutdown();
-      if (!ended || !second.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)) {
+      if (!ended
+          || !steps.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)
+          || !second.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("a long read did not end within {} s", JOIN_SECONDS);
       }
     } catch (InterruptedException e) {

@@ -245,4 +245,9 @@ public final class Needs {
   private void cluster(Verb verb) {
     found.add(new Need.OfCluster(verb));
   }
+
+  /** To see the names of these keys. */
+  public static List<Need> toRead(List<byte[]> keys) {
+    return keys.stream().<Need>map(key -> new Need.OfKeys(Verb.READ, Interval.of(key))).toList();
+  }
 }

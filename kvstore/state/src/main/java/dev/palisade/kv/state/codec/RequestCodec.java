@@ -101,6 +101,7 @@ public final class RequestCodec {
     }
     if (room != 0) {
       writer.varint(request.room().diskBytes());
+      writer.varint(request.room().inlineBytes());
     }
     write(writer, request.command());
     return ByteBuffer.wrap(writer.toBytes());
@@ -137,7 +138,9 @@ public final class RequestCodec {
     Caller stranger = (flags & OF_NODE) != 0 ? Caller.NODE : Caller.STRANGER;
     Caller caller = (flags & OF_PRINCIPAL) != 0 ? readPrincipal(reader) : stranger;
     Request.Room room =
-        (flags & HAS_ROOM) != 0 ? new Request.Room(reader.varint()) : Request.Room.NONE;
+        (flags & HAS_ROOM) != 0
+            ? new Request.Room(reader.varint(), (int) reader.varint())
+            : Request.Room.NONE;
     Request request = new Request(once, readCommand(reader, sizes.parts()), answer, caller, room);
     reader.requireEnd();
     return request;

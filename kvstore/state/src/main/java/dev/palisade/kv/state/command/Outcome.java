@@ -186,7 +186,10 @@ public sealed interface Outcome {
    * @param count all keys of the range for the shape COUNT and for a whole range, otherwise -1
    * @param more there are more keys in the range than were returned
    */
-  record RangeResult(List<KeyValue> pairs, long count, boolean more) {}
+  record RangeResult(List<KeyValue> pairs, long count, boolean more) {
+    /** Stands for a range that is read later. */
+    public static final RangeResult LEFT_OUT = new RangeResult(List.of(), 0, false);
+  }
 
   /** One version of a key. */
   record KeyValue(

@@ -36,6 +36,11 @@ public record RangeQuery(
     return new RangeQuery(keys, 0, Sorting.BY_KEY, Shape.PAIRS, Window.ALL, Window.ALL);
   }
 
+  /** The same for other keys. */
+  public RangeQuery within(KeyRange other) {
+    return new RangeQuery(other, limit, sorting, shape, modified, created, extent);
+  }
+
   public Store.Direction direction() {
     return sorting.direction();
   }

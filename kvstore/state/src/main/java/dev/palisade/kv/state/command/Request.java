@@ -17,8 +17,10 @@ public record Request(
    * size decide the same.
    *
    * @param diskBytes for the rows of its deletions
+   * @param inlineBytes if positive, an answer with more bytes of pairs leaves them out, and the
+   *     node of the caller reads them from the history. A session cannot keep such an answer
    */
-  public record Room(long diskBytes) {
+  public record Room(long diskBytes, int inlineBytes) {
     public static final Room NONE = new Room(0);
 
     /** Enough for a billion keys, whose sub-numbers still fit into an int. */
@@ -26,6 +28,11 @@ public record Request(
 
     public Room {
       diskBytes = Math.clamp(diskBytes, 0, MOST_DISK_BYTES);
+      inlineBytes = Math.clamp(inlineBytes, 0, Limits.ANSWER_BYTES);
+    }
+
+    public Room(long diskBytes) {
+      this(diskBytes, 0);
     }
   }
 

@@ -11,6 +11,19 @@ public sealed interface StepResult {
   /** The revision of the store after the step: it rises with the first change. */
   long revision();
 
+  /** What remains of it in an answer whose pairs are read later. */
+  default StepResult outline() {
+    return switch (this) {
+      case Put _ -> new Put(null, revision());
+      case Delete delete -> new Delete(delete.deleted, List.of(), revision());
+      case Get _ -> new Get(null, revision());
+      case Range range -> new Range(RangeResult.LEFT_OUT, range.readRevision, revision());
+      case Fence _ -> this;
+      case Chosen(var succeeded, var results, var revision) ->
+          new Chosen(succeeded, results.stream().map(StepResult::outline).toList(), revision);
+    };
+  }
+
   record Put(@Nullable KeyValue previous, long revision) implements StepResult {}
 
   record Delete(long deleted, List<KeyValue> previous, long revision) implements StepResult {}

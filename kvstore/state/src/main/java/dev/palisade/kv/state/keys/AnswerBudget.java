@@ -1,6 +1,8 @@
 package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
@@ -11,6 +13,26 @@ import java.util.Locale;
  * command that is refused for them costs little. Not thread-safe.
  */
 public final class AnswerBudget {
+  /**
+   * What a deferred answer may sort: the keys with their overhead, and the values if they decide.
+   */
+  public static final long SORTED_BYTES = 256L << 20;
+
+  /** The deferred answer of a command. It fits into a message, however its pairs are encoded. */
+  private static final long DEFERRED_BYTES = 1L << 30;
+
+  /** The keys that such a command may pass. */
+  private static final int DEFERRED_KEYS = 25_000_000;
+
+  /** So many bytes that it examines count as a key. */
+  private static final int BYTES_A_KEY = 256;
+
+  /**
+   * No value counts for more, so an answer has room for one of any size, and never for two. Values
+   * of feature levels below 7 are shorter than this.
+   */
+  private static final int MOST_COUNTED_BYTES = 3 << 20;
+
   private static final int ANY_KEYS = Integer.MAX_VALUE;
 
   private final long limitBytes;
@@ -28,6 +50,10 @@ public final class AnswerBudget {
   private final Bounds.Rules rules;
   private boolean isExceeded;
   private Request.Room room = Request.Room.NONE;
+  private Deferral deferral = Deferral.never();
+  private long deferredBytes;
+  private long sortedBytes;
+  private Runnable passedKey = () -> {};
 
   /** The rest of {@link Limits#ANSWER_BYTES}. */
   public AnswerBudget() {
@@ -56,12 +82,20 @@ public final class AnswerBudget {
       case WHOLE -> {
         AnswerBudget whole = new AnswerBudget(roomBytes);
         whole.room = request.room();
+        if (request.once() == null && whole.room.inlineBytes() > 0 && !isPaged(request.command())) {
+          whole.deferral = new Deferral(whole.room.inlineBytes());
+          whole.leftKeys = DEFERRED_KEYS;
+        }
         yield whole;
       }
       case SHORT ->
           new AnswerBudget(
               Math.min(roomBytes, Limits.SMALL_ANSWER_BYTES), Limits.SHORT_RANGE_KEYS, true, rules);
     };
+  }
+
+  private static boolean isPaged(Command command) {
+    return command instanceof Command.Txn txn && txn.dialect() != Dialect.WHOLE;
   }
 
   /** A small answer from any number of keys; a command that needs more changes nothing. */
@@ -71,12 +105,28 @@ public final class AnswerBudget {
   }
 
   /** For a read that is not in the log: it may pass any number of keys, until its deadline. */
-  public static AnswerBudget ofRead() {
-    return new AnswerBudget(Limits.ANSWER_BYTES, ANY_KEYS, false, Bounds.Rules.CURRENT);
+  static AnswerBudget ofRead(Deferral deferral) {
+    AnswerBudget read =
+        new AnswerBudget(Limits.ANSWER_BYTES, ANY_KEYS, false, Bounds.Rules.CURRENT);
+    read.deferral = deferral;
+    return read;
+  }
+
+  public Deferral deferral() {
+    return deferral;
+  }
+
+  /** Sets what a command calls for each key, once it has passed so many that it takes long. */
+  void whenLong(Runnable action) {
+    passedKey = action;
   }
 
   long limitBytes() {
-    return limitBytes;
+    return isLongCommand() ? DEFERRED_BYTES : limitBytes;
+  }
+
+  private boolean isLongCommand() {
+    return deferral.isAllowed() && limitsWork();
   }
 
   /** The size of the answer so far. */
@@ -100,13 +150,35 @@ public final class AnswerBudget {
   }
 
   boolean take(Version version, int valueBytes) {
-    long bytes = bytesOf(version, valueBytes);
+    if (deferral.defersAt(takenBytes() + bytesOf(version, valueBytes))) {
+      return false;
+    }
+    long bytes = bytesOf(version, Math.min(valueBytes, MOST_COUNTED_BYTES));
     if (bytes > leftBytes) {
       isExceeded = true;
       return false;
     }
     leftBytes -= bytes;
     return true;
+  }
+
+  /** Counts a pair that a command leaves out; false if it may not, or if they are too many. */
+  boolean takeDeferred(Version version, int valueBytes) {
+    deferredBytes += bytesOf(version, valueBytes);
+    isExceeded |= !deferral.isDeferred() || deferredBytes > DEFERRED_BYTES;
+    return !isExceeded;
+  }
+
+  /** Counts what the reader of such a pair will have to sort; false if it is too much. */
+  boolean takeSorted(long bytes) {
+    sortedBytes += bytes;
+    isExceeded |= sortedBytes > SORTED_BYTES;
+    return !isExceeded;
+  }
+
+  /** Like {@link #examine}, for a value that stays in memory while its range is sorted. */
+  boolean holdSorted(int bytes) {
+    return !deferral.defersAt(limitBytes - leftExaminedBytes + bytes) && examine(bytes);
   }
 
   /** Undoes {@link #take} for a pair without its value. */
@@ -130,6 +202,9 @@ public final class AnswerBudget {
       return false;
     }
     leftKeys -= limitsWork() ? 1 : 0;
+    if (isLongCommand() && DEFERRED_KEYS - leftKeys > Limits.TXN_RANGE_KEYS) {
+      passedKey.run();
+    }
     return true;
   }
 
@@ -138,17 +213,32 @@ public final class AnswerBudget {
    * history of a range. Returns false if they are too many.
    */
   boolean examine(long bytes) {
-    if (bytes > leftExaminedBytes) {
+    long counted = Math.min(bytes, MOST_COUNTED_BYTES);
+    if (counted > leftExaminedBytes) {
       isExceeded = true;
       return false;
     }
-    leftExaminedBytes -= bytes;
+    leftExaminedBytes -= counted;
     return true;
   }
 
   /** Examined bytes are no longer in memory. */
   void dropped(long bytes) {
-    leftExaminedBytes += limitsWork() ? 0 : bytes;
+    if (isLongCommand()) {
+      leftKeys = (int) Math.max(0, leftKeys - bytes / BYTES_A_KEY);
+    }
+    if (isLongCommand() || !limitsWork()) {
+      leftExaminedBytes += Math.min(bytes, MOST_COUNTED_BYTES);
+    }
+  }
+
+  /** Examines bytes that do not stay in memory. */
+  boolean skim(long bytes) {
+    if (!examine(bytes)) {
+      return false;
+    }
+    dropped(bytes);
+    return true;
   }
 
   /** Whether anything was denied. */
@@ -158,6 +248,17 @@ public final class AnswerBudget {
 
   /** The refusal of a whole transaction or range that has exceeded it. */
   public Outcome.Impossible refusal() {
+    if (isLongCommand()) {
+      return new Outcome.Impossible(
+          Outcome.Impossible.Reason.ANSWER_TOO_LONG,
+          String.format(
+              Locale.ROOT,
+              "a transaction that writes may answer %,d bytes, sort %,d, keep values of %,d, and pass %,d keys in ranges; read less at once, or outside of the transaction",
+              DEFERRED_BYTES,
+              SORTED_BYTES,
+              limitBytes,
+              DEFERRED_KEYS));
+    }
     String message =
         limitsWork()
             ? String.format(

@@ -127,7 +127,12 @@ public final class Deletion {
   }
 
   private boolean answer(Version version) {
-    return budget.take(version) && previous.add(keyspace.pairOf(version));
+    if (found.size() < deleted) {
+      keyspace.pieces().passedKey();
+    }
+    return budget.take(version)
+        ? previous.add(keyspace.pairOf(version))
+        : budget.takeDeferred(version, version.valueBytes());
   }
 
   private boolean fits() {

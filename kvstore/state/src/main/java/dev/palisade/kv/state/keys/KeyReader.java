@@ -10,10 +10,12 @@ import dev.palisade.kv.state.command.Outcome.RangeResult;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.keys.RevisionHistory.Resolved;
+import dev.palisade.kv.state.store.Scratch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +34,13 @@ public final class KeyReader {
   /** For a log entry, which never pauses. */
   public KeyReader(Keyspace keyspace, RevisionHistory past, AnswerBudget budget) {
     this.budget = budget;
+    budget.whenLong(keyspace.pieces()::passedKey);
     source = new RangeCursor.Source(keyspace, past, budget, new ReadPace(), null);
   }
 
   /** For a query. */
-  public KeyReader(Keyspace keyspace, RevisionHistory past, KnownCounts counts) {
-    budget = AnswerBudget.ofRead();
+  public KeyReader(Keyspace keyspace, RevisionHistory past, KnownCounts counts, Deferral deferral) {
+    budget = AnswerBudget.ofRead(deferral);
     source = new RangeCursor.Source(keyspace, past, budget, new ReadPace(), counts);
   }
 
@@ -78,7 +81,27 @@ public final class KeyReader {
 
   /** Reads a range at a revision that can be read; null if it exceeds the budget. */
   public @Nullable RangeResult read(RangeQuery range, long atRevision) {
-    return cursor(range, atRevision).read();
+    Deferral deferral = budget.deferral();
+    RangeResult result = deferral.isDeferred() ? null : cursor(range, atRevision).read();
+    if (!deferral.isDeferred()) {
+      return result;
+    }
+    if (source.isInLog()) {
+      new RangeCursor(source, range, atRevision).measure();
+    }
+    return budget.isExceeded() ? null : RangeResult.LEFT_OUT;
+  }
+
+  /** Hands this reader over to one that reads deferred pairs. */
+  public PairReader inPieces(PairSource pairs, int pieceBytes, Supplier<Scratch> scratch) {
+    return new PairReader(source, pairs, pieceBytes, scratch);
+  }
+
+  /** Where a later reader finds what {@link #read} would find now. */
+  public PairSource sourceOf(RangeQuery range, long atRevision) {
+    boolean isUnfinished = atRevision > source.past().newest();
+    return new PairSource(
+        range, 0, atRevision, isUnfinished ? source.keyspace().nextSub() : PairSource.ALL_CHANGES);
   }
 
   /**

@@ -130,10 +130,15 @@ public final class KeyWrites {
     if (previous != null) {
       // A kept value is written again, although the request is short.
       if ((value == null && !budget.examine(previous.valueBytes()))
-          || (put.returnPrevious() && !budget.take(previous))) {
+          || (put.returnPrevious()
+              && !budget.take(previous)
+              && !budget.takeDeferred(previous, previous.valueBytes()))) {
         return budget.refusal();
       }
-      shown = put.returnPrevious() ? keyspace.pairOf(previous) : null;
+      shown =
+          put.returnPrevious() && !budget.deferral().isDeferred()
+              ? keyspace.pairOf(previous)
+              : null;
       value = value == null ? keyspace.valueOf(previous) : value;
       lease = requireNonNullElse(lease, previous.lease());
     }

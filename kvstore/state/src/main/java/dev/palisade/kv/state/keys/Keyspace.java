@@ -269,6 +269,11 @@ public final class Keyspace {
     log.carries(tokens);
   }
 
+  /** The sub-number of the next change of the current command. */
+  int nextSub() {
+    return nextSub;
+  }
+
   /** Whether the current command changed anything. */
   public boolean hasChanges() {
     return nextSub > 0;

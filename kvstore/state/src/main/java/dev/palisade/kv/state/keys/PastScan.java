@@ -17,9 +17,12 @@ final class PastScan implements VersionScan {
   private final Store.Cursor history;
   private final LatestVersionsCheck latest;
   private final long atRevision;
+  private final int beforeSub;
   private final boolean ascending;
 
-  PastScan(Store store, KeyRange range, long atRevision, Store.Direction direction) {
+  /** Of the changes of that revision, it sees those with a lower sub-number. */
+  PastScan(Store store, KeyRange range, long atRevision, int beforeSub, Store.Direction direction) {
+    this.beforeSub = beforeSub;
     this.atRevision = atRevision;
     this.ascending = direction == Store.Direction.ASCENDING;
     history =
@@ -32,16 +35,17 @@ final class PastScan implements VersionScan {
    *
    * @throws StateDamagedException if rows of this key are missing
    */
-  static @Nullable Version find(Store store, byte[] key, long atRevision) {
+  static @Nullable Version find(Store store, byte[] key, long atRevision, int beforeSub) {
     byte[] latest = store.get(Layout.key(Layout.LATEST, key));
     if (latest != null) {
       Version newest = Version.ofLatestRow(key, latest);
-      if (newest.modRevision() <= atRevision) {
+      if (newest.modRevision() < atRevision
+          || (newest.modRevision() == atRevision && newest.sub() < beforeSub)) {
         return newest.withValue(Version.storedValue(store, newest));
       }
     }
     byte[] rowsOfKey = Layout.historyKey(key, 0, 0);
-    byte[] split = Layout.historyKey(key, atRevision + 1, 0);
+    byte[] split = Layout.historyKey(key, atRevision, beforeSub);
     byte[] end = Layout.historyKey(key, Long.MAX_VALUE, Integer.MAX_VALUE);
     try (Store.Cursor upTo = store.scan(rowsOfKey, split, Store.Direction.DESCENDING);
         Store.Cursor later = store.scan(split, end, Store.Direction.ASCENDING)) {
@@ -97,7 +101,7 @@ final class PastScan implements VersionScan {
     Row successor = null;
     for (Row row = newest; row != null; row = nextRowOf(first)) {
       newest = ascending ? row : newest;
-      if (Layout.revisionOfHistory(row.key) <= atRevision) {
+      if (isVisible(row)) {
         visible = ascending || visible == null ? row : visible;
       } else {
         successor = !ascending || successor == null ? row : successor;
@@ -111,6 +115,12 @@ final class PastScan implements VersionScan {
     return visible == null
         ? Version.absent(Layout.userKeyOfHistory(first))
         : Version.ofHistoryRow(visible.key, visible.value);
+  }
+
+  private boolean isVisible(Row row) {
+    long revision = Layout.revisionOfHistory(row.key);
+    return revision < atRevision
+        || (revision == atRevision && Layout.subOfHistory(row.key) < beforeSub);
   }
 
   private @Nullable Row nextRowOf(byte[] rowOfKey) {

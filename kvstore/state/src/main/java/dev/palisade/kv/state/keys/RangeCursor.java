@@ -56,6 +56,7 @@ final class RangeCursor {
   private final AnswerBudget budget;
   private final RangeQuery query;
   private final long revision;
+  private final int beforeSub;
   private final List<KeyValue> pairs = new ArrayList<>();
 
   /** In any order but that of keys, the best versions so far; the last of them is on top. */
@@ -68,6 +69,7 @@ final class RangeCursor {
   private @Nullable RangeCount count;
   private byte @Nullable [] lastKey;
   private long passed;
+  private long measured;
   private long pairBytes;
   private boolean hasMore;
 
@@ -76,13 +78,19 @@ final class RangeCursor {
 
   /** The revision must be one that can be read. */
   RangeCursor(Source source, RangeQuery query, long revision) {
+    this(source, query, revision, PairSource.ALL_CHANGES);
+  }
+
+  /** The same in the middle of a revision; see {@link PairSource#beforeSub}. */
+  RangeCursor(Source source, RangeQuery query, long revision, int beforeSub) {
+    this.beforeSub = beforeSub;
     this.source = source;
     this.query = query;
     this.revision = revision;
     budget = source.budget();
   }
 
-  /** Answers the query; null if that exceeds the budget. */
+  /** Answers the query; null if that exceeds the budget, or is deferred. */
   @Nullable RangeResult read() {
     boolean isCount = query.shape() == Shape.COUNT;
     boolean needsWalk =
@@ -91,7 +99,7 @@ final class RangeCursor {
             || Keys.isEmpty(query.keys())
             || Keys.isSingleKey(query.keys());
     boolean isAtEnd = needsWalk && allMatch(this::offer);
-    if (budget.isExceeded() || !answerBest()) {
+    if (budget.isExceeded() || !answerBest() || budget.deferral().isDeferred()) {
       return null;
     }
     if (query.isPage() && !isCount) {
@@ -108,6 +116,29 @@ final class RangeCursor {
       hasPassedAll = Keys.isSingleKey(query.keys()) ? visitKey(visitor) : visitRest(visitor);
     }
     return hasPassedAll;
+  }
+
+  /** In a log entry, takes from the budget at least what a deferred answer will have. */
+  void measure() {
+    allMatch(version -> query.shape() != Shape.COUNT && (!selects(version) || measure(version)));
+  }
+
+  private boolean measure(Version version) {
+    return budget.takeDeferred(version, answeredBytes(version))
+        && (isSortedBy(Order.KEY)
+            ? ++measured != query.limit()
+            : budget.takeSorted(ExternalSort.bytesOf(version, query.sorting())));
+  }
+
+  /** Whether the windows of the query let it through. */
+  boolean selects(Version version) {
+    return query.modified().contains(version.modRevision())
+        && query.created().contains(version.createRevision());
+  }
+
+  /** The value of a version; it is cheapest for the one that is being visited. */
+  byte[] valueOf(Version version) {
+    return scan == null ? source.valueOf(version) : scan.valueOf(version);
   }
 
   /** How many live keys lie behind the cursor. */
@@ -134,18 +165,22 @@ final class RangeCursor {
     return query.sorting().order() == order;
   }
 
+  private boolean isNewest() {
+    return revision == source.revision() && beforeSub == PairSource.ALL_CHANGES;
+  }
+
   private boolean visitKey(Predicate<Version> visitor) {
     byte[] key = query.keys().from();
     source.pace().nextRow();
-    if (revision == source.revision()) {
+    if (isNewest()) {
       Version version = source.keyspace().find(key);
       return version == null || pass(version, visitor);
     }
     // The search loads the versions before and after the revision, even for an absent key.
     source.pace().addBytes(Limits.VALUE_BYTES);
-    Version version = source.past().find(key, revision);
+    Version version = source.past().find(key, revision, beforeSub);
     return version == null
-        || ((!source.isInLog() || budget.examine(version.valueBytes())) && pass(version, visitor));
+        || ((!source.isInLog() || budget.skim(version.valueBytes())) && pass(version, visitor));
   }
 
   private boolean visitRest(Predicate<Version> visitor) {
@@ -153,7 +188,7 @@ final class RangeCursor {
     if (Keys.isEmpty(rest)) {
       return true;
     }
-    boolean isNewest = revision == source.revision();
+    boolean isNewest = isNewest();
     if (!isNewest && source.isInLog() && !source.past().takeHistory(rest, budget)) {
       return false;
     }
@@ -162,7 +197,7 @@ final class RangeCursor {
     try (VersionScan versions =
         isNewest
             ? source.keyspace().scan(rest, direction())
-            : source.past().scan(rest, revision, direction())) {
+            : source.past().scan(rest, revision, beforeSub, direction())) {
       scan = versions;
       for (Version version = versions.next(); version != null; version = versions.next()) {
         source.pace().nextRow();
@@ -193,8 +228,7 @@ final class RangeCursor {
     if (query.shape() == Shape.COUNT) {
       return !query.isPage() || budget.takeKey();
     }
-    if (!query.modified().contains(version.modRevision())
-        || !query.created().contains(version.createRevision())) {
+    if (!selects(version)) {
       return true;
     }
     if (!isSortedBy(Order.KEY)) {
@@ -226,10 +260,7 @@ final class RangeCursor {
     if (!budget.take(version, answeredBytes(version))) {
       return false;
     }
-    byte[] value = Version.NO_VALUE;
-    if (query.shape() == Shape.PAIRS) {
-      value = scan == null ? source.valueOf(version) : scan.valueOf(version);
-    }
+    byte[] value = query.shape() == Shape.PAIRS ? valueOf(version) : Version.NO_VALUE;
     pairs.add(version.pair(value));
     pairBytes += AnswerBudget.bytesOf(version, value.length);
     return true;
@@ -237,7 +268,7 @@ final class RangeCursor {
 
   /** Values are read only for the answer, unless they decide the order. */
   private boolean rank(Version version) {
-    if (isSortedBy(Order.VALUE) && !budget.examine(version.valueBytes())) {
+    if (isSortedBy(Order.VALUE) && !budget.holdSorted(version.valueBytes())) {
       return false;
     }
     best.add(
@@ -257,7 +288,7 @@ final class RangeCursor {
     best.clear();
     for (Version version : ranked) {
       drop(version);
-      if (!answer(version)) {
+      if (!answer(version) && budget.isExceeded()) {
         return false;
       }
     }
@@ -270,8 +301,13 @@ final class RangeCursor {
   }
 
   private int compare(Version one, Version other) {
+    return compare(query.sorting(), one, other);
+  }
+
+  /** The order of an answer. If values decide it, both must be loaded. */
+  static int compare(RangeQuery.Sorting sorting, Version one, Version other) {
     int order =
-        switch (query.sorting().order()) {
+        switch (sorting.order()) {
           case KEY -> Arrays.compareUnsigned(one.key(), other.key());
           case VERSION -> Long.compare(one.version(), other.version());
           case CREATE_REVISION -> Long.compare(one.createRevision(), other.createRevision());
@@ -281,7 +317,7 @@ final class RangeCursor {
     if (order == 0) {
       return Arrays.compareUnsigned(one.key(), other.key());
     }
-    return query.direction() == Store.Direction.ASCENDING ? order : -order;
+    return sorting.direction() == Store.Direction.ASCENDING ? order : -order;
   }
 
   private long count() {

@@ -96,13 +96,13 @@ public final class RevisionHistory {
   }
 
   /** The version of a key at a revision that can be read, with its value; null if it was absent. */
-  @Nullable Version find(byte[] key, long atRevision) {
-    return PastScan.find(store, key, atRevision);
+  @Nullable Version find(byte[] key, long atRevision, int beforeSub) {
+    return PastScan.find(store, key, atRevision, beforeSub);
   }
 
   /** The versions of a range at a revision that can be read. */
-  VersionScan scan(KeyRange range, long atRevision, Store.Direction direction) {
-    return new PastScan(store, range, atRevision, direction);
+  VersionScan scan(KeyRange range, long atRevision, int beforeSub, Store.Direction direction) {
+    return new PastScan(store, range, atRevision, beforeSub, direction);
   }
 
   /**
@@ -114,7 +114,7 @@ public final class RevisionHistory {
     try (Store.Cursor rows =
         store.scan(Layout.historyFrom(range.from()), end, Store.Direction.ASCENDING)) {
       for (; rows.valid(); rows.next()) {
-        if (!budget.takeKey() || !budget.examine(rows.value().length)) {
+        if (!budget.takeKey() || !budget.skim(rows.value().length)) {
           return false;
         }
       }

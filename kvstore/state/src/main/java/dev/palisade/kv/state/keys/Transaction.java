@@ -8,6 +8,7 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Refused;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Query.Answer;
+import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.fence.LiveTokens;
@@ -28,6 +29,7 @@ public final class Transaction {
   private final KeyReader reader;
   private final TxnPath path;
   private final List<StepResult> keyResults = new ArrayList<>();
+  private final List<PairSource> sources = new ArrayList<>(0);
   private @Nullable Refused refusal;
 
   /** The newest revision among the results that {@link #finish} has collected. */
@@ -83,6 +85,11 @@ public final class Transaction {
 
   /** Runs the steps on fences, which can no longer fail, and returns the results of all steps. */
   public StepResult.Chosen finish(Function<Step.OfFence, StepResult> runner) {
+    Deferral deferral = reader.budget().deferral();
+    if (deferral.isDeferred()) {
+      deferral.leftOut(sources);
+      keyResults.replaceAll(StepResult::outline);
+    }
     return collect(root, path.decisions(), keyResults.iterator(), runner);
   }
 
@@ -100,7 +107,26 @@ public final class Transaction {
         : reader.budget().refusalOfPages();
   }
 
+  /** A later step may defer the answer, and with it the pairs of this one. */
+  private void noteSource(Step step) {
+    switch (step) {
+      case Step.Put put when put.returnPrevious() -> noteSource(Command.KeyRange.ofKey(put.key()));
+      case Step.Delete delete when delete.returnPrevious() -> noteSource(delete.range());
+      case Step.Get(var key) -> noteSource(Command.KeyRange.ofKey(key));
+      case Step.Range(var range, var at) ->
+          sources.add(reader.sourceOf(range, ((Resolved.At) reader.resolve(at)).revision()));
+      case Step.Put _, Step.Delete _, Step.OfFence _, Step.Choice _ -> {}
+    }
+  }
+
+  private void noteSource(Command.KeyRange keys) {
+    sources.add(reader.sourceOf(RangeQuery.of(keys), reader.revision()));
+  }
+
   private void run(Step step, @Nullable KeyWrites writes) {
+    if (reader.budget().deferral().isAllowed()) {
+      noteSource(step);
+    }
     switch (step) {
       case Step.Put put -> refusal = requireNonNull(writes).put(put, keyResults);
       case Step.Delete delete -> refusal = requireNonNull(writes).delete(delete, keyResults);

@@ -10,6 +10,8 @@ import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeasedKeys {
   private static final byte[] NOTHING = {};
   private static final int PAGE_KEYS = 256;
+  private static final long UNKNOWN_COUNT = -1;
 
   private final Store store;
   private final StateHash hash;
@@ -75,10 +78,31 @@ public final class LeasedKeys {
    */
   public Iterable<byte[]> of(Lease lease) {
     long count = lease.keys;
-    return count == 0 ? List.of() : () -> new Pages(lease.id, count);
+    return count == 0 ? List.of() : () -> new Pages(store, lease.id, NOTHING, count);
   }
 
-  private final class Pages implements Iterator<byte[]> {
+  /** The keys of a lease that follow this one; all follow the empty key. */
+  public static Iterator<byte[]> after(Store store, long lease, byte[] key) {
+    return new Pages(store, lease, Arrays.copyOf(key, key.length + 1), UNKNOWN_COUNT);
+  }
+
+  /** The same in the state itself, which must contain everything applied so far. */
+  public Iterator<byte[]> after(Lease lease, byte[] key) {
+    return key.length == 0 ? of(lease).iterator() : after(store, lease.id, key);
+  }
+
+  /** Takes keys until they have this size, each with the overhead of a pair. */
+  public static List<byte[]> page(Iterator<byte[]> keys, int bytes) {
+    List<byte[]> page = new ArrayList<>();
+    for (long left = bytes; left > 0 && keys.hasNext(); ) {
+      page.add(keys.next());
+      left -= page.getLast().length + Limits.PAIR_OVERHEAD_BYTES;
+    }
+    return page;
+  }
+
+  private static final class Pages implements Iterator<byte[]> {
+    private final Store store;
     private final long lease;
     private final long count;
     private final ArrayDeque<byte[]> page = new ArrayDeque<>();
@@ -87,10 +111,11 @@ public final class LeasedKeys {
     /** The row with which the next page begins; null after the last. */
     private byte @Nullable [] from;
 
-    Pages(long lease, long count) {
+    Pages(Store store, long lease, byte[] firstKey, long count) {
+      this.store = store;
       this.lease = lease;
       this.count = count;
-      from = Layout.key(Layout.LEASED_KEYS, lease);
+      from = rowKey(lease, firstKey);
     }
 
     @Override
@@ -121,7 +146,7 @@ public final class LeasedKeys {
         from = rows.valid() ? rows.key() : null;
       }
       found += page.size();
-      if (from == null && found != count) {
+      if (from == null && count != UNKNOWN_COUNT && found != count) {
         throw RowDamage.contradiction(
             String.format(
                 Locale.ROOT, "lease %d has %d keys, but %d rows name it", lease, count, found));

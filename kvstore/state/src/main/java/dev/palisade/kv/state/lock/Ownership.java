@@ -14,8 +14,9 @@ import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,12 +136,10 @@ public final class Ownership {
     return lease == null ? null : lease.view();
   }
 
-  /** The keys that are attached to a lease, ascending; none if it does not exist. */
-  public List<byte[]> keysOf(long id) {
+  /** The keys of a lease that follow this one, ascending; none if it does not exist. */
+  public Iterator<byte[]> keysOf(long id, byte[] afterKey) {
     Lease lease = leases.find(id);
-    return lease == null
-        ? List.of()
-        : StreamSupport.stream(leased.of(lease).spliterator(), false).toList();
+    return lease == null ? Collections.emptyIterator() : leased.after(lease, afterKey);
   }
 
   /** Whether a lease has a place in a queue. */

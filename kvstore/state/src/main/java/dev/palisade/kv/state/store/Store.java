@@ -32,6 +32,16 @@ public interface Store extends AutoCloseable {
    */
   Store snapshot();
 
+  /**
+   * This snapshot has no open cursor. Until its next read, closing the store does not wait for it.
+   */
+  default void idle() {}
+
+  /** Opens room for a read of this snapshot. The caller must close it. */
+  default Scratch scratch() {
+    return Scratch.inHeap();
+  }
+
   /** Applies the batch atomically, in order. */
   void write(Batch batch);
 

@@ -1,0 +1,112 @@
+package dev.palisade.kv.etcd.kv;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.read.LongAnswer;
+import dev.palisade.kv.etcd.call.EtcdCall;
+import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.call.LongMessage;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.raft.Invariant;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An answer that is first measured, because gRPC sends its length ahead, and then produced as the
+ * client reads. Both happen on one view, so they agree.
+ */
+public final class MessageFromView implements LongMessage {
+  private final EtcdCall<?> call;
+  private final LongAnswer answer;
+  private final List<MessagePart> parts;
+  private final boolean isOfWrite;
+  private @Nullable StatusRuntimeException refusal;
+  private long length;
+  private int measuredParts;
+  private int readParts;
+  private long readOfPart;
+
+  private MessageFromView(
+      EtcdCall<?> call, LongAnswer answer, List<MessagePart> parts, boolean isOfWrite) {
+    this.call = call;
+    this.answer = answer;
+    this.parts = parts;
+    this.isOfWrite = isOfWrite;
+  }
+
+  /** Ends the call with the message of these parts, of which there is at least one. */
+  public static void send(
+      EtcdCall<?> call, LongAnswer answer, List<MessagePart> parts, boolean isOfWrite) {
+    MessageFromView message = new MessageFromView(call, answer, parts, isOfWrite);
+    answer.repeat(message::measure, message::measured, why -> call.fail(message.errorOf(why)));
+  }
+
+  @Override
+  public int length() {
+    return Math.toIntExact(length);
+  }
+
+  @Override
+  public void pull(Receiver receiver) {
+    answer.step(this::read, ByteString::size, receiver::piece, why -> receiver.fail(errorOf(why)));
+  }
+
+  @Override
+  public void close() {
+    call.release();
+  }
+
+  private boolean measure(StateView view) {
+    MessagePart part = parts.get(measuredParts);
+    long before = part.foundBytes();
+    try {
+      measuredParts += part.measure(view) ? 1 : 0;
+    } catch (StatusRuntimeException refused) {
+      refusal = refused;
+    }
+    length += part.foundBytes() - before;
+    if (measuredParts == parts.size()) {
+      length = MessagePart.lengthOf(parts);
+    }
+    if (length > MOST_BYTES) {
+      refusal =
+          EtcdErrors.own(
+              Status.INVALID_ARGUMENT,
+              "the answer exceeds %,d bytes, the most that gRPC allows; read a range in pages with a limit, or with RangeStream"
+                  .formatted(MOST_BYTES));
+    }
+    return refusal != null || measuredParts == parts.size();
+  }
+
+  private void measured() {
+    if (refusal == null) {
+      call.answerInPieces(this);
+    } else {
+      call.fail(refusal);
+      call.release();
+    }
+  }
+
+  private ByteString read(StateView view) {
+    while (readOfPart == parts.get(readParts).length()) {
+      readParts++;
+      readOfPart = 0;
+    }
+    MessagePart part = parts.get(readParts);
+    ByteString piece = part.read(view);
+    readOfPart += piece.size();
+    Invariant.check(
+        readOfPart <= part.length(),
+        "a part has the size that was measured: read %d of %d",
+        readOfPart,
+        part.length());
+    return piece;
+  }
+
+  private StatusRuntimeException errorOf(String why) {
+    return isOfWrite
+        ? EtcdErrors.own(Status.UNKNOWN, "the request was applied, but its answer is lost: " + why)
+        : EtcdErrors.own(Status.UNAVAILABLE, why);
+  }
+}
