@@ -98,6 +98,6 @@ public final class WatchOptions {
 
   WatchStart startOf(KeyRange range) {
     ByteString end = range.end();
-    return start.toBuilder().setKey(range.from()).setRangeEnd(end).build();
+    return start.toBuilder().setKey(range.from()).setRangeEnd(end).setFragments(true).build();
   }
 }

@@ -113,7 +113,7 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
   @Override
   protected void received(WatchRevision revision) {
     origins.note(cluster(), revision);
-    items.add(new Item(changesOf(revision), revision.getSerializedSize()));
+    items.add(new Item(changesOf(revision), bytesOf(revision)));
     deliver();
   }
 

@@ -1,10 +1,12 @@
 package dev.palisade.sim.client;
 
 import dev.palisade.client.engine.ChangeStream;
+import dev.palisade.kv.edge.watch.EventEncoding;
 import dev.palisade.kv.edge.watch.WatchSink;
 import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.proto.kv.WatchRequest;
 import dev.palisade.proto.kv.WatchResponse;
+import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import dev.palisade.sim.world.ProcessEdge;
@@ -34,6 +36,11 @@ final class SimChangeStream implements ChangeStream, WatchSink, ProcessEdge.Clie
   private @Nullable ProcessEdge edge;
   private @Nullable WatchStream server;
   private int requested;
+
+  /** The message into which fragments are being joined, and the bytes of events that it lacks. */
+  private WatchResponse.@Nullable Builder joined;
+
+  private long lackingBytes;
   private boolean waitsForRoom;
   private boolean over;
 
@@ -142,10 +149,49 @@ final class SimChangeStream implements ChangeStream, WatchSink, ProcessEdge.Clie
   }
 
   @Override
+  public void joinFragments(long eventBytes) {
+    joined = WatchResponse.newBuilder();
+    lackingBytes = eventBytes;
+  }
+
+  @Override
   public void send(WatchResponse response) {
+    if (joined == null) {
+      carry(response);
+    } else if (response.getItems(0).hasEnded()) {
+      end();
+      breakOff();
+    } else {
+      join(joined, response);
+    }
+  }
+
+  private void join(WatchResponse.Builder message, WatchResponse next) {
+    WatchRevision fragment = next.getItems(0).getRevision();
+    lackingBytes -=
+        fragment.getEventsList().stream().mapToInt(EventEncoding.NATIVE.bytesOf()).sum();
+    if (next.getItemsCount() > 1 || Long.signum(lackingBytes) != (fragment.getFragment() ? 1 : 0)) {
+      throw new Violation(
+          Oracle.WATCHES, "a long message does not consist of the events that were announced");
+    }
+    if (message.getItemsCount() == 0) {
+      message.mergeFrom(next);
+    } else {
+      message
+          .getItemsBuilder(0)
+          .getRevisionBuilder()
+          .clearFragment()
+          .addAllEvents(fragment.getEventsList());
+    }
+    joined = fragment.getFragment() ? message : null;
+    carry(joined == null ? message.build() : null);
+  }
+
+  /** Null stands for a part of a message, which takes room but tells the client nothing. */
+  private void carry(@Nullable WatchResponse response) {
     toClient.carry(
         () -> {
-          if (listener != null) {
+          if (listener != null && response != null) {
             listener.received(response);
           }
           if (waitsForRoom) {

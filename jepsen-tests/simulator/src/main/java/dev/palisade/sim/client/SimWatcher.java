@@ -62,6 +62,7 @@ public final class SimWatcher {
   private void begin(long fromRevision) {
     if (!stopping) {
       WatchStart.Builder start = drawRange().setFromRevision(fromRevision);
+      start.setFragments(rng.chance(0.5));
       start.setPrevious(rng.chance(0.3));
       start.setWithoutDeletes(rng.chance(0.1));
       begin(start.build());

@@ -15,6 +15,7 @@ import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,9 @@ final class Watcher {
   private final TreeMap<Long, Watch> running = new TreeMap<>();
   private @Nullable Rpc<WatchRequest, WatchResponse> stream;
   private KeyHistory history;
+
+  /** The fragments of the answer that is arriving. */
+  private WatchResponse.@Nullable Builder fragments;
 
   Watcher(EtcdClient client) {
     this.client = client;
@@ -60,10 +64,11 @@ final class Watcher {
       history = workload.history();
       watches.forEach(watch -> watch.seenRevision = 0);
     }
+    fragments = null;
     creating.clear();
     running.clear();
     Rpc<WatchRequest, WatchResponse> opened =
-        client.stream(WatchGrpc.getWatchMethod(), this::answered, this::ended);
+        client.stream(WatchGrpc.getWatchMethod(), this::received, this::ended);
     stream = opened;
     for (Watch watch : watches) {
       creating.addLast(watch);
@@ -92,6 +97,25 @@ final class Watcher {
   private void ended() {
     stream = null;
     workload.after(workload.rng().around(300 * Workload.MILLI), this::open);
+  }
+
+  /** Joins fragments. Like Go's client, it has one place for those of all watches. */
+  private void received(WatchResponse message) {
+    if (message.getFragment() && !watchOf(message).takesFragments) {
+      throw new Violation(Oracle.WATCHES, "a watch gets a fragment, but asked for none");
+    }
+    WatchResponse answer = message;
+    if (fragments != null) {
+      boolean continues = message.getEventsCount() > 0 || message.getCanceled();
+      if (!continues || message.getWatchId() != fragments.getWatchId()) {
+        throw new Violation(Oracle.WATCHES, "another answer comes between the fragments of one");
+      }
+      answer = fragments.clearFragment().mergeFrom(message).build();
+    }
+    fragments = answer.getFragment() ? answer.toBuilder() : null;
+    if (fragments == null) {
+      answered(answer);
+    }
   }
 
   private void answered(WatchResponse answer) {
@@ -129,6 +153,8 @@ final class Watcher {
 
   private final class Watch {
     private final String prefix;
+    private final boolean takesFragments = workload.rng().chance(0.5);
+    private final boolean wantsPrevious = workload.rng().chance(0.5);
 
     /** It has all changes up to this revision; 0 if it begins with the present. */
     private long seenRevision;
@@ -143,6 +169,8 @@ final class Watcher {
               .setKey(Messages.bytes(prefix))
               .setRangeEnd(Messages.endOf(prefix))
               .setStartRevision(seenRevision == 0 ? 0 : seenRevision + 1)
+              .setFragment(takesFragments)
+              .setPrevKv(wantsPrevious)
               .setProgressNotify(true);
       return WatchRequest.newBuilder().setCreateRequest(create).build();
     }
@@ -165,7 +193,23 @@ final class Watcher {
             "from revision %d to %d, a watch of %s shows %s instead of %s"
                 .formatted(seenRevision, revision, prefix, got, expected));
       }
+      events.forEach(this::checkPrevious);
       seenRevision = revision;
+    }
+
+    /** What a compacted revision replaced may be left out. */
+    private void checkPrevious(Event event) {
+      Change change = changeOf(event);
+      Pair shown = event.hasPrevKv() ? Messages.pairOf(event.getPrevKv()) : null;
+      Pair expected = wantsPrevious ? history.at(change.revision - 1).get(change.key) : null;
+      boolean isExcused =
+          shown == null && change.revision <= history.machine().compactedRevision() + 1;
+      if (!Objects.equals(shown, expected) && !isExcused) {
+        throw new Violation(
+            Oracle.WATCHES,
+            "%s comes with the previous version %s instead of %s"
+                .formatted(change, shown, expected));
+      }
     }
 
     /** A restore counts as a compaction of all before it. */

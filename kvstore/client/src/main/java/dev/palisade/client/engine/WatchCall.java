@@ -1,8 +1,11 @@
 package dev.palisade.client.engine;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.proto.kv.WatchStart;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One watch, from its start to its end, over as many streams as it takes. Its owner gets each
@@ -36,6 +39,9 @@ public abstract class WatchCall {
 
   /** Consumed, but not granted to the node again. */
   private long grantableBytes;
+
+  /** The fragments of the next revision that the current stream has brought. */
+  private WatchRevision.@Nullable Builder fragments;
 
   /**
    * Creates a watch.
@@ -92,8 +98,39 @@ public abstract class WatchCall {
         .build();
   }
 
-  void held(long bytes) {
-    heldBytes += bytes;
+  /** Takes a revision or a fragment of one. The owner gets only whole revisions. */
+  void take(WatchRevision arrived) {
+    WatchRevision whole = arrived;
+    if (fragments != null || arrived.getFragment()) {
+      fragments =
+          fragments == null ? arrived.toBuilder() : fragments.addAllEvents(arrived.getEventsList());
+      if (arrived.getFragment()) {
+        return;
+      }
+      whole = fragments.clearFragment().build();
+      fragments = null;
+    }
+    position.received(whole.getRevision());
+    heldBytes += bytesOf(whole);
+    received(whole);
+  }
+
+  /** It is on no stream now. The next one brings an incomplete revision from its start. */
+  void leftStream() {
+    id = 0;
+    fragments = null;
+  }
+
+  /** What a revision counts in the window: its size as one message, even beyond 2 GiB. */
+  protected static long bytesOf(WatchRevision revision) {
+    if (revision.getEventsCount() == 1) {
+      return revision.getSerializedSize();
+    }
+    long bytes = revision.toBuilder().clearEvents().build().getSerializedSize();
+    for (WatchEvent event : revision.getEventsList()) {
+      bytes += CodedOutputStream.computeMessageSize(WatchRevision.EVENTS_FIELD_NUMBER, event);
+    }
+    return bytes;
   }
 
   /** The owner consumed this many bytes. Returns whether the node should know. */

@@ -6,6 +6,7 @@ import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.proto.kv.WatchRequest;
 import dev.palisade.proto.kv.WatchResponse;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchEngine {
   private static final int MOST_STARTS = 1_024;
+
+  /** A node takes twice as many grants and stops together in a message. */
+  private static final int MOST_GRANTS_OR_STOPS = 5_000;
 
   /** How long a watch waits before it asks again a node that could not take it. */
   private static final long PARKED_NANOS = 1_000_000_000;
@@ -114,7 +118,7 @@ public final class WatchEngine {
     waiting.remove(watch);
     granting.remove(watch);
     open.remove(watch.id);
-    watch.id = 0;
+    watch.leftStream();
   }
 
   /**
@@ -144,23 +148,28 @@ public final class WatchEngine {
 
   private void sendTo(Link to) {
     WatchRequest.Builder request = WatchRequest.newBuilder();
-    for (WatchCall watch : List.copyOf(waiting)) {
+    for (Iterator<WatchCall> all = waiting.iterator(); all.hasNext(); ) {
+      WatchCall watch = all.next();
       if (request.getStartCount() == MOST_STARTS) {
         flushSoon();
         break;
       }
       if (watch.hasRoom() && !watch.parked) {
-        waiting.remove(watch);
+        all.remove();
         request.addStart(watch.startAs(++lastId));
         open.put(watch.id, watch);
       }
     }
-    for (WatchCall watch : granting) {
+    for (WatchCall watch : granting.stream().limit(MOST_GRANTS_OR_STOPS).toList()) {
+      granting.remove(watch);
       request.addGrant(WatchGrant.newBuilder().setWatch(watch.id).setBytes(watch.takeGrant()));
     }
-    granting.clear();
-    request.addAllStop(stopped);
-    stopped.clear();
+    List<Long> stops = stopped.subList(0, Math.min(stopped.size(), MOST_GRANTS_OR_STOPS));
+    request.addAllStop(stops);
+    stops.clear();
+    if (!granting.isEmpty() || !stopped.isEmpty()) {
+      flushSoon();
+    }
     if (request.getStartCount() + request.getGrantCount() + request.getStopCount() > 0) {
       to.stream.send(request.build());
     }
@@ -207,7 +216,7 @@ public final class WatchEngine {
       left.stream.cancel(reason);
     }
     for (WatchCall watch : open.values()) {
-      watch.id = 0;
+      watch.leftStream();
       waiting.add(watch);
     }
     open.clear();
@@ -242,11 +251,7 @@ public final class WatchEngine {
         watch.position.started(item.getStarted().getFromRevision());
         watch.started(item.getStarted().getFromRevision());
       }
-      case REVISION -> {
-        watch.position.received(item.getRevision().getRevision());
-        watch.held(item.getRevision().getSerializedSize());
-        watch.received(item.getRevision());
-      }
+      case REVISION -> watch.take(item.getRevision());
       case ENDED -> ended(watch, item.getEnded());
       case PROGRESS, ITEM_NOT_SET -> {
         // The first was handled above; a later version of the protocol may have others.

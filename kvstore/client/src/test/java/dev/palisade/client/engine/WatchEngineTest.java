@@ -54,6 +54,38 @@ class WatchEngineTest {
   }
 
   @Test
+  void aRevisionCountsOnlyWithItsLastFragment() {
+    Watched watch = start(7);
+    WatchItem.Builder fragment = revision(1, 7, 10).toBuilder();
+    fragment.getRevisionBuilder().setFragment(true);
+    opened.get(0).say(fragment.build());
+
+    Stream next = reconnect();
+    assertThat(next.last().getStart(0).getFromRevision()).isEqualTo(7);
+    next.say(fragment.setWatch(2).build(), revision(2, 7, 10));
+
+    assertThat(watch.events).containsExactly("7");
+    assertThat(watch.changes).isEqualTo(2);
+  }
+
+  @Test
+  void moreStopsThanAMessageTakesAreSentInSeveral() {
+    start(1);
+    List<Watched> many = new ArrayList<>();
+    while (many.size() <= 10_000) {
+      many.add(another());
+    }
+    opened.get(0).requests.clear();
+
+    many.forEach(engine::stop);
+    time.passMillis(1);
+
+    assertThat(opened.get(0).requests)
+        .extracting(WatchRequest::getStopCount)
+        .containsExactly(5_000, 5_000, 1);
+  }
+
+  @Test
   void progressCountsAsSeen() {
     start(3);
     opened.get(0).say(started(1, 3), progress(20, 1));
@@ -328,6 +360,8 @@ class WatchEngineTest {
   private static final class Watched extends WatchCall {
     final List<String> events = new ArrayList<>();
 
+    int changes;
+
     Watched(WatchStart start) {
       super(start);
     }
@@ -339,6 +373,7 @@ class WatchEngineTest {
 
     @Override
     protected void received(WatchRevision revision) {
+      changes += revision.getEventsCount();
       events.add(String.valueOf(revision.getRevision()));
     }
 

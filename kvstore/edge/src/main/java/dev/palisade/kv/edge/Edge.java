@@ -122,7 +122,9 @@ public final class Edge {
     Mutations mutations = new Mutations(calls, replica, state, memory, leases, lockWaiters);
     Writes writes =
         new Writes(calls, reads, mutations, state, space, sessions, forwarding.forwarder());
-    watches = new Watches(replica, state, answering, ports.reader(), refusedReads, time);
+    watches =
+        new Watches(
+            replica, state, answering, ports.reader(), refusedReads, time, settings.limits());
 
     // What clients and the clock set off.
 

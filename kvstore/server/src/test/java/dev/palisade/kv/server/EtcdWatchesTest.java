@@ -43,7 +43,6 @@ class EtcdWatchesTest {
 
   private static EtcdCluster cluster;
 
-  private final KvGrpc.KvBlockingStub kv = cluster.nodes().kv(cluster.nodes().leader());
   private final EtcdAnswers<WatchRequest, WatchResponse> stream =
       open(WatchGrpc.newStub(cluster.channel()));
 
@@ -158,7 +157,7 @@ class EtcdWatchesTest {
     put("old", "1");
     long compacted = put("old", "2");
     put("old", "3");
-    kv.compact(CompactRequest.newBuilder().setRevision(compacted - 1).build());
+    kv().compact(CompactRequest.newBuilder().setRevision(compacted - 1).build());
 
     stream.send(create(key("old").setStartRevision(compacted - 1)));
     assertThat(show(stream.next())).isEqualTo("0 created");
@@ -240,19 +239,33 @@ class EtcdWatchesTest {
   }
 
   @Test
-  @Tag("slow")
-  void aRevisionBeyondTheMemoryMakesTheClientListAgain() throws Exception {
-    for (int i = 0; i < 10; i++) {
+  void aRevisionBeyondTheMemoryOfAConnectionArrivesWholeOrInFragments() throws Exception {
+    for (int i = 0; i < 20; i++) {
       put("huge/" + i, "x".repeat(1_000_000));
     }
     stream.send(create(prefix("huge/").setPrevKv(true)));
     stream.next();
-
     long deleted = deletePrefix("huge/");
 
-    WatchResponse end = stream.next();
-    assertThat(show(end)).startsWith("0 canceled palisade: ").contains("max-answer-bytes");
-    assertThat(end.getCompactRevision()).isEqualTo(deleted + 1);
+    WatchResponse whole = stream.next();
+    assertThat(whole.getHeader().getRevision()).isEqualTo(deleted);
+    assertThat(whole.getEventsList())
+        .extracting(event -> event.getPrevKv().getValue().size())
+        .hasSize(20)
+        .containsOnly(1_000_000);
+
+    stream.send(
+        create(prefix("huge/").setPrevKv(true).setStartRevision(deleted).setFragment(true)));
+    stream.next();
+    for (int i = 0; i < 20; i++) {
+      WatchResponse fragment = stream.next();
+      assertThat(fragment.getEventsList().equals(List.of(whole.getEvents(i)))).isTrue();
+      assertThat(fragment.getFragment()).isEqualTo(i < 19);
+      if (i == 0) {
+        stream.send(cancel(0));
+      }
+    }
+    assertThat(show(stream.next())).isEqualTo("0 canceled");
   }
 
   @Test
@@ -315,14 +328,18 @@ class EtcdWatchesTest {
     return answers;
   }
 
+  private static KvGrpc.KvBlockingStub kv() {
+    return cluster.nodes().kv(cluster.nodes().leader());
+  }
+
   private long put(String key, String value) {
-    return kv.put(
+    return kv().put(
             PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value)).build())
         .getRevision();
   }
 
   private long deletePrefix(String prefix) {
-    return kv.delete(
+    return kv().delete(
             DeleteRequest.newBuilder()
                 .setKey(copyFromUtf8(prefix))
                 .setRangeEnd(endOf(prefix))

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.proto.kv.WatchRequest;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +61,36 @@ class WatchersTest {
     }
   }
 
+  @Test
+  void aClientThatTakesNoFragmentsGetsAWideRevisionInOneMessage() throws Exception {
+    try (EtcdCluster one = EtcdCluster.ofOne(directory);
+        Watcher watcher = new Watcher(one.nodes(), one.nodes().leader())) {
+      NodeId leader = one.nodes().leader();
+      watcher.call.request(Integer.MAX_VALUE);
+      List<Long> revisions = new ArrayList<>();
+      for (int i = 0; i < PUTS; i++) {
+        revisions.add(
+            one.nodes()
+                .kv(leader)
+                .put(put().toBuilder().setKey(copyFromUtf8("k" + i)).build())
+                .getRevision());
+      }
+      revisions.add(
+          one.nodes()
+              .kv(leader)
+              .delete(
+                  DeleteRequest.newBuilder()
+                      .setKey(copyFromUtf8("k"))
+                      .setRangeEnd(copyFromUtf8("l"))
+                      .build())
+              .getRevision());
+      revisions.add(one.nodes().kv(leader).put(put()).getRevision());
+
+      watcher.awaits(revisions);
+      assertThat(watcher.previousBytes).hasValue((long) PUTS * VALUE_BYTES);
+    }
+  }
+
   private static PutRequest put() {
     return PutRequest.newBuilder()
         .setKey(copyFromUtf8("k"))
@@ -69,6 +101,7 @@ class WatchersTest {
   /** Watches everything from the beginning, over a connection of its own; reads when told to. */
   private static final class Watcher implements AutoCloseable {
     final List<Long> revisions = new CopyOnWriteArrayList<>();
+    final AtomicLong previousBytes = new AtomicLong();
     final ClientCall<WatchRequest, WatchResponse> call;
     private final ManagedChannel channel;
 
@@ -76,12 +109,16 @@ class WatchersTest {
       channel =
           NettyChannelBuilder.forTarget("dns:///" + cluster.channel(at).authority())
               .usePlaintext()
+              .maxInboundMessageSize(64 << 20)
               .build();
       call = channel.newCall(WatchesGrpc.getWatchMethod(), CallOptions.DEFAULT);
       call.start(
           new ClientCall.Listener<>() {
             @Override
             public void onMessage(WatchResponse response) {
+              response.getItemsList().stream()
+                  .flatMap(item -> item.getRevision().getEventsList().stream())
+                  .forEach(event -> previousBytes.addAndGet(event.getPrevious().getValue().size()));
               response.getItemsList().stream()
                   .filter(WatchItem::hasRevision)
                   .forEach(item -> revisions.add(item.getRevision().getRevision()));
@@ -94,6 +131,8 @@ class WatchersTest {
                   WatchStart.newBuilder()
                       .setWatch(1)
                       .setRangeEnd(ByteString.copyFrom(new byte[1]))
+                      .setPrevious(true)
+                      .setEveryPrevious(true)
                       .setFromRevision(1))
               .build());
     }

@@ -31,10 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeReader {
   private static final int MOST_REVISIONS = 10_000;
   private static final int MOST_CHANGES = 20_000;
-  private static final long MOST_BYTES = 1 << 20;
-
-  /** The size of all previous versions in one revision, unless more are wanted. */
-  public static final long MOST_PREVIOUS_BYTES = 1 << 20;
 
   private final Store store;
   private final AppliedPosition position;
@@ -46,7 +42,9 @@ public final class ChangeReader {
 
   // Of the current part.
   private long bytes;
+  private long mostBytes;
   private int passed;
+  private long wideRevision;
 
   ChangeReader(Store store, AppliedPosition position, Epochs epochs) {
     this.store = store;
@@ -58,11 +56,6 @@ public final class ChangeReader {
   public interface Wanted {
     /** What is wanted of the changes of a key. */
     Wish of(byte[] key);
-
-    /** Once the previous versions of a revision have this size, further ones are left out. */
-    default long mostPreviousBytes() {
-      return MOST_PREVIOUS_BYTES;
-    }
   }
 
   /** What is read of a change. */
@@ -77,9 +70,10 @@ public final class ChangeReader {
    *
    * @param revisions those with changes that are wanted, and only these changes
    * @param throughRevision everything up to this revision was read
-   * @param bytes of their keys, values and tokens
+   * @param wideRevision the next revision, if it fits no part and must be {@linkplain #open
+   *     opened}; otherwise 0
    */
-  public record Part(List<Revision> revisions, long throughRevision, long bytes) {}
+  public record Part(List<Revision> revisions, long throughRevision, long wideRevision) {}
 
   /** Changes up to this revision are no longer available. */
   public long compactedRevision() {
@@ -87,13 +81,14 @@ public final class ChangeReader {
   }
 
   /**
-   * Reads the next part; it holds at least one revision, unless there is none.
+   * Reads the next part; it holds at least one revision, unless there is none or the first is wide.
    *
    * @param fromRevision above the compacted revision
+   * @param partBytes after this much heap a part ends, and a revision with further changes is wide
    * @param check is called at regular intervals, and can stop the read
    * @throws StateDamagedException if rows are missing or unreadable
    */
-  public Part read(long fromRevision, Wanted wanted, Runnable check) {
+  public Part read(long fromRevision, Wanted wanted, long partBytes, Runnable check) {
     Invariant.check(
         fromRevision > position.compactedRevision,
         "changes are read after the compacted revision: from %d, compacted %d",
@@ -102,9 +97,11 @@ public final class ChangeReader {
     List<Revision> found = new ArrayList<>();
     bytes = 0;
     passed = 0;
+    mostBytes = partBytes;
+    wideRevision = 0;
     long expected = epochs.following(Math.max(fromRevision - 1, 1));
     if (expected > position.revision) {
-      return new Part(found, position.revision, bytes);
+      return new Part(found, position.revision, 0);
     }
     byte[] from = ChangeRow.keyFrom(store, expected);
     byte[] toExclusive = Layout.endOf(Layout.CHANGES);
@@ -116,7 +113,7 @@ public final class ChangeReader {
         }
         long through = readRow(row, expected, wanted, found);
         if (through < row.lastRevision() || isFull(through - fromRevision)) {
-          return new Part(found, through, bytes);
+          return new Part(found, through, wideRevision);
         }
         expected = epochs.following(through);
         check.run();
@@ -125,11 +122,55 @@ public final class ChangeReader {
     if (expected <= position.revision) {
       throw ChangeRow.missing(expected);
     }
-    return new Part(found, position.revision, bytes);
+    return new Part(found, position.revision, 0);
+  }
+
+  /**
+   * Opens a revision of any width, which must exist and not be compacted.
+   *
+   * @throws StateDamagedException if rows are missing or unreadable
+   */
+  public StoredRevision open(long revision) {
+    ChangeRow row = ChangeRow.at(store, revision);
+    for (long at = row.firstRevision(); at < revision; at++) {
+      row.nextChanges();
+    }
+    return new StoredRevision(row, revision);
+  }
+
+  /** A revision whose changes are read one by one. That is fastest by rising sub-number. */
+  public final class StoredRevision {
+    private final Revision head;
+    private final List<ChangeRow.Change> changes;
+
+    private StoredRevision(ChangeRow row, long number) {
+      List<Guard> tokens =
+          TokenRow.read(store, row.firstRevision()).getOrDefault(number, List.of());
+      head = new Revision(number, row.hlcOf(number), withHolders(tokens), List.of());
+      changes = row.nextChanges();
+    }
+
+    /** The revision without its changes. */
+    public Revision head() {
+      return head;
+    }
+
+    public int size() {
+      return changes.size();
+    }
+
+    /** The key and the kind of a change; this reads no value. */
+    public ChangeRow.Change peek(int sub) {
+      return changes.get(sub);
+    }
+
+    public Revision.Change read(int sub, boolean withPrevious) {
+      return withValues(changes.get(sub), head.number(), sub, head.hlc(), withPrevious);
+    }
   }
 
   private boolean isFull(long revisions) {
-    return bytes >= MOST_BYTES || passed >= MOST_CHANGES || revisions >= MOST_REVISIONS;
+    return bytes >= mostBytes || passed >= MOST_CHANGES || revisions >= MOST_REVISIONS;
   }
 
   /** Reads a row from a revision on; returns the last revision that was read. */
@@ -142,6 +183,10 @@ public final class ChangeReader {
       }
       passed += changes.size();
       List<Revision.Change> selected = select(changes, at, row.hlcOf(at), wanted);
+      if (selected == null) {
+        wideRevision = at;
+        return at - 1;
+      }
       if (!selected.isEmpty()) {
         tokens = tokens == null ? TokenRow.read(store, row.firstRevision()) : tokens;
         List<CarriedToken> carried = withHolders(tokens.getOrDefault(at, List.of()));
@@ -174,33 +219,41 @@ public final class ChangeReader {
         });
   }
 
-  private List<Revision.Change> select(
+  /** The wanted changes; null if the revision is wide. */
+  private @Nullable List<Revision.Change> select(
       List<ChangeRow.Change> changes, long revision, long hlc, Wanted wanted) {
+    if (changes.size() > MOST_CHANGES) {
+      return null;
+    }
     List<Revision.Change> selected = new ArrayList<>();
-    long previousBytes = 0;
+    long bytesBefore = bytes;
     for (int sub = 0; sub < changes.size(); sub++) {
       ChangeRow.Change change = changes.get(sub);
       Wish wish = wanted.of(change.key());
       if (wish == Wish.NOTHING) {
         continue;
       }
-      KeyValue now =
-          change.isTombstone()
-              ? new KeyValue(change.key(), Version.NO_VALUE, 0, revision, 0, hlc, 0)
-              : versionOf(change.key(), revision, sub);
-      ChangeRow.Superseded superseded = change.superseded();
-      KeyValue previous = null;
-      if (superseded != null
-          && wish == Wish.CHANGE_AND_PREVIOUS
-          && previousBytes < wanted.mostPreviousBytes()) {
-        previous = versionOf(change.key(), superseded.revision(), superseded.sub());
-        previousBytes += previous.key().length + previous.value().length;
+      if (bytes - bytesBefore >= mostBytes) {
+        return null;
       }
-      selected.add(new Revision.Change(now, superseded != null, previous));
-      bytes += now.key().length + now.value().length;
+      selected.add(withValues(change, revision, sub, hlc, wish == Wish.CHANGE_AND_PREVIOUS));
+      bytes += selected.getLast().bytes();
     }
-    bytes += previousBytes;
     return selected;
+  }
+
+  private Revision.Change withValues(
+      ChangeRow.Change change, long revision, int sub, long hlc, boolean withPrevious) {
+    KeyValue now =
+        change.isTombstone()
+            ? new KeyValue(change.key(), Version.NO_VALUE, 0, revision, 0, hlc, 0)
+            : versionOf(change.key(), revision, sub);
+    ChangeRow.Superseded superseded = change.superseded();
+    KeyValue previous =
+        superseded != null && withPrevious
+            ? versionOf(change.key(), superseded.revision(), superseded.sub())
+            : null;
+    return new Revision.Change(now, superseded != null, previous);
   }
 
   private KeyValue versionOf(byte[] key, long revision, int sub) {

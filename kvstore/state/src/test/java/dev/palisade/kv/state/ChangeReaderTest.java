@@ -128,7 +128,7 @@ class ChangeReaderTest {
 
   private Part read(long from, Wish wish) {
     try (StateView view = kv.machine.view()) {
-      return view.changes().read(from, _ -> wish, () -> {});
+      return view.changes().read(from, _ -> wish, 1 << 20, () -> {});
     }
   }
 

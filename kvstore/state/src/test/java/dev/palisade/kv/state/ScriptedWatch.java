@@ -25,6 +25,7 @@ final class ScriptedWatch {
           changes.read(
               fromRevision,
               key -> Keys.contains(range, key) ? Wish.CHANGE : Wish.NOTHING,
+              1 << 20,
               () -> {});
       return part.revisions().isEmpty()
           ? "nothing"

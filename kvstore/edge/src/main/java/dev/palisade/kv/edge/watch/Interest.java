@@ -1,9 +1,11 @@
 package dev.palisade.kv.edge.watch;
 
-import dev.palisade.kv.state.ChangeReader.Wish;
 import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.keys.Revision;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ record Interest(KeyRange range, int shape) implements Comparable<Interest> {
   private static final int WITHOUT_DELETES = 2;
   private static final int PREVIOUS = 4;
   private static final int EVERY_PREVIOUS = 8;
+  private static final long MOST_PREVIOUS_BYTES = 1 << 20;
 
   static Interest of(
       KeyRange range, boolean withoutPuts, boolean withoutDeletes, boolean previous) {
@@ -31,20 +34,31 @@ record Interest(KeyRange range, int shape) implements Comparable<Interest> {
     return wantsPrevious() ? new Interest(range, shape | EVERY_PREVIOUS) : this;
   }
 
-  boolean includes(Revision.Change change) {
-    return (shape & (change.isDeletion() ? WITHOUT_DELETES : WITHOUT_PUTS)) == 0;
+  boolean includes(boolean isDeletion) {
+    return (shape & (isDeletion ? WITHOUT_DELETES : WITHOUT_PUTS)) == 0;
+  }
+
+  /** Those of the changes that it asks for. */
+  List<Revision.Change> select(List<Revision.Change> changes) {
+    List<Revision.Change> selected = new ArrayList<>(1);
+    for (Revision.Change change : changes) {
+      if (includes(change.isDeletion()) && Keys.contains(range, change.now().key())) {
+        selected.add(change);
+      }
+    }
+    return selected;
   }
 
   boolean wantsPrevious() {
     return (shape & PREVIOUS) != 0;
   }
 
-  boolean wantsEveryPrevious() {
-    return (shape & EVERY_PREVIOUS) != 0;
-  }
-
-  Wish wish() {
-    return wantsPrevious() ? Wish.CHANGE_AND_PREVIOUS : Wish.CHANGE;
+  /** Once the previous versions of a revision have this size, further ones are left out. */
+  long mostPreviousBytes() {
+    if (!wantsPrevious()) {
+      return 0;
+    }
+    return (shape & EVERY_PREVIOUS) != 0 ? Long.MAX_VALUE : MOST_PREVIOUS_BYTES;
   }
 
   /** The size of its keys. */

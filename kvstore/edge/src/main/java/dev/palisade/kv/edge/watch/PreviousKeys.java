@@ -1,11 +1,7 @@
 package dev.palisade.kv.edge.watch;
 
-import dev.palisade.kv.state.command.Command.KeyRange;
-import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.keys.RecentRevisions;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,20 +12,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class PreviousKeys {
   /** How many watches have each interest. */
-  private final TreeMap<Interest, Integer> watches = new TreeMap<>();
+  private InterestTree<Integer> watches;
 
   /** The revisions that know the present keys; null if none do. */
   private @Nullable RecentRevisions told;
 
+  PreviousKeys(long seed) {
+    watches = new InterestTree<>(seed);
+  }
+
   void add(Interest interest) {
-    if (interest.wantsPrevious() && watches.merge(interest, 1, Integer::sum) == 1) {
-      told = null;
-    }
+    count(interest, 1);
   }
 
   void remove(Interest interest) {
-    if (interest.wantsPrevious() && watches.merge(interest, -1, Integer::sum) == 0) {
-      watches.remove(interest);
+    count(interest, -1);
+  }
+
+  private void count(Interest interest, int change) {
+    if (interest.wantsPrevious()) {
+      int count = Objects.requireNonNullElse(watches.get(interest), 0) + change;
+      watches = count == 0 ? watches.without(interest) : watches.with(interest, count);
       told = null;
     }
   }
@@ -44,19 +47,7 @@ final class PreviousKeys {
 
   /** The present keys, for any thread. */
   Predicate<byte[]> copy() {
-    // By start, and without the ranges that an earlier one covers: so their ends ascend too.
-    TreeMap<byte[], KeyRange> ranges = new TreeMap<>(Arrays::compareUnsigned);
-    KeyRange last = null;
-    for (Interest interest : watches.keySet()) {
-      KeyRange range = interest.range();
-      if (last == null || Interest.compareEnds(range.toExclusive(), last.toExclusive()) > 0) {
-        ranges.put(range.from(), range);
-        last = range;
-      }
-    }
-    return key -> {
-      Map.Entry<byte[], KeyRange> before = ranges.floorEntry(key);
-      return before != null && Keys.contains(before.getValue(), key);
-    };
+    InterestTree<Integer> present = watches;
+    return key -> present.anyContaining(key, _ -> true);
   }
 }

@@ -18,6 +18,7 @@ import dev.palisade.proto.kv.WatchStart;
 import dev.palisade.proto.kv.WatchStarted;
 import dev.palisade.raft.Invariant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,11 +42,12 @@ final class Watch {
   }
 
   private final long id;
-  private final WatchStart start;
+  private WatchStart start;
   private final WatchStream stream;
   private final Interest interest;
   private final List<Guard> untilFenced;
   private final boolean isLimited;
+  private final boolean takesFragments;
   private long windowBytes;
   private Place place = Place.STARTING;
   private String owner = "";
@@ -56,15 +58,16 @@ final class Watch {
   /** The client knows that it has everything up to this revision. */
   private long told;
 
-  /** Others that were read with it may have used up the room for its previous versions. */
-  private boolean readsAlone;
+  /** Its place within the next revision, if that is wide and was surveyed. */
+  private PieceReading.@Nullable Cursor cursor;
 
   Watch(WatchStart start, Interest interest, List<Guard> untilFenced, WatchStream stream) {
     this.id = start.getWatch();
     this.start = IdentityCheck.carriedBy(start);
     this.stream = stream;
     this.interest = interest;
-    this.untilFenced = untilFenced;
+    this.untilFenced = List.copyOf(untilFenced);
+    this.takesFragments = start.getFragments();
     this.next = start.getFromRevision();
     this.windowBytes = start.getWindowBytes();
     this.isLimited = windowBytes > 0;
@@ -84,7 +87,7 @@ final class Watch {
     return id;
   }
 
-  /** Its first revision and its tokens, with the clusters that they come from. */
+  /** Its first revision and its tokens, with the clusters that they come from; until it starts. */
   WatchStart start() {
     return start;
   }
@@ -153,6 +156,7 @@ final class Watch {
   }
 
   void moveTo(Place now) {
+    stream.moved(place, now);
     place = now;
   }
 
@@ -169,18 +173,31 @@ final class Watch {
     next = Math.max(next, revision);
   }
 
-  boolean readsAlone() {
-    return readsAlone;
+  boolean takesFragments() {
+    return takesFragments;
   }
 
-  /** Its next revision is read from the store for it alone. */
-  void readAlone() {
-    readsAlone = true;
+  /** That of its next revision. */
+  EventEncoding encoding() {
+    return stream.encodingOf(this);
+  }
+
+  /** Its next revision is wide, and has these changes for it. */
+  void begin(Extent extent) {
+    cursor = new PieceReading.Cursor(extent, extent.from());
+  }
+
+  boolean hasCursor() {
+    return cursor != null;
+  }
+
+  PieceReading.Cursor cursor() {
+    return Objects.requireNonNull(cursor);
   }
 
   /** Whether its client takes changes now. */
   boolean canTake() {
-    return hasWindow() && stream.canTake();
+    return hasWindow() && stream.canTake(this);
   }
 
   /** Whether its client has granted more than it was sent. */
@@ -194,14 +211,44 @@ final class Watch {
   }
 
   void started(long fromRevision) {
+    start = WatchStart.getDefaultInstance();
     next = fromRevision;
     told = fromRevision - 1;
     WatchStarted started = WatchStarted.newBuilder().setFromRevision(fromRevision).build();
-    stream.add(item().setStarted(started).build());
+    stream.notice(item().setStarted(started).build());
   }
 
   /** Sends all changes of a revision at once. */
   void send(WatchRevision revision) {
+    complete(revision, revision.getSerializedSize());
+    stream.add(item().setRevision(revision).build());
+  }
+
+  /**
+   * Sends the changes at its cursor. The window shrinks only with the last ones, because the client
+   * can consume none before.
+   *
+   * @param rest null if these are the last
+   */
+  void sendPiece(WatchRevision piece, PieceReading.@Nullable Cursor rest) {
+    Extent extent = cursor().extent();
+    boolean isFirst = cursor().sub() == extent.from();
+    cursor = rest;
+    if (isFirst && rest == null) {
+      send(piece);
+      return;
+    }
+    if (isFirst) {
+      stream.beginFragments(this, extent.bytesIn(encoding()));
+    }
+    if (rest == null) {
+      int headBytes = piece.toBuilder().clearEvents().build().getSerializedSize();
+      complete(piece, headBytes + extent.bytesIn(EventEncoding.NATIVE));
+    }
+    stream.sendFragment(item().setRevision(piece).build());
+  }
+
+  private void complete(WatchRevision revision, long bytes) {
     Invariant.check(
         revision.getRevision() >= next,
         "a watch gets each revision once: %d after all before %d",
@@ -209,14 +256,17 @@ final class Watch {
         next);
     next = revision.getRevision() + 1;
     told = revision.getRevision();
-    readsAlone = false;
-    windowBytes -= revision.getSerializedSize();
-    stream.add(item().setRevision(revision).build());
+    windowBytes -= bytes;
+  }
+
+  /** Whether it was sent everything up to the shared position, and nothing later. */
+  boolean isAt(long position) {
+    return place == Place.CURRENT && next <= position + 1;
   }
 
   /** Whether its client does not know yet that it has everything up to this revision. */
   boolean mustTell(long revision) {
-    return place == Place.CURRENT && next <= revision + 1 && told < revision;
+    return isAt(revision) && told < revision;
   }
 
   void told(long revision) {
@@ -224,7 +274,7 @@ final class Watch {
   }
 
   void sendEnd(Error why) {
-    stream.add(item().setEnded(why).build());
+    stream.sendEnd(this, why);
   }
 
   private WatchItem.Builder item() {

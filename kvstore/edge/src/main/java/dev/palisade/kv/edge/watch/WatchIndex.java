@@ -1,54 +1,66 @@
 package dev.palisade.kv.edge.watch;
 
+import dev.palisade.kv.state.ChangeReader;
 import dev.palisade.kv.state.ChangeReader.Wish;
-import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.keys.Revision;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the watches that ask for a key among many, in about logarithmic time. An interval tree: a
- * treap of the interests by the start of their ranges, in which each node knows the greatest end
- * below it. Not thread-safe.
- */
+/** Finds the watches that ask for a key among many. Not thread-safe. */
 final class WatchIndex {
-  /** The watches with one interest. */
+  /** The watches with one interest. Most have only one, which needs no set. */
   static final class Group {
     final Interest interest;
-    final Set<Watch> watches = new LinkedHashSet<>(2);
+    private @Nullable Watch only;
+    private @Nullable Set<Watch> several;
 
-    private final long priority;
-    private byte @Nullable [] greatestEnd;
-    private @Nullable Group left;
-    private @Nullable Group right;
-
-    private Group(Interest interest, long priority) {
-      this.interest = interest;
-      this.priority = priority;
-      this.greatestEnd = interest.range().toExclusive();
+    private Group(Watch first) {
+      interest = first.interest();
+      only = first;
     }
 
-    private Group with(@Nullable Group newLeft, @Nullable Group newRight) {
-      left = newLeft;
-      right = newRight;
-      greatestEnd = interest.range().toExclusive();
-      for (Group below : new Group[] {newLeft, newRight}) {
-        if (below != null && Interest.compareEnds(below.greatestEnd, greatestEnd) > 0) {
-          greatestEnd = below.greatestEnd;
-        }
+    /** A copy. */
+    List<Watch> watches() {
+      if (several != null) {
+        return List.copyOf(several);
       }
-      return this;
+      return only == null ? List.of() : List.of(only);
+    }
+
+    private void add(Watch watch) {
+      if (several == null) {
+        several = new LinkedHashSet<>(watches());
+        only = null;
+      }
+      several.add(watch);
+    }
+
+    private boolean remove(Watch watch) {
+      if (only == watch) {
+        only = null;
+        return true;
+      }
+      return several != null && several.remove(watch);
+    }
+
+    private boolean isEmpty() {
+      return several == null ? only == null : several.isEmpty();
     }
   }
 
-  private final SplittableRandom priorities;
-  private @Nullable Group root;
+  /** The changes that concern a group lie within these sub-numbers. */
+  record Span(int from, int toExclusive) {
+    private Span through(Span later) {
+      return new Span(from, later.toExclusive);
+    }
+  }
+
+  private InterestTree<Group> groups;
+  private int size;
 
   /**
    * An empty index.
@@ -56,147 +68,72 @@ final class WatchIndex {
    * @param seed keeps clients from guessing the shape of the tree
    */
   WatchIndex(long seed) {
-    priorities = new SplittableRandom(seed);
+    groups = new InterestTree<>(seed);
   }
 
   boolean isEmpty() {
-    return root == null;
+    return size == 0;
   }
 
+  int size() {
+    return size;
+  }
+
+  /** Adds a watch that it does not have. */
   void add(Watch watch) {
-    Group group = find(watch.interest());
+    Group group = groups.get(watch.interest());
     if (group == null) {
-      group = new Group(watch.interest(), priorities.nextLong());
-      root = insert(root, group);
+      groups = groups.with(watch.interest(), new Group(watch));
+    } else {
+      group.add(watch);
     }
-    group.watches.add(watch);
+    size++;
   }
 
   void remove(Watch watch) {
-    Group group = find(watch.interest());
-    if (group != null && group.watches.remove(watch) && group.watches.isEmpty()) {
-      root = delete(root, group);
+    Group group = groups.get(watch.interest());
+    if (group != null && group.remove(watch)) {
+      size--;
+      groups = group.isEmpty() ? groups.without(group.interest) : groups;
     }
   }
 
   /** All watches, in the order of their ranges. */
   List<Watch> watches() {
-    List<Watch> all = new ArrayList<>();
-    addAll(root, all);
+    List<Watch> all = new ArrayList<>(size);
+    groups.values().forEach(group -> all.addAll(group.watches()));
     return all;
   }
 
-  /** The groups that a revision concerns, each with its changes. */
-  LinkedHashMap<Group, List<Revision.Change>> concernedBy(Revision revision) {
-    LinkedHashMap<Group, List<Revision.Change>> concerned = new LinkedHashMap<>();
-    for (Revision.Change change : revision.changes()) {
-      for (Group group : containing(change.now().key())) {
-        if (group.interest.includes(change)) {
-          concerned.computeIfAbsent(group, _ -> new ArrayList<>(1)).add(change);
+  /** The present groups. Any thread may search them and read their interests. */
+  InterestTree<Group> groups() {
+    return groups;
+  }
+
+  /** The groups that a revision concerns. */
+  LinkedHashMap<Group, Span> concernedBy(Revision revision) {
+    LinkedHashMap<Group, Span> concerned = new LinkedHashMap<>();
+    for (int sub = 0; sub < revision.changes().size(); sub++) {
+      Revision.Change change = revision.changes().get(sub);
+      for (Group group : groups.containing(change.now().key())) {
+        if (group.interest.includes(change.isDeletion())) {
+          concerned.merge(group, new Span(sub, sub + 1), Span::through);
         }
       }
     }
     return concerned;
   }
 
-  /** What its watches together want of the changes of a key. */
-  Wish wishFor(byte[] key) {
-    Wish wish = Wish.NOTHING;
-    for (Group group : containing(key)) {
-      Wish its = group.interest.wish();
-      wish = its.compareTo(wish) > 0 ? its : wish;
-    }
-    return wish;
-  }
-
-  private List<Group> containing(byte[] key) {
-    List<Group> found = new ArrayList<>();
-    addContaining(root, key, found);
-    return found;
-  }
-
-  private static void addContaining(@Nullable Group node, byte[] key, List<Group> found) {
-    if (node == null || !isBefore(key, node.greatestEnd)) {
-      return;
-    }
-    addContaining(node.left, key, found);
-    KeyRange range = node.interest.range();
-    if (Arrays.compareUnsigned(range.from(), key) <= 0) {
-      if (isBefore(key, range.toExclusive())) {
-        found.add(node);
+  /** What its present watches want together, for any thread. */
+  ChangeReader.Wanted wanted() {
+    InterestTree<Group> present = groups;
+    return key -> {
+      if (!present.anyContaining(key, _ -> true)) {
+        return Wish.NOTHING;
       }
-      addContaining(node.right, key, found);
-    }
-  }
-
-  private static boolean isBefore(byte[] key, byte @Nullable [] end) {
-    return end == null || Arrays.compareUnsigned(key, end) < 0;
-  }
-
-  private static void addAll(@Nullable Group node, List<Watch> all) {
-    if (node != null) {
-      addAll(node.left, all);
-      all.addAll(node.watches);
-      addAll(node.right, all);
-    }
-  }
-
-  private @Nullable Group find(Interest interest) {
-    Group node = root;
-    while (node != null) {
-      int order = interest.compareTo(node.interest);
-      if (order == 0) {
-        return node;
-      }
-      node = order < 0 ? node.left : node.right;
-    }
-    return null;
-  }
-
-  private static Group insert(@Nullable Group node, Group added) {
-    if (node == null) {
-      return added;
-    }
-    if (added.priority > node.priority) {
-      Halves halves = split(node, added.interest);
-      return added.with(halves.below, halves.above);
-    }
-    return added.interest.compareTo(node.interest) < 0
-        ? node.with(insert(node.left, added), node.right)
-        : node.with(node.left, insert(node.right, added));
-  }
-
-  private record Halves(@Nullable Group below, @Nullable Group above) {}
-
-  /** Splits a tree at an interest that it does not have. */
-  private static Halves split(@Nullable Group node, Interest at) {
-    if (node == null) {
-      return new Halves(null, null);
-    }
-    if (node.interest.compareTo(at) < 0) {
-      Halves halves = split(node.right, at);
-      return new Halves(node.with(node.left, halves.below), halves.above);
-    }
-    Halves halves = split(node.left, at);
-    return new Halves(halves.below, node.with(halves.above, node.right));
-  }
-
-  private static @Nullable Group delete(@Nullable Group node, Group gone) {
-    if (node == null || node == gone) {
-      return node == null ? null : join(node.left, node.right);
-    }
-    return gone.interest.compareTo(node.interest) < 0
-        ? node.with(delete(node.left, gone), node.right)
-        : node.with(node.left, delete(node.right, gone));
-  }
-
-  /** Joins two trees; every interest of the first is lower. */
-  private static @Nullable Group join(@Nullable Group lower, @Nullable Group upper) {
-    if (lower == null || upper == null) {
-      return lower == null ? upper : lower;
-    }
-    return lower.priority > upper.priority
-        ? lower.with(lower.left, join(lower.right, upper))
-        : upper.with(join(lower, upper.left), upper.right);
+      return present.anyContaining(key, group -> group.interest.wantsPrevious())
+          ? Wish.CHANGE_AND_PREVIOUS
+          : Wish.CHANGE;
+    };
   }
 }

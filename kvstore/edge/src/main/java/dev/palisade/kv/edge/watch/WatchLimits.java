@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.watch;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.wire.WireErrors;
@@ -10,26 +11,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the watches of a stream, of a connection, of a principal and of the node, and the size of
- * the keys that they name. Not thread-safe.
+ * Limits the watches of a connection, of a principal and of the node, and the size of the keys that
+ * they name. Not thread-safe.
  */
 final class WatchLimits {
-  static final int MOST_OF_STREAM = 2_500;
-  static final int MOST_OF_CONNECTION = 5_000;
-  static final int MOST_OF_NODE = 10_000;
-
-  /** The size of the keys that all watches name. */
-  private static final long MOST_KEY_BYTES = 1 << 20;
 
   // By connection.
   private final Map<Connection, String> names = new LinkedHashMap<>();
-  private final Shares watchesOfConnections = new Shares(MOST_OF_NODE);
-  private final Shares keyBytesOfConnections = new Shares(MOST_KEY_BYTES);
+  private final Shares watchesOfConnections;
+  private final Shares keyBytesOfConnections;
 
   // By principal.
-  private final Shares watches = new Shares(MOST_OF_NODE);
-  private final Shares keyBytes = new Shares(MOST_KEY_BYTES);
+  private final Shares watches;
+  private final Shares keyBytes;
   private long started;
+
+  WatchLimits(ClientLimits.Watches most) {
+    watchesOfConnections = new Shares(most.count());
+    keyBytesOfConnections = new Shares(most.keyBytes());
+    watches = new Shares(most.count());
+    keyBytes = new Shares(most.keyBytes());
+  }
 
   /** Counts a watch; returns why it is refused, or null. */
   @Nullable Error add(Watch watch) {
@@ -37,13 +39,9 @@ final class WatchLimits {
     String connection = connectionOf(watch);
     long here = watchesOfConnections.of(connection);
     String full = null;
-    if (watch.stream().open().size() >= MOST_OF_STREAM) {
-      full = "this stream has %,d watches, which is the limit".formatted(MOST_OF_STREAM);
-    } else if (here >= MOST_OF_CONNECTION) {
-      full = "this connection has %,d watches, which is the limit".formatted(here);
-    } else if (watches.total() >= MOST_OF_NODE) {
+    if (watches.total() >= watches.limit()) {
       full = "this node has %,d watches, which is the limit".formatted(watches.total());
-    } else if (keyBytes.total() + watch.interest().bytes() > MOST_KEY_BYTES) {
+    } else if (keyBytes.total() + watch.interest().bytes() > keyBytes.limit()) {
       full =
           "the watches of this node name %,d bytes of keys, near the limit"
               .formatted(keyBytes.total());
@@ -51,13 +49,14 @@ final class WatchLimits {
       full =
           "principal '%s' has its share of this node's watches, %,d with %,d bytes of keys"
               .formatted(owner, watches.of(owner), keyBytes.of(owner));
-    } else if (keyBytesOfConnections.isUsedUpBy(connection)) {
+    } else if (watchesOfConnections.isUsedUpBy(connection)
+        || keyBytesOfConnections.isUsedUpBy(connection)) {
       full =
           "this connection has its share of this node's watches, %,d with %,d bytes of keys"
               .formatted(here, keyBytesOfConnections.of(connection));
     }
     if (full != null) {
-      return WireErrors.overloaded(full + "; end some, or use another node");
+      return WireErrors.overloaded(full + "; end some, use another node, or raise PALISADE_MEMORY");
     }
     count(watch, 1);
     started++;
@@ -67,10 +66,10 @@ final class WatchLimits {
   /** For observers, if this many of the watches keep up. */
   EdgeFigures.Watching figures(long current) {
     return new EdgeFigures.Watching(
-        new EdgeFigures.Share(watches.total(), MOST_OF_NODE),
+        new EdgeFigures.Share(watches.total(), watches.limit()),
         watches.total() - current,
         started,
-        new EdgeFigures.Share(keyBytes.total(), MOST_KEY_BYTES));
+        new EdgeFigures.Share(keyBytes.total(), keyBytes.limit()));
   }
 
   /** The watch has ended. */

@@ -3,8 +3,11 @@ package dev.palisade.kv.edge.watch;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.proto.kv.OpenWatch;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Describes open watches for operators. */
 final class WatchList {
@@ -13,16 +16,26 @@ final class WatchList {
   private WatchList() {}
 
   /**
-   * Up to this many of these watches; first those that lack the most revisions.
+   * Up to this many watches of these streams; first those that lack the most revisions.
    *
    * @param position the newest revision that watches can have
    */
-  static List<OpenWatch> of(List<Watch> watches, long position, int most) {
-    return watches.stream()
-        .sorted(Comparator.comparingLong((Watch watch) -> behind(watch, position)).reversed())
+  static List<OpenWatch> of(Collection<WatchStream> streams, long position, int most) {
+    List<Watch> found = new ArrayList<>();
+    watchesOf(streams.stream().filter(stream -> !stream.isCurrent()))
+        .filter(watch -> behind(watch, position) > 0)
+        .sorted(Comparator.comparingLong(Watch::next))
         .limit(most)
-        .map(watch -> describe(watch, position))
-        .toList();
+        .forEach(found::add);
+    watchesOf(streams.stream())
+        .filter(watch -> behind(watch, position) == 0)
+        .limit(most - found.size())
+        .forEach(found::add);
+    return found.stream().map(watch -> describe(watch, position)).toList();
+  }
+
+  private static Stream<Watch> watchesOf(Stream<WatchStream> streams) {
+    return streams.flatMap(stream -> stream.open().values().stream());
   }
 
   private static OpenWatch describe(Watch watch, long position) {

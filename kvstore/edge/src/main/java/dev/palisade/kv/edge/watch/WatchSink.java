@@ -17,6 +17,25 @@ public interface WatchSink {
     return true;
   }
 
+  /** Whether it takes progress marks that it has not asked for. */
+  default boolean wantsProgress() {
+    return true;
+  }
+
+  /** How it writes the events of a watch at a revision. The answer must not change. */
+  default EventEncoding encodingOf(long watch, long revision) {
+    return EventEncoding.NATIVE;
+  }
+
+  /**
+   * The fragments that follow are for a watch that takes none, and must reach the client as one
+   * message. Each is a response of its own. If the end of the watch comes in place of one, the
+   * stream must fail.
+   *
+   * @param eventBytes of all their events, in the watch's encoding
+   */
+  void joinFragments(long eventBytes);
+
   void send(WatchResponse response);
 
   /** Requests this many more messages from the client. */

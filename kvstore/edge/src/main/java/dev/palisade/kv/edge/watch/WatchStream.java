@@ -12,16 +12,19 @@ import dev.palisade.proto.kv.WatchProgress;
 import dev.palisade.proto.kv.WatchRequest;
 import dev.palisade.proto.kv.WatchResponse;
 import dev.palisade.proto.kv.WatchStart;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's stream of watches. It accepts changes only while the transport does, so a client
- * that does not read costs at most {@link #MOST_WAITING_BYTES} and one revision. Used in turns that
- * serve clients only.
+ * that does not read costs at most {@link #MOST_WAITING_BYTES} and one short revision or fragment.
+ * Nothing comes between the fragments of a revision: they may be one message, and etcd's Go client
+ * joins whatever follows a fragment. Used in turns that serve clients only.
  */
 public final class WatchStream {
   /** After this many bytes in one turn, the watches wait until the transport has sent them. */
@@ -29,6 +32,9 @@ public final class WatchStream {
 
   private static final int MOST_STARTS = 1_024;
   private static final int MOST_OTHERS = 10_000;
+
+  /** So many watches start, end or continue at once; the others when the client has read that. */
+  private static final int MOST_AT_ONCE = 1_024;
 
   private final Connection connection;
   private final Proof proof;
@@ -39,10 +45,22 @@ public final class WatchStream {
   /** By id. */
   private final TreeMap<Long, Watch> open = new TreeMap<>();
 
-  /** Those that lack revisions until the client takes more. */
-  private final Set<Watch> blocked = new LinkedHashSet<>();
+  /** Those that lack revisions until the transport takes more. */
+  private final SequencedSet<Watch> blocked = new LinkedHashSet<>();
 
-  private final List<WatchItem> items = new ArrayList<>();
+  /** Starts and ends that wait for their turn. */
+  private final ArrayDeque<WatchItem> notices = new ArrayDeque<>(0);
+
+  /** Requests that came between two fragments. */
+  private final ArrayDeque<WatchRequest> deferred = new ArrayDeque<>(0);
+
+  private List<WatchItem> items = new ArrayList<>();
+
+  /** The watch that has got some fragments of a revision, but not the last. */
+  private @Nullable Watch inFragments;
+
+  private int currentWatches;
+  private int unreadNotices;
   private long waitingBytes;
   private long sentBytes;
   private boolean paused;
@@ -67,6 +85,10 @@ public final class WatchStream {
   /** A message of the client arrived. */
   public void take(WatchRequest request) {
     if (ended) {
+      return;
+    }
+    if (inFragments != null) {
+      deferred.add(request);
       return;
     }
     int others = request.getGrantCount() + request.getStopCount();
@@ -114,7 +136,7 @@ public final class WatchStream {
       refusal = WireErrors.invalid(String.valueOf(invalid.getMessage()));
     }
     if (refusal != null) {
-      add(WatchItem.newBuilder().setWatch(start.getWatch()).setEnded(refusal).build());
+      notice(WatchItem.newBuilder().setWatch(start.getWatch()).setEnded(refusal).build());
     }
   }
 
@@ -124,8 +146,15 @@ public final class WatchStream {
       paused = false;
       client.request(1);
     }
-    unblockAll();
+    settle();
     watches.turn();
+  }
+
+  /** The revision up to which this watch was sent everything; 0 if it is behind or starts later. */
+  public long progressOf(long id) {
+    Watch watch = open.get(id);
+    long position = watches.position();
+    return watch != null && watch.isAt(position) && items.isEmpty() ? position : 0;
   }
 
   /** The client sends nothing more; its watches continue. */
@@ -141,6 +170,7 @@ public final class WatchStream {
       List.copyOf(open.values()).forEach(watches::remove);
       watches.ended(this);
       items.clear();
+      notices.clear();
       answering.memory().release(connection, waitingBytes + sentBytes);
       waitingBytes = 0;
       sentBytes = 0;
@@ -173,15 +203,105 @@ public final class WatchStream {
     return open;
   }
 
-  /** Whether changes can be added now. */
-  boolean canTake() {
+  boolean wantsProgress() {
+    return client.wantsProgress();
+  }
+
+  EventEncoding encodingOf(Watch watch) {
+    return client.encodingOf(watch.id(), watch.next());
+  }
+
+  /** One of its watches changes its place. */
+  void moved(Watch.Place from, Watch.Place to) {
+    currentWatches += (to == Watch.Place.CURRENT ? 1 : 0) - (from == Watch.Place.CURRENT ? 1 : 0);
+    if (to == Watch.Place.CURRENT && !blocked.isEmpty()) {
+      watches.hasNews(this); // The next ones continue, even if this one got nothing.
+    }
+  }
+
+  /** Whether all its watches keep up. */
+  boolean isCurrent() {
+    return currentWatches == open.size();
+  }
+
+  /** Whether changes for this watch can be added now. */
+  boolean canTake(Watch watch) {
+    return (inFragments == watch || isClear()) && hasRoom();
+  }
+
+  /** Whether nothing must be sent before a new item. */
+  private boolean isClear() {
+    return inFragments == null && notices.isEmpty();
+  }
+
+  private boolean hasRoom() {
+    return hasDrained()
+        && waitingBytes < MOST_WAITING_BYTES
+        && answering.memory().hasRoom(connection, false);
+  }
+
+  private boolean hasDrained() {
     if (ended || !client.isReady()) {
       return false;
     }
-    // The stream is ready, so earlier messages were sent.
-    answering.memory().release(connection, sentBytes);
-    sentBytes = 0;
-    return waitingBytes < MOST_WAITING_BYTES && answering.memory().hasRoom(connection, false);
+    if (sentBytes > 0) {
+      // The stream is ready, so earlier messages were sent.
+      answering.memory().release(connection, sentBytes);
+      sentBytes = 0;
+      unreadNotices = 0;
+    }
+    return true;
+  }
+
+  /** Tells of the start or the end of a watch, before any further changes. */
+  void notice(WatchItem item) {
+    notices.add(item);
+    addNotices();
+  }
+
+  private void addNotices() {
+    while (inFragments == null && !notices.isEmpty() && unreadNotices < MOST_AT_ONCE) {
+      unreadNotices++;
+      add(notices.remove());
+    }
+  }
+
+  void sendEnd(Watch watch, Error why) {
+    // Many watches end for one reason, which they share while they wait.
+    Error last = notices.isEmpty() ? why : notices.getLast().getEnded();
+    WatchItem item =
+        WatchItem.newBuilder().setWatch(watch.id()).setEnded(last.equals(why) ? last : why).build();
+    if (inFragments == watch) {
+      add(item);
+      endFragments();
+    } else {
+      notice(item);
+    }
+  }
+
+  /** The stream belongs to this watch until its last fragment. */
+  void beginFragments(Watch watch, long eventBytes) {
+    inFragments = watch;
+    sendItems();
+    if (!ended && !watch.takesFragments()) {
+      client.joinFragments(eventBytes);
+    }
+  }
+
+  void sendFragment(WatchItem item) {
+    add(item);
+    sendItems();
+    if (!item.getRevision().getFragment()) {
+      endFragments();
+    }
+  }
+
+  private void endFragments() {
+    inFragments = null;
+    while (!deferred.isEmpty()) {
+      WatchRequest request = deferred.remove();
+      answering.turns().add(() -> take(request));
+    }
   }
 
   /** Adds to the next message, whether or not the client reads. */
@@ -197,6 +317,9 @@ public final class WatchStream {
 
   /** Tells the client which of its watches have everything up to this revision. */
   void tellProgress(long revision) {
+    if (!isClear() || !hasRoom()) {
+      return;
+    }
     WatchProgress.Builder progress = WatchProgress.newBuilder().setRevision(revision);
     for (Watch watch : open.values()) {
       if (watch.mustTell(revision)) {
@@ -214,7 +337,7 @@ public final class WatchStream {
    * revision.
    */
   boolean answerProgress(long revision) {
-    if (open.values().stream().anyMatch(watch -> watch.place() != Watch.Place.CURRENT)) {
+    if (!isCurrent() || !isClear()) {
       return false;
     }
     WatchProgress.Builder progress =
@@ -231,35 +354,62 @@ public final class WatchStream {
 
   /** Sends what was added in this turn. */
   void flush() {
+    sendItems();
+    settle();
+    completeIfDone();
+  }
+
+  private void sendItems() {
     if (!ended && !items.isEmpty()) {
       WatchResponse response =
           WatchResponse.newBuilder()
               .addAllItems(items)
               .setCluster(answering.lineage().get().identity())
               .build();
-      items.clear();
+      items = new ArrayList<>();
       sentBytes += waitingBytes;
       waitingBytes = 0;
       client.send(response);
-      unblockAll();
     }
-    completeIfDone();
   }
 
   void block(Watch watch) {
     watch.moveTo(Watch.Place.BLOCKED);
-    blocked.add(watch);
+    if (watch.hasWindow()) {
+      blocked.add(watch);
+      watches.unsettled(this);
+    }
   }
 
-  /** Lets the watches continue for which the client has room. */
-  void unblockAll() {
-    if ((sentBytes > 0 || !blocked.isEmpty()) && canTake()) {
-      List.copyOf(blocked).forEach(this::unblock);
+  /** Frees what the client has read, and continues with what waited for that. */
+  void settle() {
+    if (!isSettled() && hasDrained()) {
+      addNotices();
+      if (!blocked.isEmpty() && hasRoom()) {
+        unblockSome();
+      }
+    }
+    if (!isSettled()) {
+      watches.unsettled(this);
+    }
+  }
+
+  private boolean isSettled() {
+    return ended || (sentBytes == 0 && blocked.isEmpty() && notices.isEmpty());
+  }
+
+  private void unblockSome() {
+    if (inFragments != null) {
+      unblock(inFragments);
+    }
+    for (int i = 0; i < MOST_AT_ONCE && isClear() && !blocked.isEmpty(); i++) {
+      unblock(blocked.removeFirst());
     }
   }
 
   private void unblock(Watch watch) {
-    if (watch.hasWindow() && blocked.remove(watch)) {
+    if (watch.place() == Watch.Place.BLOCKED && watch.hasWindow()) {
+      blocked.remove(watch);
       watches.addLagging(watch);
     }
   }
@@ -271,7 +421,7 @@ public final class WatchStream {
   }
 
   private void completeIfDone() {
-    if (clientDone && open.isEmpty() && items.isEmpty() && !ended) {
+    if (clientDone && open.isEmpty() && items.isEmpty() && notices.isEmpty() && !ended) {
       end();
       client.complete();
     }

@@ -1,7 +1,7 @@
 package dev.palisade.kv.edge.watch;
 
 import dev.palisade.kv.access.Policy;
-import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.VisibleResult;
 import dev.palisade.kv.edge.node.ObserverRead;
@@ -16,10 +16,10 @@ import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.Revision;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.OpenWatch;
-import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.replica.Replica;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All watches of a node. Those that keep up share one position: each new revision is matched with
- * their keys once. The others have a position of their own, and no queue: they read what they lack
- * from the newest revisions in memory or, together, from the store.
+ * their keys once, even if it must be read from the store. The others have a position of their own,
+ * and no queue: they read what they lack from the newest revisions in memory or, together, from the
+ * store.
  *
  * <pre>
  *   STARTING ──▶ CURRENT ◀──────────────┐
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>W1: a watch in {@code current} has been sent every change up to {@code position} that it asks
- * for. W2: the changes of a revision for one watch are one item of one message. W3: a progress mark
- * names only watches in {@code current}.
+ * for. W2: the changes of a revision for one watch are one item, or fragments in a row from {@link
+ * WideRevisions}. W3: a progress mark names only watches in {@code current}.
  *
  * <p>Everything happens in turns that serve clients, except {@link #tick} and {@link #stop}.
  */
@@ -51,6 +52,9 @@ public final class Watches {
   /** Many tokens are checked less often, so that they do not delay writes. */
   private static final long NANOS_PER_TOKEN = 100_000;
 
+  /** Many watches get their progress marks less often, for the same reason. */
+  private static final long NANOS_PER_MARK = 100_000;
+
   private static final long DEADLINE_NANOS = 5_000_000_000L;
 
   /** Watches whose next revisions are this close together read them together. */
@@ -59,19 +63,27 @@ public final class Watches {
   private final Replica<Outcome> replica;
   private final Supplier<KvStateMachine> state;
   private final AnswerDelivery answering;
-  private final RangeReader reader;
+
   private final RefusedReads refusedReads;
   private final TimeSource time;
 
-  /** The connection to which the reads of the store count. */
-  private final Connection own;
-
-  private final WatchLimits limits = new WatchLimits();
+  private final WatchSizes sizes;
+  private final StoreReads reads;
+  private final WideRevisions wide;
+  private final WatchLimits limits;
   private final Set<WatchStream> streams = new LinkedHashSet<>();
-  private final Set<WatchStream> withNews = new LinkedHashSet<>();
+  private final SequencedSet<WatchStream> withNews = new LinkedHashSet<>();
+  private final SequencedSet<WatchStream> unsettled = new LinkedHashSet<>();
+  private final Set<WatchStream> wantingProgress = new LinkedHashSet<>();
   private final Set<WatchStream> awaitingProgress = new LinkedHashSet<>();
-  private final PreviousKeys previousKeys = new PreviousKeys();
+  private final PreviousKeys previousKeys;
   private final WatchIndex current;
+
+  /** Reads what follows the position, for the watches that were current when it began. */
+  private StoreReads.@Nullable Read sharedRead;
+
+  /** Those that have become current since then. */
+  private final SequencedSet<Watch> latecomers = new LinkedHashSet<>();
 
   /** Those that are behind and can accept more revisions. */
   private final SequencedSet<Watch> ready = new LinkedHashSet<>();
@@ -93,13 +105,14 @@ public final class Watches {
 
   private boolean looking;
   private boolean reading;
+  private long nextCountNanos;
   private long nextProgressNanos;
   private long nextTokensNanos;
   private volatile boolean inUse;
   private volatile boolean stopping;
 
   /** For observers, once a second. */
-  private volatile EdgeFigures.Watching figures = limits.figures(0);
+  private volatile EdgeFigures.Watching figures;
 
   public Watches(
       Replica<Outcome> replica,
@@ -107,21 +120,21 @@ public final class Watches {
       AnswerDelivery answering,
       RangeReader reader,
       RefusedReads refusedReads,
-      TimeSource time) {
+      TimeSource time,
+      ClientLimits most) {
     this.replica = replica;
     this.state = state;
     this.answering = answering;
-    this.reader = reader;
+
     this.refusedReads = refusedReads;
     this.time = time;
     current = new WatchIndex(time.monotonicNanos());
-    own =
-        new Connection(time.monotonicNanos()) {
-          @Override
-          public void close(String why) {
-            // It is not a client's: nothing waits for it.
-          }
-        };
+    previousKeys = new PreviousKeys(time.monotonicNanos());
+    limits = new WatchLimits(most.watches());
+    figures = limits.figures(0);
+    sizes = new WatchSizes(most.longAnswers().pieceBytes());
+    reads = new StoreReads(replica, state, reader, answering.turns(), time);
+    wide = new WideRevisions(this, reads, refusedReads, sizes, time::monotonicNanos);
   }
 
   /** How many watches there were a moment ago. Any thread. */
@@ -135,14 +148,26 @@ public final class Watches {
   }
 
   public List<OpenWatch> some(int most) {
-    return WatchList.of(all(), position, most);
+    return WatchList.of(streams, position, most);
   }
 
   private List<Watch> all() {
     return streams.stream().flatMap(stream -> stream.open().values().stream()).toList();
   }
 
+  /** The watches that keep up have everything up to this revision. */
+  long position() {
+    return position;
+  }
+
+  Policy policy() {
+    return state.get().policy();
+  }
+
   void opened(WatchStream stream) {
+    if (stream.wantsProgress()) {
+      wantingProgress.add(stream);
+    }
     streams.add(stream);
     inUse = true;
   }
@@ -151,6 +176,13 @@ public final class Watches {
     streams.remove(stream);
     withNews.remove(stream);
     awaitingProgress.remove(stream);
+    unsettled.remove(stream);
+    wantingProgress.remove(stream);
+  }
+
+  /** This stream waits for its client or for memory; the next round looks at it again. */
+  void unsettled(WatchStream stream) {
+    unsettled.add(stream);
   }
 
   /** This stream gets a mark at the end of the first turn in which all its watches keep up. */
@@ -185,13 +217,15 @@ public final class Watches {
     ready.remove(watch);
     toRead.remove(watch);
     guarded.remove(watch);
+    latecomers.remove(watch);
+    wide.remove(watch);
     watch.moveTo(Watch.Place.ENDED);
     watch.stream().forget(watch);
     limits.remove(watch);
     previousKeys.remove(watch.interest());
   }
 
-  private void end(Watch watch, Error why) {
+  void end(Watch watch, Error why) {
     if (!watch.hasEnded()) {
       watch.sendEnd(VisibleResult.of(why, state.get().policy(), watch.stream().proof()));
       remove(watch);
@@ -227,6 +261,7 @@ public final class Watches {
   }
 
   private void round() {
+    reads.retry();
     if (streams.isEmpty()) {
       rest();
       return;
@@ -241,24 +276,36 @@ public final class Watches {
       nextTokensNanos = now + Math.max(TOKENS_NANOS, guarded.size() * NANOS_PER_TOKEN);
     }
     look(isReplaced || checksTokens);
-    List<WatchStream> all = List.copyOf(streams);
-    all.forEach(WatchStream::unblockAll);
-    if (now - nextProgressNanos >= 0) {
-      nextProgressNanos = now + PROGRESS_NANOS;
+    for (int left = unsettled.size(); left > 0 && !unsettled.isEmpty(); left--) {
+      unsettled.removeFirst().settle();
+    }
+    if (now - nextCountNanos >= 0) {
+      nextCountNanos = now + PROGRESS_NANOS;
       count();
       endWithoutQuorum(now);
-      all.stream().filter(WatchStream::canTake).forEach(each -> each.tellProgress(position));
+    }
+    if (now - nextProgressNanos >= 0) {
+      tellProgress(now);
     }
     serveLagging();
     flush();
   }
 
   private void count() {
-    figures = limits.figures(current.watches().size());
+    figures = limits.figures(current.size());
+  }
+
+  private void tellProgress(long nowNanos) {
+    long marks = 0;
+    for (WatchStream stream : List.copyOf(wantingProgress)) {
+      stream.tellProgress(position);
+      marks += stream.open().size();
+    }
+    nextProgressNanos = nowNanos + Math.max(PROGRESS_NANOS, marks * NANOS_PER_MARK);
   }
 
   /** Ends the watches that the roles do not allow. Call it after taking revisions to send. */
-  private void judge() {
+  void judge() {
     Policy policy = state.get().policy();
     if (policy != judged) {
       judged = policy;
@@ -275,7 +322,7 @@ public final class Watches {
   private void rest() {
     count();
     judged = Policy.OPEN; // Keeps no old roles in memory.
-    if (!looking && !reading) {
+    if (!looking && reads.isIdle()) {
       if (recent != null) {
         recent.close();
         recent = null;
@@ -290,8 +337,11 @@ public final class Watches {
   private void endWithoutQuorum(long nowNanos) {
     if (answering.leadership().lacksQuorum(nowNanos)) {
       Error why = answering.leadership().refusal(nowNanos);
-      current.watches().stream()
-          .filter(watch -> watch.stream().needsLeader())
+      streams.stream()
+          .filter(WatchStream::needsLeader)
+          .flatMap(stream -> stream.open().values().stream())
+          .filter(watch -> watch.place() == Watch.Place.CURRENT)
+          .toList()
           .forEach(watch -> end(watch, why));
     }
   }
@@ -329,7 +379,7 @@ public final class Watches {
         if (!watch.untilFenced().isEmpty()) {
           guarded.add(watch);
         }
-        place(watch);
+        place(watch, watch.next());
       }
     }
     turn();
@@ -360,16 +410,21 @@ public final class Watches {
     fallBehind(look.newest());
   }
 
-  /** Revisions up to this one are not in memory: the watches must read them. Keeps W1. */
+  /** Each watch must find out for itself whether it can go on to this revision. Keeps W1. */
   private void fallBehind(long newest) {
-    for (Watch watch : current.watches()) {
-      watch.advanceTo(position + 1);
-      if (watch.next() <= newest) {
-        current.remove(watch);
-        addLagging(watch);
-      }
-    }
+    sharedRead = null;
+    latecomers.clear();
+    current.watches().forEach(watch -> leaveBehind(watch, newest));
     position = newest;
+  }
+
+  /** The position moves to this revision without this current watch. */
+  private void leaveBehind(Watch watch, long revision) {
+    watch.advanceTo(position + 1);
+    if (watch.next() <= revision) {
+      current.remove(watch);
+      addLagging(watch);
+    }
   }
 
   // New revisions.
@@ -381,26 +436,100 @@ public final class Watches {
 
   private void advance() {
     RecentRevisions from = recent;
-    if (from == null) {
+    if (from == null || sharedRead != null) {
       return;
     }
     List<Revision> news = from.after(position);
     judge(); // Nobody sees a change that is later than the loss of the right to it.
-    if (news == null) {
-      fallBehind(from.newest());
+    if (news == null && current.isEmpty()) {
+      position = from.newest();
+    } else if (news == null) {
+      readShared(from.newest());
     } else if (!news.isEmpty()) {
-      send(news, current, Source.MEMORY);
+      send(news, current, Source.UNCHECKED);
       position = news.getLast().number();
     }
     serveLagging();
     flush();
   }
 
+  /** Reads revisions that are not in memory. The watches that they do not concern cost nothing. */
+  private void readShared(long newest) {
+    WatchReading read =
+        new WatchReading(position + 1, current.wanted(), List.of(), refusedReads, sizes);
+    share(
+        read,
+        () -> {
+          if (read.hasGap()) {
+            fallBehind(newest);
+            return;
+          }
+          ChangeReader.Part part = read.part();
+          leaveLatecomers(part.throughRevision());
+          send(part.revisions(), current, Source.UNCHECKED);
+          position = part.throughRevision();
+          if (part.wideRevision() != 0) {
+            passWide(part.wideRevision());
+          }
+        });
+  }
+
+  /** Reads only the keys of a wide revision, so the watches that it does not concern go on soon. */
+  private void passWide(long revision) {
+    RevisionSurvey survey = new RevisionSurvey(revision, current, List.of(), sizes);
+    share(
+        survey,
+        () -> {
+          if (survey.compaction() != null) {
+            fallBehind(revision);
+            return;
+          }
+          leaveLatecomers(revision);
+          for (WatchIndex.Group group : survey.extents().keySet()) {
+            divert(group.watches(), current, revision);
+          }
+          position = revision;
+        });
+  }
+
+  private void share(StoreReads.Read read, Runnable then) {
+    sharedRead = read;
+    reads.add(
+        read,
+        () -> {
+          if (sharedRead == read) {
+            sharedRead = null;
+            judge();
+            then.run();
+          }
+          advance();
+          turn();
+        });
+  }
+
+  /** Nothing was read for them. Keeps W1. */
+  private void leaveLatecomers(long revision) {
+    while (!latecomers.isEmpty()) {
+      leaveBehind(latecomers.removeFirst(), revision);
+    }
+  }
+
+  /** Those of these watches that lack a wide revision leave their index to get it. */
+  private void divert(List<Watch> watches, WatchIndex index, long revision) {
+    for (Watch watch : watches) {
+      if (watch.next() <= revision) {
+        index.remove(watch);
+        wide.add(watch, revision);
+      }
+    }
+  }
+
   /** Where revisions come from. */
   private enum Source {
-    /** Previous versions may be missing, and tokens were not checked since. */
-    MEMORY,
-    STORE
+    /** The memory or a shared read: previous versions may be missing, and tokens may have ended. */
+    UNCHECKED,
+    /** A read for exactly these watches. */
+    CHECKED
   }
 
   /** Sends revisions to the watches that they concern. Keeps W2. */
@@ -411,20 +540,24 @@ public final class Watches {
       }
       for (var concerned : index.concernedBy(revision).entrySet()) {
         Interest interest = concerned.getKey().interest;
-        List<Revision.Change> changes = concerned.getValue();
+        WatchIndex.Span span = concerned.getValue();
+        List<Revision.Change> changes =
+            interest.select(revision.changes().subList(span.from(), span.toExclusive()));
+        boolean lacksPrevious =
+            interest.wantsPrevious() && changes.stream().anyMatch(Revision.Change::lacksPrevious);
         WatchRevision message = null;
-        for (Watch watch : List.copyOf(concerned.getKey().watches)) {
+        for (Watch watch : concerned.getKey().watches()) {
           if (revision.number() < watch.next()) {
             continue;
           }
-          if (source == Source.MEMORY && mustRead(watch, changes)) {
+          if (source == Source.UNCHECKED && (lacksPrevious || !watch.untilFenced().isEmpty())) {
             index.remove(watch);
             readFromStore(watch, revision.number());
           } else if (watch.canTake()) {
             message = message == null ? WireWatches.revision(revision, changes, interest) : message;
-            if (interest.wantsEveryPrevious() && !isWhole(message)) {
+            if (!sizes.isShort(changes.size(), message.getSerializedSize())) {
               index.remove(watch);
-              readAloneOrEnd(watch, revision.number());
+              wide.add(watch, revision.number());
               continue;
             }
             watch.send(watch.visiblePartOf(message, state.get().policy()));
@@ -438,39 +571,21 @@ public final class Watches {
     }
   }
 
-  private static boolean mustRead(Watch watch, List<Revision.Change> changes) {
-    return !watch.untilFenced().isEmpty()
-        || (watch.interest().wantsPrevious()
-            && changes.stream().anyMatch(Revision.Change::lacksPrevious));
-  }
-
   private void readFromStore(Watch watch, long revision) {
     watch.advanceTo(revision);
     watch.moveTo(Watch.Place.READY);
     toRead.add(watch);
   }
 
-  /** Whether it has every previous version, and a connection may hold it. */
-  private boolean isWhole(WatchRevision message) {
-    return message.getSerializedSize() <= answering.memory().shareBytes()
-        && message.getEventsList().stream().noneMatch(WatchEvent::getPreviousLeftOut);
-  }
-
-  /** A watch never ends because of the keys of another. */
-  private void readAloneOrEnd(Watch watch, long revision) {
-    if (watch.readsAlone()) {
-      end(watch, WireWatches.tooLong(revision, answering.memory().shareBytes()));
-    } else {
-      watch.readAlone();
-      readFromStore(watch, revision);
-    }
-  }
-
-  /** Puts a watch that can accept more where it belongs. */
-  private void place(Watch watch) {
-    if (watch.next() > position) {
+  /** Puts a watch that has everything before this revision where it belongs. */
+  void place(Watch watch, long revision) {
+    watch.advanceTo(revision);
+    if (watch.next() > position && !watch.hasCursor()) {
       watch.moveTo(Watch.Place.CURRENT);
       current.add(watch);
+      if (sharedRead != null) {
+        latecomers.add(watch);
+      }
     } else {
       addLagging(watch);
     }
@@ -487,89 +602,95 @@ public final class Watches {
   /** Sends what is in memory, and begins to read the rest. */
   private void serveLagging() {
     while (!ready.isEmpty()) {
-      Watch first = ready.getFirst();
-      List<Revision> kept = recent == null ? null : recent.after(first.next() - 1);
-      judge();
-      if (first.hasEnded()) {
-        continue; // It is no longer among the others.
+      long keptAfter = recent == null ? Long.MAX_VALUE : recent.completeAfter();
+      List<Watch> group = new ArrayList<>();
+      while (!ready.isEmpty()) {
+        Watch watch = ready.removeFirst();
+        if (!watch.canTake()) {
+          watch.stream().block(watch);
+        } else if (watch.hasCursor()) {
+          wide.add(watch, watch.next());
+        } else if (watch.next() <= keptAfter) {
+          toRead.add(watch);
+        } else {
+          group.add(watch);
+        }
       }
-      if (!first.canTake()) {
-        ready.remove(first);
-        first.stream().block(first);
-      } else if (kept == null) {
-        ready.remove(first);
-        toRead.add(first);
-      } else {
-        WatchIndex index = new WatchIndex(time.monotonicNanos());
-        List<Watch> group = ready.stream().filter(each -> each.next() >= first.next()).toList();
-        group.forEach(index::add);
-        ready.removeAll(group);
-        send(kept, index, Source.MEMORY);
-        arrive(index, kept.isEmpty() ? first.next() - 1 : kept.getLast().number());
-      }
+      group.stream().mapToLong(Watch::next).min().ifPresent(from -> sendKept(group, from));
     }
-    if (!reading && !toRead.isEmpty() && answering.memory().hasRoom(own, false)) {
+    if (!reading && !toRead.isEmpty()) {
       read();
     }
+    wide.proceed();
+  }
+
+  private void sendKept(List<Watch> group, long fromRevision) {
+    List<Revision> kept = recent == null ? null : recent.after(fromRevision - 1);
+    judge();
+    group.removeIf(Watch::hasEnded);
+    if (kept == null) {
+      toRead.addAll(group);
+      return;
+    }
+    WatchIndex index = new WatchIndex(time.monotonicNanos());
+    group.forEach(index::add);
+    send(kept, index, Source.UNCHECKED);
+    arrive(index, kept.isEmpty() ? fromRevision - 1 : kept.getLast().number());
   }
 
   /** The watches that are left in this index have got everything up to this revision. */
   private void arrive(WatchIndex index, long throughRevision) {
     for (Watch watch : index.watches()) {
       if (!watch.hasEnded()) {
-        watch.advanceTo(throughRevision + 1);
-        place(watch);
+        place(watch, throughRevision + 1);
       }
     }
   }
 
   private void read() {
-    Watch first = toRead.getFirst();
-    long from = first.next();
+    long from = toRead.getFirst().next();
     List<Watch> group =
         toRead.stream()
-            .filter(each -> each == first || !(first.readsAlone() || each.readsAlone()))
             .filter(each -> each.next() >= from && each.next() - from < SPAN_REVISIONS)
             .toList();
-    toRead.removeAll(group);
-    group.forEach(watch -> watch.moveTo(Watch.Place.READING));
+    WatchIndex index = new WatchIndex(time.monotonicNanos());
+    for (Watch watch : group) {
+      toRead.remove(watch);
+      watch.moveTo(Watch.Place.READING);
+      index.add(watch);
+    }
     reading = true;
-    WatchReading read =
-        new WatchReading(
-            answering, own, group, new WatchIndex(time.monotonicNanos()), this::wasRead);
-    Runnable begin = () -> read.begin(state.get(), refusedReads, reader);
-    replica.readLocal(new ObserverRead(time.monotonicNanos() + DEADLINE_NANOS, begin, read::end));
+    WatchReading read = new WatchReading(from, index.wanted(), group, refusedReads, sizes);
+    reads.add(read, () -> wasRead(read, index));
   }
 
-  private void wasRead(WatchReading read) {
+  private void wasRead(WatchReading read, WatchIndex index) {
     reading = false;
     judge();
-    ChangeReader.Part part = read.part();
-    for (Watch watch : read.watches()) {
+    for (Watch watch : index.watches()) {
       Error refusal = read.refusalOf(watch);
-      if (watch.hasEnded() || refusal != null || part == null) {
-        read.index().remove(watch);
-      }
       if (refusal != null) {
         end(watch, refusal);
-      } else if (!watch.hasEnded() && part == null) {
-        watch.stream().block(watch); // The next round tries again.
+      }
+      if (watch.hasEnded()) {
+        index.remove(watch);
       }
     }
-    if (part != null) {
-      send(part.revisions(), read.index(), Source.STORE);
-      arrive(read.index(), part.throughRevision());
+    ChangeReader.Part part = read.part();
+    send(part.revisions(), index, Source.CHECKED);
+    if (part.wideRevision() != 0) {
+      divert(index.watches(), index, part.wideRevision());
     }
-    read.release();
+    arrive(index, part.throughRevision());
     turn();
   }
 
   private void flush() {
-    awaitingProgress.removeIf(stream -> stream.answerProgress(position));
+    if (sharedRead == null) {
+      awaitingProgress.removeIf(stream -> stream.answerProgress(position));
+    }
     while (!withNews.isEmpty()) {
-      List<WatchStream> all = List.copyOf(withNews);
-      withNews.clear();
-      all.forEach(WatchStream::flush);
+      withNews.removeFirst().flush();
     }
     if (!ready.isEmpty()) {
       answering.turns().add(this::turn);

@@ -2,7 +2,6 @@ package dev.palisade.kv.edge.watch;
 
 import dev.palisade.kv.edge.wire.WireCommands;
 import dev.palisade.kv.edge.wire.WireValues;
-import dev.palisade.kv.state.ChangeReader;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Limits.Breach;
@@ -39,7 +38,8 @@ final class WireWatches {
     KeyRange range = WireCommands.range(start.getKey(), start.getRangeEnd());
     Interest interest =
         Interest.of(range, start.getWithoutPuts(), start.getWithoutDeletes(), start.getPrevious());
-    interest = start.getEveryPrevious() ? interest.withEveryPrevious() : interest;
+    interest =
+        start.getEveryPrevious() || start.getFragments() ? interest.withEveryPrevious() : interest;
     return new Watch(start, interest, WireCommands.guards(start.getUntilFencedList()), stream);
   }
 
@@ -60,6 +60,17 @@ final class WireWatches {
 
   /** The message with these changes of a revision. */
   static WatchRevision revision(Revision revision, List<Revision.Change> changes, Interest by) {
+    WatchRevision.Builder message = head(revision);
+    long roomBytes = by.mostPreviousBytes();
+    for (Revision.Change change : changes) {
+      message.addEvents(event(change, by, roomBytes > 0));
+      roomBytes -= previousBytes(change);
+    }
+    return message.build();
+  }
+
+  /** The message of a revision, without events. */
+  static WatchRevision.Builder head(Revision revision) {
     WatchRevision.Builder message =
         WatchRevision.newBuilder().setRevision(revision.number()).setHlc(revision.hlc());
     for (Revision.CarriedToken carried : revision.tokens()) {
@@ -69,31 +80,35 @@ final class WireWatches {
               .setToken(carried.token().token())
               .setHolder(carried.holder()));
     }
-    long roomBytes = by.wantsEveryPrevious() ? Long.MAX_VALUE : ChangeReader.MOST_PREVIOUS_BYTES;
-    for (Revision.Change change : changes) {
-      WatchEvent.Builder event =
-          WatchEvent.newBuilder()
-              .setKv(WireValues.pair(change.now()))
-              .setDeleted(change.isDeletion());
-      KeyValue previous = change.previous();
-      if (by.wantsPrevious() && previous != null && roomBytes > 0) {
-        event.setPrevious(WireValues.pair(previous));
-        roomBytes -= previous.key().length + previous.value().length;
-      } else if (by.wantsPrevious() && change.replaces()) {
-        event.setPreviousLeftOut(true);
-      }
-      message.addEvents(event);
+    return message;
+  }
+
+  static WatchEvent event(Revision.Change change, Interest by, boolean withPrevious) {
+    WatchEvent.Builder event =
+        WatchEvent.newBuilder()
+            .setKv(WireValues.pair(change.now()))
+            .setDeleted(change.isDeletion());
+    KeyValue previous = change.previous();
+    if (withPrevious && previous != null) {
+      event.setPrevious(WireValues.pair(previous));
+    } else if (by.wantsPrevious() && change.replaces()) {
+      event.setPreviousLeftOut(true);
     }
-    return message.build();
+    return event.build();
+  }
+
+  static long previousBytes(Revision.Change change) {
+    KeyValue previous = change.previous();
+    return previous == null ? 0 : (long) previous.key().length + previous.value().length;
   }
 
   /** A revision cannot be sent whole. The client must do the same as after a compaction. */
-  static Error tooLong(long revision, long mostBytes) {
+  static Error tooLong(long revision, long bytes, long mostBytes) {
     return compacted(revision, revision).toBuilder()
         .setMessage(
-            "the changes of revision %d and their previous values exceed %,d bytes;"
-                    .formatted(revision, mostBytes)
-                + " read the keys again, and change fewer at once or raise max-answer-bytes")
+            "the changes of revision %d take %,d bytes, and one message holds %,d;"
+                    .formatted(revision, bytes, mostBytes)
+                + " read the keys again, and watch with a client that asks for fragments")
         .setReason(InvalidReason.ANSWER_TOO_LONG)
         .build();
   }

@@ -12,11 +12,8 @@ import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.proto.kv.DeleteRequest;
-import dev.palisade.proto.kv.Error;
-import dev.palisade.proto.kv.InvalidReason;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.WatchEvent;
-import dev.palisade.proto.kv.WatchItem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,29 +95,9 @@ class PreviousVersionsTest {
   }
 
   @Test
-  void aRevisionThatIsTooLongEndsOnlyTheWatchForWhichItIs() throws IOException {
-    putLarge("a", "b", "c", "d", "e");
-    client.send(delete("a", "z"));
-    node.settle();
-
-    watcher.start(
-        all(1, 7).setPrevious(true).setEveryPrevious(true),
-        key(2, "e", 7).setPrevious(true).setEveryPrevious(true));
-    node.pass(50);
-
-    assertThat(watcher.of(1)).containsExactly("started 7", "ended COMPACTED");
-    Error why = watcher.items.stream().filter(WatchItem::hasEnded).findFirst().get().getEnded();
-    assertThat(why.getReason()).isEqualTo(InvalidReason.ANSWER_TOO_LONG);
-    assertThat(why.getCompacted().getCompactedRevision()).isEqualTo(7);
-    assertThat(why.getMessage()).contains("revision 7", "2,097,152 bytes", "max-answer-bytes");
-    assertThat(eventsOf(2, 7)).extracting(WatchEvent::hasPrevious).containsExactly(true);
-    assertThat(watcher.events).as("its connection stays open").isEmpty();
-  }
-
-  @Test
   void theStateKeepsThoseOfExactlyTheKeysThatWatchesAskFor() {
     SplittableRandom random = new SplittableRandom(1);
-    PreviousKeys keys = new PreviousKeys();
+    PreviousKeys keys = new PreviousKeys(1);
     List<Interest> open = new ArrayList<>();
     for (int step = 0; step < 500; step++) {
       if (random.nextInt(8) < open.size()) {

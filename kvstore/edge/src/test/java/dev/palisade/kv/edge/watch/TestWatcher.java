@@ -20,6 +20,13 @@ public final class TestWatcher extends Connection implements WatchSink {
   public final WatchStream stream;
   public boolean takes = true;
   boolean needsLeader = true;
+  EventEncoding encoding = EventEncoding.NATIVE;
+
+  /** Whether it stops reading after each fragment. */
+  boolean pausesAtFragments;
+
+  /** How often the node has asked whether it reads. */
+  int polls;
 
   /** What one message had at most. */
   long largestMessage;
@@ -92,7 +99,7 @@ public final class TestWatcher extends Connection implements WatchSink {
                             event.hasPrevious()
                                 ? " was " + event.getPrevious().getValue().toStringUtf8()
                                 : ""));
-        yield text.toString();
+        yield text + (item.getRevision().getFragment() ? " …" : "");
       }
       case ITEM_NOT_SET -> "nothing";
     };
@@ -105,13 +112,25 @@ public final class TestWatcher extends Connection implements WatchSink {
 
   @Override
   public boolean isReady() {
+    polls++;
     return takes;
+  }
+
+  @Override
+  public EventEncoding encodingOf(long watch, long revision) {
+    return encoding;
+  }
+
+  @Override
+  public void joinFragments(long eventBytes) {
+    events.add("join " + eventBytes);
   }
 
   @Override
   public void send(WatchResponse response) {
     largestMessage = Math.max(largestMessage, response.getSerializedSize());
     items.addAll(response.getItemsList());
+    takes &= !(pausesAtFragments && items.getLast().getRevision().getFragment());
   }
 
   @Override

@@ -37,7 +37,7 @@ class WatchIndexTest {
       assertThat(index.watches())
           .containsExactlyInAnyOrderElementsOf(list.stream().map(Listed::watch).toList());
       for (int key = 1; key <= KEYS; key++) {
-        assertThat(index.wishFor(bytes(key))).isEqualTo(wishFor(key, list));
+        assertThat(index.wanted().of(bytes(key))).isEqualTo(wishFor(key, list));
       }
     }
   }

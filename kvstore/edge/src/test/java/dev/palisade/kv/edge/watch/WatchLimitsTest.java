@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.OneNode;
+import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.proto.kv.WatchRequest;
 import java.io.IOException;
@@ -11,7 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WatchLimitsTest {
-  private final OneNode node = OneNode.leading();
+  private final OneNode node =
+      OneNode.leading(
+          OneNode.SETTINGS.with(
+              ClientLimits.STANDARD.with(new ClientLimits.Watches(10_000, 1 << 20))));
   private long lastId;
 
   WatchLimitsTest() throws IOException {}
@@ -41,18 +46,18 @@ class WatchLimitsTest {
   }
 
   @Test
-  void aConnectionHasHalfOfTheWatchesOfANode() throws IOException {
-    for (int i = 0; i < 2; i++) {
+  void oneStreamMayHaveFourFifthsOfWhatOtherConnectionsLeave() throws IOException {
+    for (long expected : List.of(8_000L, 9_600L, 9_920L, 9_984L, 9_997L)) {
       TestWatcher client = new TestWatcher(node);
-      watch(client, WatchLimits.MOST_OF_STREAM, "k");
-      watch(client, WatchLimits.MOST_OF_STREAM, "k");
-      watch(client, 1, "k");
+      watch(client, (int) (expected - open()) + 1, "k");
       assertThat(refusals(client)).singleElement().asString().startsWith("this connection has");
+      assertThat(open()).isEqualTo(expected);
     }
-    TestWatcher third = new TestWatcher(node);
-    watch(third, 1, "k");
-    assertThat(refusals(third)).singleElement().asString().startsWith("this node has");
-    assertThat(open()).isEqualTo(WatchLimits.MOST_OF_NODE);
+    TestWatcher last = new TestWatcher(node);
+    watch(last, 4, "k");
+
+    assertThat(refusals(last)).singleElement().asString().startsWith("this node has 10,000");
+    assertThat(last.items.getFirst().getEnded().getCode()).isEqualTo(ErrorCode.OVERLOADED);
   }
 
   @Test

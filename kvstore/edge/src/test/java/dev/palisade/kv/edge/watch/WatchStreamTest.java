@@ -88,7 +88,10 @@ class WatchStreamTest {
     assertThat(node.edge.figures().watching())
         .isEqualTo(
             new EdgeFigures.Watching(
-                new EdgeFigures.Share(0, 10_000), 0, 1, new EdgeFigures.Share(0, 1 << 20)));
+                new EdgeFigures.Share(0, node.edge.limits().watches().count()),
+                0,
+                1,
+                new EdgeFigures.Share(0, node.edge.limits().watches().keyBytes())));
   }
 
   @Test

@@ -14,7 +14,6 @@ import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.proto.kv.CarriedToken;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
-import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.OpenWatch;
@@ -289,22 +288,6 @@ class WatchesTest {
     node.pass(300);
 
     assertThat(watcher.of(1)).containsExactly("started 3", "ended FENCED");
-  }
-
-  @Test
-  void watchesBeyondTheLimitOfAStreamAreRefused() throws Exception {
-    OneNode node = OneNode.leading();
-    TestWatcher watcher = new TestWatcher(node);
-    for (int i = 1; i <= WatchLimits.MOST_OF_STREAM + 1; i++) {
-      watcher.start(key(i, "k" + i, 0));
-    }
-    node.settle();
-
-    assertThat(watcher.items.stream().filter(WatchItem::hasStarted))
-        .hasSize(WatchLimits.MOST_OF_STREAM);
-    assertThat(watcher.items.stream().filter(WatchItem::hasEnded))
-        .singleElement()
-        .satisfies(item -> assertThat(item.getEnded().getCode()).isEqualTo(ErrorCode.OVERLOADED));
   }
 
   @Test

@@ -45,7 +45,9 @@ final class KeyWatch implements WatchSink {
     WatchRequest.Builder request = WatchRequest.newBuilder();
     for (WatchStart.Builder each : keys) {
       request.addStart(
-          each.setWatch(request.getStartCount() + 1L).setFromRevision(afterRevision + 1));
+          each.setWatch(request.getStartCount() + 1L)
+              .setFromRevision(afterRevision + 1)
+              .setFragments(true));
     }
     stream.take(request.build());
   }
@@ -58,6 +60,16 @@ final class KeyWatch implements WatchSink {
   @Override
   public boolean isReady() {
     return undelivered == 0 && listener.isReady();
+  }
+
+  @Override
+  public boolean wantsProgress() {
+    return false;
+  }
+
+  @Override
+  public void joinFragments(long eventBytes) {
+    throw new IllegalStateException("the edge joins fragments for a watch that takes them");
   }
 
   @Override

@@ -1,12 +1,12 @@
 package dev.palisade.kv.etcd.watch;
 
+import dev.palisade.kv.edge.watch.EventEncoding;
 import dev.palisade.kv.edge.watch.WatchSink;
 import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.call.Scheduler;
-import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.proto.etcd.WatchResponse;
@@ -22,15 +22,15 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One client's stream of watches. Clients match {@code created} answers to their requests by order,
  * so it reads the next request only after it has answered a creation, and only while the client
- * reads. It keeps no events beyond a turn. Only for the thread that serves clients.
+ * reads. A request that comes within a wide revision waits for its end. Only for the thread that
+ * serves clients.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   /** In an answer: no watch was created, or the progress is that of all watches. */
@@ -38,21 +38,28 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   private static final long PROGRESS_SECONDS = 5;
 
+  /** With more watches on the node, periods grow so that it sends no more notifications. */
+  private static final long NOTIFICATIONS_A_SECOND = 2_000;
+
   /** A request that the edge has not answered yet. */
   private record Creation(WatchCreateRequest request, long idAtEdge, boolean hasCurrentRoles) {}
 
   private final EtcdNode node;
   private final EtcdCaller caller = EtcdCaller.current();
   private final ServerCallStreamObserver<WatchResponse> client;
-  private final SharedEvents events;
+  private final EventSender events;
   private final WatchStream edge;
   private final WatchIds ids = new WatchIds();
-  private final Set<EtcdWatch> withEvents = new LinkedHashSet<>();
+
+  /** Watches that get a notification of progress as soon as the client reads. */
+  private final SequencedSet<EtcdWatch> owedProgress = new LinkedHashSet<>(2);
+
+  private @Nullable WatchRequest deferred;
   private @Nullable Creation creation;
   private Scheduler.@Nullable Timer periods;
   private long lastIdAtEdge;
   private boolean awaitsRequest;
-  private boolean awaitsProgress;
+
   private boolean isClientDone;
   private boolean isOver;
 
@@ -60,7 +67,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
       EtcdNode node, ServerCallStreamObserver<WatchResponse> client, SharedEvents events) {
     this.node = node;
     this.client = client;
-    this.events = events;
+    this.events = new EventSender(node, events, this::tell, this::ready);
     edge = node.edge().watch(caller.connection(), caller.proof(), this);
   }
 
@@ -69,14 +76,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     client.disableAutoRequest();
     client.setOnCancelHandler(this::end);
     client.setOnCloseHandler(this::end);
-    client.setOnReadyHandler(
-        () -> {
-          edge.ready();
-          proceed();
-        });
+    client.setOnReadyHandler(this::ready);
     if (caller.needsLeader() && !node.leadership().isKnown()) {
       fail(EtcdErrors.noLeader());
     }
+    proceed();
+  }
+
+  private void ready() {
+    edge.ready();
     proceed();
   }
 
@@ -84,6 +92,10 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public void onNext(WatchRequest request) {
+    if (events.isWithinRevision()) {
+      deferred = request;
+      return;
+    }
     awaitsRequest = false;
     if (isOver) {
       return;
@@ -91,10 +103,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
       case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-      case PROGRESS_REQUEST -> {
-        awaitsProgress = true;
-        edge.take(toEdge().setProgress(true).build());
-      }
+      case PROGRESS_REQUEST -> edge.take(toEdge().setProgress(true).build());
       case REQUESTUNION_NOT_SET -> {} // etcd ignores it too.
     }
     proceed();
@@ -138,7 +147,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   /** Asks for the next request, or ends a stream on which nothing can happen anymore. */
   private void proceed() {
-    if (isOver || creation != null) {
+    if (isOver || events.isWithinRevision()) {
+      return;
+    }
+    tellOwedProgress();
+    if (deferred != null) {
+      // Later, because the edge may still be sending.
+      node.clients().execute(this::takeDeferred);
+    }
+    if (creation != null || deferred != null) {
       return;
     }
     if (isClientDone && ids.running().isEmpty()) {
@@ -149,7 +166,28 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     }
   }
 
+  private void takeDeferred() {
+    WatchRequest request = deferred;
+    deferred = null;
+    if (request != null) {
+      onNext(request);
+    }
+  }
+
   // From the edge.
+
+  @Override
+  public EventEncoding encodingOf(long idAtEdge, long revision) {
+    EtcdWatch watch = ids.atEdge(idAtEdge);
+    return watch == null || watch.showsPrevious(revision)
+        ? SharedEvents.WITH_PREVIOUS
+        : SharedEvents.WITHOUT_PREVIOUS;
+  }
+
+  @Override
+  public void joinFragments(long eventBytes) {
+    events.joinFragments(eventBytes);
+  }
 
   @Override
   public void send(dev.palisade.proto.kv.WatchResponse response) {
@@ -158,7 +196,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
         gather(ids.atEdge(item.getWatch()), item.getRevision());
         continue;
       }
-      sendEvents();
+      events.flush();
       Creation asked = creation;
       if (item.getProgress().getRequested()) {
         progressed(item.getProgress());
@@ -168,27 +206,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
         ended(ids.atEdge(item.getWatch()), item.getEnded());
       }
     }
-    sendEvents();
+    events.flush();
     proceed();
   }
 
   private void gather(@Nullable EtcdWatch watch, WatchRevision revision) {
     if (watch != null) {
-      List<Event> all = events.of(revision);
-      while (!watch.gather(revision.getRevision(), all)) {
-        sendEvents(watch);
-      }
-      withEvents.add(watch);
+      watch.gotEvents();
+      events.add(watch, revision);
     }
-  }
-
-  private void sendEvents() {
-    withEvents.forEach(this::sendEvents);
-    withEvents.clear();
-  }
-
-  private void sendEvents(EtcdWatch watch) {
-    watch.takeAnswers(this::answerAt).forEach(this::tell);
   }
 
   private void answerCreation(Creation asked, WatchItem item) {
@@ -243,8 +269,13 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   private void ended(@Nullable EtcdWatch watch, Error why) {
     StatusRuntimeException ofStream = WatchEnds.ofStream(why);
+    events.breakOff();
     if (ofStream != null) {
       fail(ofStream);
+    } else if (events.joined() != null) {
+      // A message cannot be taken back. The client continues on a new stream, and learns the reason
+      // there.
+      fail(EtcdErrors.own(Status.UNAVAILABLE, why.getMessage()));
     } else if (watch != null) {
       ids.ended(watch);
       tell(WatchEnds.canceled(answerNow().setWatchId(watch.id()), why).build());
@@ -252,17 +283,29 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   private void beginPeriod() {
-    periods = node.clients().schedule(this::endPeriod, PROGRESS_SECONDS, TimeUnit.SECONDS);
+    long seconds =
+        Math.max(
+            PROGRESS_SECONDS, node.edge().figures().watching().open() / NOTIFICATIONS_A_SECOND);
+    periods = node.clients().schedule(this::endPeriod, seconds, TimeUnit.SECONDS);
   }
 
   private void endPeriod() {
     beginPeriod();
-    boolean isDue = false;
-    for (EtcdWatch watch : ids.running()) {
-      isDue |= watch.endPeriod();
+    for (EtcdWatch watch : ids.wantingProgress()) {
+      if (watch.endPeriod()) {
+        owedProgress.add(watch);
+      }
     }
-    if (isDue && isReady()) {
-      edge.take(toEdge().setProgress(true).build());
+    proceed();
+  }
+
+  private void tellOwedProgress() {
+    while (!owedProgress.isEmpty() && isReady()) {
+      EtcdWatch watch = owedProgress.removeFirst();
+      long revision = edge.progressOf(watch.idAtEdge());
+      if (revision != 0 && ids.atEdge(watch.idAtEdge()) != null) {
+        tell(answerAt(revision).setWatchId(watch.id()).build());
+      }
     }
   }
 
@@ -271,25 +314,25 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
    * wrong if a watch starts later, and each of the others gets its own instead.
    */
   private void progressed(WatchProgress mark) {
-    boolean isForAll = awaitsProgress && mark.getWatchesCount() == ids.running().size();
-    for (long idAtEdge : mark.getWatchesList()) {
-      EtcdWatch watch = ids.atEdge(idAtEdge);
-      if (watch != null && (watch.takeDueProgress() || (awaitsProgress && !isForAll))) {
-        tell(answerAt(mark.getRevision()).setWatchId(watch.id()).build());
-      }
-    }
-    if (isForAll) {
+    if (mark.getWatchesCount() == ids.running().size()) {
       // Without any watch, the edge does not follow the revisions.
       WatchResponse.Builder answer =
           ids.running().isEmpty() ? answerNow() : answerAt(mark.getRevision());
       tell(answer.setWatchId(NO_ID).build());
+    } else {
+      owedProgress.addAll(ids.running());
     }
-    awaitsProgress = false;
   }
 
   @Override
   public boolean isReady() {
-    return !isOver && client.isReady();
+    JoinedFragments joined = events.joined();
+    return !isOver && (joined == null ? client.isReady() : joined.isReady());
+  }
+
+  @Override
+  public boolean wantsProgress() {
+    return false;
   }
 
   @Override

@@ -41,6 +41,7 @@ final class WatchStarts {
         .setWithoutDeletes(request.getFiltersList().contains(FilterType.NODELETE))
         .setPrevious(request.getPrevKv())
         .setEveryPrevious(true)
+        .setFragments(request.getFragment())
         .build();
   }
 

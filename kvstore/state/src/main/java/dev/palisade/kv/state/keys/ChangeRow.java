@@ -88,7 +88,7 @@ public final class ChangeRow {
    *
    * @throws StateDamagedException if there is none
    */
-  static ChangeRow at(Store store, long revision) {
+  public static ChangeRow at(Store store, long revision) {
     try (Store.Cursor rows = cursorUpTo(store, revision)) {
       ChangeRow row = rows.valid() ? of(store, rows) : null;
       if (row == null || row.lastRevision() < revision) {

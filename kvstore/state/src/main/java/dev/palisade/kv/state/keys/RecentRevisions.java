@@ -82,6 +82,11 @@ public final class RecentRevisions {
     return newest;
   }
 
+  /** Every revision after this one is kept at the moment. */
+  public synchronized long completeAfter() {
+    return completeAfter;
+  }
+
   /** All revisions after this one, oldest first; null if some are no longer kept. */
   public synchronized @Nullable List<Revision> after(long revision) {
     if (revision < completeAfter) {

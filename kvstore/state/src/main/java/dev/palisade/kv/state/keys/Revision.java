@@ -42,7 +42,7 @@ public record Revision(long number, long hlc, List<CarriedToken> tokens, List<Ch
     }
 
     /** About how much heap it takes. */
-    long bytes() {
+    public long bytes() {
       return bytesOf(now) + (previous == null ? 0 : bytesOf(previous));
     }
 
