@@ -83,6 +83,8 @@ final class LifeRun {
     phases.await(
         "users and the operator end their work", () -> users.areIdle() && operator.isIdle());
     operator.stopHog(); // It may still retry a call, and would not be idle.
+    users.lastBursts();
+    phases.await("the last bursts of the residents", users::areIdle);
     phases.await(Oracle.ROOM_FOR_ALL, () -> IdleAnswers.describe(life));
     users.leave();
     operator.cleanUp();

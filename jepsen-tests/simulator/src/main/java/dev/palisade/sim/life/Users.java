@@ -2,6 +2,7 @@ package dev.palisade.sim.life;
 
 import dev.palisade.sim.world.Rng;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -36,6 +37,20 @@ public final class Users {
 
   public boolean areIdle() {
     return atWork == 0;
+  }
+
+  /** Each resident in turn ends with a burst, whose answers half of them never acknowledge. */
+  public void lastBursts() {
+    atWork++;
+    lastBurst(residents.iterator());
+  }
+
+  private void lastBurst(Iterator<ClientProcess> rest) {
+    if (rest.hasNext()) {
+      work.burst(new Job(life, rest.next(), _ -> lastBurst(rest)));
+    } else {
+      atWork--;
+    }
   }
 
   /** The residents close their clients, or vanish. */

@@ -41,7 +41,7 @@ final class Work {
   }
 
   /** Puts keys at once, and takes them back at once. */
-  private void burst(Job job) {
+  void burst(Job job) {
     List<String> keys =
         Stream.generate(() -> life.newName(KEYS)).limit(1 + rng.below(LARGEST_BURST)).toList();
     int valueBytes = rng.pick(List.of(8, 8, 400));
