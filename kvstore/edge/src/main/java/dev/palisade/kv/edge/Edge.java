@@ -163,11 +163,6 @@ public final class Edge {
     return limits;
   }
 
-  /** The budget of unread answers, for a caller that joins several results into one answer. */
-  public AnswerMemory answerMemory() {
-    return answering.memory();
-  }
-
   public LongAnswers longAnswers() {
     return longAnswers;
   }

@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeConfigs;
@@ -357,6 +358,8 @@ public final class PalisadeServer implements AutoCloseable {
     List<QueueUse> all = new ArrayList<>(node.queues());
     all.addAll(snapshots.queues());
     all.addAll(List.of(port.queue(), longReads.queue(), passwords.queue()));
+    EdgeFigures.Share inPieces = edge.longAnswers().share();
+    all.add(new QueueUse("long_answers", inPieces.used(), inPieces.limit()));
     if (etcd != null) {
       all.addAll(etcd.queues());
     }

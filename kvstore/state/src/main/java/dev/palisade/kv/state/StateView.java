@@ -4,10 +4,10 @@ import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.keys.Deferral;
+import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.KnownCounts;
-import dev.palisade.kv.state.keys.PairReader;
 import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.RevisionHistory;
@@ -95,7 +95,7 @@ public final class StateView implements AutoCloseable {
   }
 
   /** Prepares to read what an answer has left out, in pieces of this size. */
-  public PairReader pairs(PairSource source, int pieceBytes) {
+  public DeferredPairs pairs(PairSource source, int pieceBytes) {
     return new KeyReader(keyspace, past, counts, Deferral.never())
         .inPieces(source, pieceBytes, this::scratch);
   }

@@ -3,7 +3,7 @@ package dev.palisade.kv.edge.read;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.state.StateView;
-import dev.palisade.kv.state.keys.PairReader;
+import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.kv.state.keys.PairSource;
 import java.util.List;
 import java.util.function.Consumer;
@@ -49,7 +49,7 @@ public final class LongAnswer {
   }
 
   /** A reader, which only steps may advance. */
-  public PairReader pairs(PairSource source) {
+  public DeferredPairs pairs(PairSource source) {
     return view.pairs(source, pieceBytes());
   }
 

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.keys.PairSource;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The answers of a node that leave in pieces: it limits their number, and the memory of their
@@ -22,6 +23,9 @@ public final class LongAnswers {
 
   /** One connection gets one of so many parts of each limit. */
   private static final int SHARES = 4;
+
+  /** Each range of a transaction has a reader in the heap, so this many count as another answer. */
+  private static final int SOURCES_AN_ANSWER = 64;
 
   private final ClientLimits.LongAnswers limits;
   private final AnswerMemory memory;
@@ -57,10 +61,7 @@ public final class LongAnswers {
    */
   public synchronized boolean hasRoom(Connection connection, boolean isOfWrite) {
     int most = limits.count() * (isOfWrite ? 2 : 1);
-    return open.size() < most
-        && open.keySet().stream().filter(each -> each.connection().equals(connection)).count()
-                * SHARES
-            < most;
+    return count(_ -> true) < most && SHARES * count(connection::equals) < most;
   }
 
   /** Begins one, which owns the view from now on. */
@@ -74,7 +75,14 @@ public final class LongAnswers {
 
   /** How many are under way, and the limit. */
   public synchronized EdgeFigures.Share share() {
-    return new EdgeFigures.Share(open.size(), limits.count());
+    return new EdgeFigures.Share(count(_ -> true), limits.count());
+  }
+
+  private long count(Predicate<Connection> whose) {
+    return open.keySet().stream()
+        .filter(each -> whose.test(each.connection()))
+        .mapToLong(each -> 1 + each.sources().size() / SOURCES_AN_ANSWER)
+        .sum();
   }
 
   /**

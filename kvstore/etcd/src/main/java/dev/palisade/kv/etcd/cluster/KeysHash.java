@@ -6,7 +6,7 @@ import dev.palisade.kv.edge.wire.WireValues;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.state.keys.Deferral;
-import dev.palisade.kv.state.keys.PairReader;
+import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RangeRequest;
@@ -39,7 +39,7 @@ final class KeysHash {
 
   private static void sum(EtcdCall<?> call, IntConsumer then) {
     LongAnswer answer = Objects.requireNonNull(call.longAnswer());
-    PairReader pairs = answer.pairs(answer.sources().getFirst());
+    DeferredPairs pairs = answer.pairs(answer.sources().getFirst());
     CRC32C checksum = new CRC32C();
     answer.repeat(
         _ -> {

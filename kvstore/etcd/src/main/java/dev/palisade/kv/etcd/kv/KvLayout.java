@@ -5,7 +5,7 @@ import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.kv.etcd.call.LongMessage;
 import dev.palisade.kv.state.keys.AnswerBudget;
-import dev.palisade.kv.state.keys.PairReader;
+import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
 import dev.palisade.proto.etcd.DeleteRangeResponse;
@@ -42,7 +42,7 @@ final class KvLayout {
     if (FenceKeys.isFence(request.getKey())) {
       return List.of(MessagePart.of(outline::toByteString));
     }
-    PairReader pairs = answer.pairs(new RangeShape(request).selectionOf(sources.next()));
+    DeferredPairs pairs = answer.pairs(new RangeShape(request).selectionOf(sources.next()));
     return List.of(
         MessagePart.of(outline::toByteString),
         new PairsPart(RangeResponse.KVS_FIELD_NUMBER, pairs, this::sorted),

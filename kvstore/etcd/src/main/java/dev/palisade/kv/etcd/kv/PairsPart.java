@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import dev.palisade.kv.edge.wire.WireValues;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.keys.PairReader;
+import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.raft.Invariant;
 import java.io.IOException;
@@ -16,14 +16,14 @@ import java.util.function.LongConsumer;
 /** The pairs of one range, as a repeated field. */
 final class PairsPart implements MessagePart {
   private final int field;
-  private final PairReader pairs;
+  private final DeferredPairs pairs;
   private final LongConsumer sorted;
   private long length;
 
   /**
    * @param sorted gets how many more bytes it has sorted, and may refuse the call
    */
-  PairsPart(int field, PairReader pairs, LongConsumer sorted) {
+  PairsPart(int field, DeferredPairs pairs, LongConsumer sorted) {
     this.field = field;
     this.pairs = pairs;
     this.sorted = sorted;

@@ -8,7 +8,7 @@ import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.call.LongMessage;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.state.command.Limits;
-import dev.palisade.kv.state.keys.PairReader;
+import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.RangeStreamResponse;
@@ -45,7 +45,7 @@ final class StreamedRange {
       call.answer(messageOf(answer));
       return;
     }
-    PairReader pairs = rest.pairs(rest.sources().getFirst());
+    DeferredPairs pairs = rest.pairs(rest.sources().getFirst());
     readPiece =
         () ->
             rest.step(
@@ -57,7 +57,7 @@ final class StreamedRange {
   }
 
   /** Only the last has a header, the count and {@code more}; all of them merged are the answer. */
-  private static RangeResponse pieceOf(PairReader pairs, RangeResponse outline) {
+  private static RangeResponse pieceOf(DeferredPairs pairs, RangeResponse outline) {
     RangeResponse.Builder piece = RangeResponse.newBuilder();
     pairs.read().forEach(pair -> piece.addKvs(EtcdPairs.ofStored(pair)));
     if (pairs.hasEnded()) {

@@ -48,10 +48,10 @@ public final class LongReads implements RangeReader, AutoCloseable {
       Executors.newSingleThreadExecutor(
           work -> Thread.ofPlatform().daemon().name("long-reader").unstarted(LowPriority.of(work)));
 
+  /** At a low priority, a busy machine would starve clients that hold views and have deadlines. */
   private final ExecutorService steps =
       Executors.newSingleThreadExecutor(
-          work ->
-              Thread.ofPlatform().daemon().name("piece-reader").unstarted(LowPriority.of(work)));
+          Thread.ofPlatform().daemon().name("piece-reader").factory());
 
   /**
    * @param broken gets damage that a read finds, or a broken invariant

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Lets one query or command answer more than fits into the heap. Once its pairs exceed a size, the
  * answer leaves all of them out, and the counts of its ranges too. The caller then reads them from
- * a view, with a {@link PairReader} for each of the {@link #sources}. Not thread-safe.
+ * a view, with a {@link DeferredPairs} for each of the {@link #sources}. Not thread-safe.
  */
 public final class Deferral {
   /** The size for a caller that needs its answer at once. */

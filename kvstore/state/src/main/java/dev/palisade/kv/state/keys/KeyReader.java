@@ -93,8 +93,8 @@ public final class KeyReader {
   }
 
   /** Hands this reader over to one that reads deferred pairs. */
-  public PairReader inPieces(PairSource pairs, int pieceBytes, Supplier<Scratch> scratch) {
-    return new PairReader(source, pairs, pieceBytes, scratch);
+  public DeferredPairs inPieces(PairSource pairs, int pieceBytes, Supplier<Scratch> scratch) {
+    return new DeferredPairs(source, pairs, pieceBytes, scratch);
   }
 
   /** Where a later reader finds what {@link #read} would find now. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * either measures them or reads them, and every pass finds the same ones. Between two steps it
  * holds no iterator of the store. One thread at a time.
  */
-public final class PairReader {
+public final class DeferredPairs {
   private static final int PAUSES_A_STEP = 32;
   private static final int PIECES_A_RUN = 4;
 
@@ -48,7 +48,7 @@ public final class PairReader {
   private int pauses;
   private long stepBytes;
 
-  PairReader(
+  DeferredPairs(
       RangeCursor.Source source, PairSource pairs, int pieceBytes, Supplier<Scratch> scratch) {
     this.source = source;
     this.pairs = pairs;
