@@ -110,9 +110,9 @@ class LauncherIT {
         Map.of("PALISADE_MEMORY", "2g", "PALISADE_JVM", "-XX:+PrintCommandLineFlags");
     Run run = launch(twoGiB, home, SCRIPT.toString(), "server", "--help");
     assertEquals(ExitCode.OK, run.exitCode(), run::err);
-    // 324 and 128 MiB at 640m, and a half and a tenth of the 1,408 MiB beyond that.
-    assertTrue(run.out().contains("-XX:MaxHeapSize=" + (1028L << 20)), run::out);
-    assertTrue(run.out().contains("-XX:MaxDirectMemorySize=" + (268L << 20)), run::out);
+    // 384 and 104 MiB at 640m, and seven tenths and a tenth of the 1,408 MiB beyond that.
+    assertTrue(run.out().contains("-XX:MaxHeapSize=" + (1368L << 20)), run::out);
+    assertTrue(run.out().contains("-XX:MaxDirectMemorySize=" + (244L << 20)), run::out);
     assertTrue(run.out().contains("-XX:MaxNewSize=" + (181L << 20)), run::out);
     Run small =
         launch(Map.of("PALISADE_MEMORY", "300m"), home, SCRIPT.toString(), "server", "--help");

@@ -2,18 +2,15 @@ package dev.palisade.sim.world;
 
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Bounds;
-import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;
-import java.util.List;
 
 /**
  * The machine of a node: a disk with the log, a store with the state, snapshots, and clocks, with
  * all their faults. Not thread-safe.
  */
 public final class Hardware {
-  private static final List<Integer> PIECE_KEYS = List.of(1, 2, 10_000);
 
   private final NodeId id;
   private final Scheduler scheduler;
@@ -23,7 +20,7 @@ public final class Hardware {
   private final SimStore store;
   private final SimSnapshots snapshots;
   private final SimClock clock;
-  private final StateSizes sizes;
+  private final NodeSizes sizes;
   private boolean wiped;
 
   /** Whether the hash of the state does not match its rows. */
@@ -40,15 +37,15 @@ public final class Hardware {
     this.rng = rng;
     this.store = new SimStore(rng, world.settings().storeFlushChance());
     this.snapshots = new SimSnapshots(store, rng);
-    // The nodes differ in it, so the hashes of small deletions in pieces and in a batch are
-    // compared.
-    sizes =
-        StateSizes.STANDARD.withPieceKeys(
-            PIECE_KEYS.get(Math.floorMod(world.seed() + id.value(), PIECE_KEYS.size())));
+    sizes = NodeSizes.draw(world.seed(), id);
     long drift = world.settings().maxDriftPpm();
     long offset = world.settings().maxOffsetMillis();
     this.clock =
         new SimClock(scheduler, rng.between(-drift, drift + 1), rng.between(-offset, offset + 1));
+  }
+
+  NodeSizes sizes() {
+    return sizes;
   }
 
   SimDisk disk() {
@@ -103,7 +100,7 @@ public final class Hardware {
   }
 
   KvStateMachine openState(Bounds bounds) {
-    return new KvStateMachine(store, bounds, sizes);
+    return new KvStateMachine(store, bounds, sizes.state());
   }
 
   /** The process ended, so the store loses everything that was not flushed. */

@@ -101,7 +101,7 @@ public final class ProcessEdge {
             process::machine,
             leadership,
             ports,
-            withOwnRequests(node.world().server().edge()));
+            withOwnRequests(node.hardware().sizes().appliedTo(node.world().server().edge())));
   }
 
   private EdgeSettings withOwnRequests(EdgeSettings settings) {

@@ -79,14 +79,17 @@ size_server() {
   [ -n "$mib" ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY'; expected a size such as 1500m or 2g"
   more=$((mib - 640))
   [ "$more" -ge 0 ] || fail "PALISADE_MEMORY is '$PALISADE_MEMORY', but a server needs at least 640m"
-  memory="-XX:MaxDirectMemorySize=$((128 + more / 10))m"
+  memory="-XX:MaxDirectMemorySize=$((104 + more / 10))m"
   if [ -n "${PALISADE_MEMORY:-}" ] || ! $own_heap; then memory="$memory -Dpalisade.memory.mib=$mib"; fi
   limit_of_groups "${2:-}"
   if [ -n "$limit" ]; then memory="$memory -Dpalisade.memory.limit.mib=$((limit / $1))"; fi
   if $own_heap; then
     memory="$memory -Xms64m" # The JVM would refuse a maximum heap below our initial one.
   else
-    memory="$memory -Xmx$((324 + more / 2))m -Xms$((256 + more / 3))m -Xmn$((64 + more / 12))m"
+    # From a heap of 32 GiB on, every reference would take twice the room.
+    grown=$((more < 44000 ? more : 44000))
+    heap=$((384 + grown * 7 / 10))
+    memory="$memory -Xmx$((heap - heap % 2))m -Xms$((256 + grown / 3))m -Xmn$((64 + grown / 12))m"
   fi
   [ "$more" -ge 384 ] || return 0
   # Each trim walks through the holes in the cache of the database, and stops its readers.

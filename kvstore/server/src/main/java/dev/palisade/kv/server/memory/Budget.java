@@ -8,7 +8,8 @@ public enum Budget {
   MEMTABLE_BYTES(more -> Math.min(12 + more / 32, 64) << 20),
   VERSION_CACHE_BYTES(more -> Math.min(12 + more / 16, 1_012) << 20),
   VALUE_CACHE_BYTES(more -> Math.min(more / 32, 500) << 20),
-  BLOCK_CACHE_BYTES(more -> (24 + more / 3) << 20),
+  /** It also gets what all others leave of the size. */
+  BLOCK_CACHE_BYTES(_ -> 24 << 20),
   IN_FLIGHT_OPERATIONS(_ -> 20_000),
   IN_FLIGHT_BYTES(more -> Math.min(16 + more / 20, 4_096) << 20),
   WAITING_CALLS(_ -> 10_000),
@@ -16,12 +17,12 @@ public enum Budget {
   ANSWER_BYTES(more -> Math.min(32 + more / 15, 4_096) << 20),
 
   REQUEST_BYTES(_ -> 3 << 19),
+  OPEN_REQUEST_BYTES(more -> Math.min(32 + more / 32, 1_024) << 20),
   TXN_OPS(_ -> 128),
   CONNECTIONS(more -> 2_000 + more * 10_000 / 1_408),
-  NATIVE_CALLS(more -> 4_096 + more * 7),
-  ETCD_CALLS(more -> 8_192 + more * 10),
+  CALLS(more -> 12_288 + more * 17),
   WATCHES(more -> 10_000 + more * 171),
-  WATCH_KEY_BYTES(more -> (1 + more / 64) << 20);
+  WATCH_KEY_BYTES(more -> (1 + more / 29) << 20);
 
   @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
   private final LongUnaryOperator growth;

@@ -1,25 +1,40 @@
 package dev.palisade.kv.server.memory;
 
-/** What the heap holds when a node is at all of its limits. */
+/**
+ * What the heap holds when a node is at all of its limits. {@code AllLimitsAtOnceIT} measures a
+ * real node against these figures.
+ */
 public enum HeapUse {
-  REQUESTS,
-  ANSWERS,
-  WATCHES,
+  /**
+   * Leases 24 MiB, sessions and their answers 15, locks 8, prefixes and quotas 5 each, fences and
+   * roles 3 each.
+   */
   STATE,
+  /** Two memtables, the newest versions and short values, with their indexes. */
   CACHES,
-  APPLIER,
+  /** Its index, 32 bytes for each of 570,000 entries, and 4 MiB of its newest records. */
   LOG,
-  OTHER;
+  /** With TLS; without it, one takes two thirds. */
+  CONNECTIONS,
+  /** Open calls, and those that wait for locks. */
+  CALLS,
+  WATCHES,
+  /** Libraries and buffers 12 MiB, a debug bundle 8, the newest revisions 4. */
+  OTHER,
+  /** Requests in flight or waiting for room, and unread answers. */
+  MESSAGES,
+  /** Frames of other nodes, and answers for two followers. */
+  FORWARDED,
+  /** One turn: five copies of the largest request, or a wide deletion and its scratch store. */
+  APPLIER,
+  /**
+   * The rest of the collector's regions behind large values. It is as much again at worst, but an
+   * unread answer leaves the heap once its connection has taken it.
+   */
+  UNUSED;
 
   public long bytes(MemoryPlan plan) {
     return switch (this) {
-      case REQUESTS ->
-          2 * plan.get(Budget.IN_FLIGHT_BYTES)
-              + 250 * plan.get(Budget.IN_FLIGHT_OPERATIONS)
-              + plan.get(Budget.WAITING_BYTES)
-              + 450 * plan.get(Budget.WAITING_CALLS);
-      case ANSWERS -> 2 * plan.get(Budget.ANSWER_BYTES);
-      case WATCHES -> 640 * plan.get(Budget.WATCHES) + plan.get(Budget.WATCH_KEY_BYTES);
       case STATE -> 63 << 20;
       case CACHES ->
           (2 * plan.get(Budget.MEMTABLE_BYTES)
@@ -27,9 +42,26 @@ public enum HeapUse {
                   + plan.get(Budget.VALUE_CACHE_BYTES))
               * 9
               / 8;
-      case APPLIER -> Math.max(24 << 20, 5 * plan.get(Budget.REQUEST_BYTES));
       case LOG -> 22 << 20;
-      case OTHER -> 40 << 20;
+      case CONNECTIONS -> 17_500 * plan.get(Budget.CONNECTIONS);
+      case CALLS ->
+          3_500 * plan.get(Budget.CALLS)
+              + 450 * plan.get(Budget.WAITING_CALLS)
+              + plan.get(Budget.WAITING_BYTES);
+      case WATCHES -> 640 * plan.get(Budget.WATCHES) + plan.get(Budget.WATCH_KEY_BYTES);
+      case OTHER -> 24 << 20;
+      case MESSAGES ->
+          requestBytes(plan)
+              + 250 * plan.get(Budget.IN_FLIGHT_OPERATIONS)
+              + plan.get(Budget.ANSWER_BYTES);
+      case FORWARDED -> 26 << 20;
+      case APPLIER -> Math.max(24 << 20, 5 * plan.get(Budget.REQUEST_BYTES));
+      case UNUSED -> requestBytes(plan) + plan.get(Budget.ANSWER_BYTES) / 3;
     };
+  }
+
+  /** Beyond this, open requests borrow the room of connections and calls that nobody uses. */
+  private static long requestBytes(MemoryPlan plan) {
+    return plan.get(Budget.IN_FLIGHT_BYTES) + plan.clientLimits().requests().openBytesAt(1);
   }
 }

@@ -25,10 +25,10 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
   private static final long MOST_MIB = 1 << 20;
 
   /** Code, classes and stacks. The collector's tables come on top. */
-  private static final long JVM_BYTES = 108 << 20;
+  private static final long JVM_BYTES = 84 << 20;
 
   /** What RocksDB needs to merge files. To write one, it also copies a memtable. */
-  private static final long MERGE_BYTES = 32 << 20;
+  private static final long MERGE_BYTES = 20 << 20;
 
   /**
    * Shares out the memory of a process.
@@ -40,16 +40,17 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
     chosen.putAll(process.chosen());
     chosen.putAll(settings);
     long moreMib = Math.clamp(process.size().orElse(0) >> 20, LEAST_MIB, MOST_MIB) - LEAST_MIB;
-    long wantedCache = Budget.BLOCK_CACHE_BYTES.at(moreMib);
+
     MemoryPlan plan = grown(process, moreMib, chosen);
     while (moreMib > 0 && plan.heapBytes() > process.heap()) {
       moreMib -= 1 + moreMib / 256;
       plan = grown(process, moreMib, chosen);
     }
-    long left = process.size().orElse(0) - plan.totalBytes() + plan.get(Budget.BLOCK_CACHE_BYTES);
+    long left = Math.max(0, process.size().orElse(0) - plan.totalBytes());
+    // The kernel needs some too, above all for sockets.
     chosen.putIfAbsent(
         Budget.BLOCK_CACHE_BYTES,
-        Math.clamp(left >> 20 << 20, Budget.BLOCK_CACHE_BYTES.at(0), wantedCache));
+        plan.get(Budget.BLOCK_CACHE_BYTES) + ((left * 7 / 8) >> 20 << 20));
     return grown(process, moreMib, chosen);
   }
 
@@ -77,15 +78,14 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
   }
 
   public ClientLimits clientLimits() {
-    ClientLimits least = ClientLimits.STANDARD;
+
     return new ClientLimits(
         asInt(Budget.CONNECTIONS),
-        asInt(Budget.NATIVE_CALLS),
-        asInt(Budget.ETCD_CALLS),
+        asInt(Budget.CALLS),
         new ClientLimits.Watches(asInt(Budget.WATCHES), get(Budget.WATCH_KEY_BYTES)),
-        least.longAnswers(),
+        ClientLimits.STANDARD.longAnswers(),
         new ClientLimits.Requests(
-            asInt(Budget.REQUEST_BYTES), asInt(Budget.TXN_OPS), least.requests().openBytes()));
+            asInt(Budget.REQUEST_BYTES), asInt(Budget.TXN_OPS), get(Budget.OPEN_REQUEST_BYTES)));
   }
 
   /** What the heap holds at all limits at once. */

@@ -25,7 +25,7 @@ public record ProcessMemory(
   private static final String NETWORK = "io.netty.maxDirectMemory";
 
   /** Of the direct memory, so that no client can take what the log needs. */
-  private static final long FILE_BUFFER_BYTES = 32 << 20;
+  private static final long FILE_BUFFER_BYTES = 8 << 20;
 
   private static final Map<Budget, String> PROPERTIES =
       Map.of(
@@ -35,7 +35,7 @@ public record ProcessMemory(
           Budget.BLOCK_CACHE_BYTES, "palisade.block.cache.mib");
 
   /** The heap and the direct memory of the smallest node. */
-  public static final ProcessMemory STANDARD = of(324L << 20, 128L << 20, new Properties());
+  public static final ProcessMemory STANDARD = of(384L << 20, 104L << 20, new Properties());
 
   public static ProcessMemory ofThisJvm() {
     long heap = Runtime.getRuntime().maxMemory();

@@ -256,7 +256,9 @@ public final class CallGuard implements ServerInterceptor {
           || !call.getMethodDescriptor().getType().clientSendsOneMessage()) {
         return true;
       }
-      boolean hasRoom = requestBytes.take(connection.hashCode(), bytes);
+      boolean hasRoom =
+          requestBytes.taken() + bytes <= limits.openBytesAt(connections.capacity().use())
+              && requestBytes.take(connection.hashCode(), bytes);
       heldBytes += hasRoom ? bytes : 0;
       return hasRoom;
     }

@@ -52,7 +52,7 @@ public final class ClientCapacity {
           limits.connections(),
           limits.connections() + OTHER_FILES);
     }
-    return new ClientCapacity(connections, limits.nativeCalls() + limits.etcdCalls());
+    return new ClientCapacity(connections, limits.calls());
   }
 
   /**
@@ -70,6 +70,11 @@ public final class ClientCapacity {
     return new ConnectionSlots(
         Math.clamp(slots.most() / 4, 1, MOST_RESERVED),
         "there are %,d connections, and its time in the reserve is over".formatted(slots.most()));
+  }
+
+  /** The share of the connections and calls that is in use; each counts half. */
+  double use() {
+    return ((double) slots.used() / slots.most() + (double) openCalls.get() / mostCalls) / 2;
   }
 
   public int mostCalls() {
