@@ -106,6 +106,11 @@ final class WatchSubscription extends WatchCall implements Flow.Subscription {
   }
 
   @Override
+  protected long mostRevisionBytes() {
+    return Runtime.getRuntime().maxMemory() / 2;
+  }
+
+  @Override
   protected void started(long fromRevision) {
     // The subscriber sees no difference.
   }

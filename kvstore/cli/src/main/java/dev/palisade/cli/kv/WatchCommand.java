@@ -11,6 +11,7 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.WatchIterator;
 import dev.palisade.client.WatchOptions;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -80,7 +81,13 @@ public final class WatchCommand implements Callable<Integer> {
             client.watch(range, previous ? watch.withPrevious() : watch).iterator()) {
       for (long shown = 0; shown < limit && !options.environment().out().checkError(); shown++) {
         Changes next = shown == 0 ? first(client, changes) : changes.next();
-        options.show(() -> json(next), () -> text(next));
+        PrintStream out = options.environment().out();
+        if (options.wantsJson()) {
+          printJson(next, out);
+        } else {
+          printText(next, out);
+        }
+        out.flush();
       }
     }
     return ExitCode.OK;
@@ -107,37 +114,40 @@ public final class WatchCommand implements Callable<Integer> {
     return key != null ? KeyRange.key(bytes.parse(key)) : KeyRange.prefix(bytes.parse(prefix));
   }
 
-  private String text(Changes changes) {
+  private void printText(Changes changes, PrintStream out) {
     String tokens = changes.tokens().stream().map(WatchCommand::text).collect(Collectors.joining());
-    StringBuilder text = new StringBuilder();
     for (Changes.Change change : changes.changes()) {
+      StringBuilder text = new StringBuilder();
       text.append(changes.revision()).append("  ").append(bytes.show(change.key())).append("  ");
       text.append(change.now().map(now -> bytes.show(now.value())).orElse("(deleted)"));
       change.previous().ifPresent(was -> text.append("  was ").append(bytes.show(was.value())));
       text.append(change.previousLeftOut() ? "  was (too large)" : "").append(tokens).append('\n');
+      out.print(text);
     }
-    return text.toString();
   }
 
-  private Json json(Changes changes) {
+  /** One change at a time, because the text of all may be far larger than they are. */
+  private void printJson(Changes changes, PrintStream out) {
     KeyValuePrinter pairs = new KeyValuePrinter(options, bytes);
-    List<Json> tokens = changes.tokens().stream().map(WatchCommand::json).toList();
-    List<Json> all =
-        changes.changes().stream()
-            .map(
-                change -> {
-                  Json json = bytes.put(Json.object(), "key", change.key());
-                  json.put("deleted", change.isDeletion());
-                  change.now().ifPresent(now -> json.put("kv", pairs.json(now)));
-                  change.previous().ifPresent(was -> json.put("previous", pairs.json(was)));
-                  return json;
-                })
-            .toList();
-    return Json.object()
-        .put("revision", changes.revision())
-        .put("time", HlcText.show(changes.hlc().bits()))
-        .put("tokens", tokens)
-        .put("changes", all);
+    String frame =
+        Json.object()
+            .put("revision", changes.revision())
+            .put("time", HlcText.show(changes.hlc().bits()))
+            .put("tokens", changes.tokens().stream().map(WatchCommand::json).toList())
+            .put("changes", List.<Json>of())
+            .toString();
+    int endOfChanges = frame.lastIndexOf(']');
+    out.print(frame.substring(0, endOfChanges));
+    String separator = "";
+    for (Changes.Change change : changes.changes()) {
+      Json json = bytes.put(Json.object(), "key", change.key());
+      json.put("deleted", change.isDeletion());
+      change.now().ifPresent(now -> json.put("kv", pairs.json(now)));
+      change.previous().ifPresent(was -> json.put("previous", pairs.json(was)));
+      out.print(separator + json);
+      separator = ", ";
+    }
+    out.println(frame.substring(endOfChanges));
   }
 
   private static String text(Changes.CarriedToken carried) {

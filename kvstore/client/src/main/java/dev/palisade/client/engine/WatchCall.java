@@ -1,10 +1,13 @@
 package dev.palisade.client.engine;
 
 import com.google.protobuf.CodedOutputStream;
+import dev.palisade.proto.kv.CompactedDetail;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.WatchEvent;
 import dev.palisade.proto.kv.WatchRevision;
 import dev.palisade.proto.kv.WatchStart;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ public abstract class WatchCall {
    * How many bytes of changes may be on their way to the owner; the last revision may exceed this.
    */
   static final long WINDOW_BYTES = 256 << 10;
+
+  /** About the heap for the objects of an event, here and at the owner. */
+  private static final int EVENT_BYTES = 600;
 
   private final WatchStart start;
   final WatchPosition position;
@@ -43,6 +49,8 @@ public abstract class WatchCall {
   /** The fragments of the next revision that the current stream has brought. */
   private WatchRevision.@Nullable Builder fragments;
 
+  private long fragmentBytes;
+
   /**
    * Creates a watch.
    *
@@ -68,6 +76,11 @@ public abstract class WatchCall {
 
   /** The watch has ended: the client was closed. */
   protected abstract void closed();
+
+  /** The heap that one revision may take. */
+  protected long mostRevisionBytes() {
+    return Long.MAX_VALUE;
+  }
 
   /** The identity of the cluster that serves it; 0 if it is unknown. */
   protected final long cluster() {
@@ -98,14 +111,21 @@ public abstract class WatchCall {
         .build();
   }
 
-  /** Takes a revision or a fragment of one. The owner gets only whole revisions. */
-  void take(WatchRevision arrived) {
+  /**
+   * Takes a revision or a fragment of one; the owner gets only whole revisions. Returns why the
+   * watch must end, or null.
+   */
+  @Nullable Error take(WatchRevision arrived) {
     WatchRevision whole = arrived;
     if (fragments != null || arrived.getFragment()) {
+      fragmentBytes =
+          (fragments == null ? 0 : fragmentBytes)
+              + arrived.getSerializedSize()
+              + (long) EVENT_BYTES * arrived.getEventsCount();
       fragments =
           fragments == null ? arrived.toBuilder() : fragments.addAllEvents(arrived.getEventsList());
       if (arrived.getFragment()) {
-        return;
+        return fragmentBytes > mostRevisionBytes() ? tooWide(arrived.getRevision()) : null;
       }
       whole = fragments.clearFragment().build();
       fragments = null;
@@ -113,6 +133,21 @@ public abstract class WatchCall {
     position.received(whole.getRevision());
     heldBytes += bytesOf(whole);
     received(whole);
+    return null;
+  }
+
+  /** The owner must do the same as after a compaction. */
+  private Error tooWide(long revision) {
+    return Error.newBuilder()
+        .setCode(ErrorCode.COMPACTED)
+        .setMessage(
+            String.format(
+                Locale.ROOT,
+                "the changes of revision %d need more than %,d bytes of this program's heap; read the keys again, or raise -Xmx",
+                revision,
+                mostRevisionBytes()))
+        .setCompacted(CompactedDetail.newBuilder().setCompactedRevision(revision))
+        .build();
   }
 
   /** It is on no stream now. The next one brings an incomplete revision from its start. */

@@ -251,7 +251,13 @@ public final class WatchEngine {
         watch.position.started(item.getStarted().getFromRevision());
         watch.started(item.getStarted().getFromRevision());
       }
-      case REVISION -> watch.take(item.getRevision());
+      case REVISION -> {
+        Error why = watch.take(item.getRevision());
+        if (why != null) {
+          stop(watch);
+          watch.refused(why);
+        }
+      }
       case ENDED -> ended(watch, item.getEnded());
       case PROGRESS, ITEM_NOT_SET -> {
         // The first was handled above; a later version of the protocol may have others.

@@ -69,6 +69,21 @@ class WatchEngineTest {
   }
 
   @Test
+  void aRevisionBeyondTheHeapEndsOnlyItsWatch() {
+    Watched wide = start(7);
+    Watched other = another();
+    WatchItem.Builder fragment = revision(1, 7, 600_000).toBuilder();
+    fragment.getRevisionBuilder().setFragment(true);
+
+    opened.get(0).say(fragment.build(), fragment.build(), revision(1, 7, 1), revision(2, 7, 1));
+    time.passMillis(1);
+
+    assertThat(wide.events).containsExactly("refused COMPACTED");
+    assertThat(other.events).containsExactly("7");
+    assertThat(opened.get(0).last().getStopList()).containsExactly(1L);
+  }
+
+  @Test
   void moreStopsThanAMessageTakesAreSentInSeveral() {
     start(1);
     List<Watched> many = new ArrayList<>();
@@ -364,6 +379,11 @@ class WatchEngineTest {
 
     Watched(WatchStart start) {
       super(start);
+    }
+
+    @Override
+    protected long mostRevisionBytes() {
+      return 1 << 20;
     }
 
     @Override

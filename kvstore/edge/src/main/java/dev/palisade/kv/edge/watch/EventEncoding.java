@@ -11,11 +11,16 @@ import java.util.function.ToIntFunction;
  *
  * @param bytesOf what an event adds to its message; any thread calls it
  * @param mostBytes of the events of one message
+ * @param mostEvents of one message
  */
-public record EventEncoding(ToIntFunction<WatchEvent> bytesOf, long mostBytes) {
-  /** The oldest Java client takes 64 MiB, and would ask for a longer message again and again. */
+public record EventEncoding(ToIntFunction<WatchEvent> bytesOf, long mostBytes, int mostEvents) {
+  /**
+   * Java clients before 0.3.0 take 64 MiB, and their command has a heap of 256 MiB. They would ask
+   * again and again for a message that they cannot decode.
+   */
   public static final EventEncoding NATIVE =
       new EventEncoding(
           event -> CodedOutputStream.computeMessageSize(WatchRevision.EVENTS_FIELD_NUMBER, event),
-          63 << 20);
+          63 << 20,
+          100_000);
 }

@@ -102,11 +102,12 @@ final class WideRevisions {
     }
     EventEncoding encoding = watch.encoding();
     long bytes = extent.bytesIn(encoding);
-    if (watch.takesFragments() || bytes <= encoding.mostBytes()) {
+    if (watch.takesFragments()
+        || (bytes <= encoding.mostBytes() && extent.events() <= encoding.mostEvents())) {
       watch.begin(extent);
       toServe.add(watch);
     } else {
-      watches.end(watch, WireWatches.tooLong(watch.next(), bytes, encoding.mostBytes()));
+      watches.end(watch, WireWatches.tooLong(watch.next(), extent, encoding));
     }
   }
 

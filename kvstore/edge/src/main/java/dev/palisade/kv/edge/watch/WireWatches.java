@@ -103,11 +103,16 @@ final class WireWatches {
   }
 
   /** A revision cannot be sent whole. The client must do the same as after a compaction. */
-  static Error tooLong(long revision, long bytes, long mostBytes) {
+  static Error tooLong(long revision, Extent extent, EventEncoding encoding) {
+    String excess =
+        extent.events() > encoding.mostEvents()
+            ? "%,d changes, and one message holds %,d"
+                .formatted(extent.events(), encoding.mostEvents())
+            : "%,d bytes of changes, and one message holds %,d"
+                .formatted(extent.bytesIn(encoding), encoding.mostBytes());
     return compacted(revision, revision).toBuilder()
         .setMessage(
-            "the changes of revision %d take %,d bytes, and one message holds %,d;"
-                    .formatted(revision, bytes, mostBytes)
+            "revision %d has %s;".formatted(revision, excess)
                 + " read the keys again, and watch with a client that asks for fragments")
         .setReason(InvalidReason.ANSWER_TOO_LONG)
         .build();

@@ -23,6 +23,8 @@ import dev.palisade.proto.kv.WatchRequest;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Revisions that leave in pieces, here of one event. Revisions 2 to 4 put the keys a, b and c. */
 class WideRevisionsTest {
@@ -70,9 +72,11 @@ class WideRevisionsTest {
         .containsExactly("join " + events.stream().mapToInt(EventEncoding.NATIVE.bytesOf()).sum());
   }
 
-  @Test
-  void aRevisionThatFitsNoMessageEndsOnlyTheWatchThatNeedsOne() throws IOException {
-    watcher.encoding = new EventEncoding(_ -> 1_000, 2_000);
+  @ParameterizedTest
+  @CsvSource({"2000, 3, '3,000 bytes'", "3000, 2, 3 changes"})
+  void aRevisionThatFitsNoMessageEndsOnlyTheWatchThatNeedsOne(long bytes, int events, String excess)
+      throws IOException {
+    watcher.encoding = new EventEncoding(_ -> 1_000, bytes, events);
     watcher.start(
         all(1, 5), all(2, 5).setFragments(true), key(3, "b", 5).setRangeEnd(copyFromUtf8("z")));
     run(deleteAll());
@@ -82,7 +86,7 @@ class WideRevisionsTest {
         watcher.items.stream().filter(WatchItem::hasEnded).findFirst().orElseThrow().getEnded();
     assertThat(why.getReason()).isEqualTo(InvalidReason.ANSWER_TOO_LONG);
     assertThat(why.getCompacted().getCompactedRevision()).isEqualTo(5);
-    assertThat(why.getMessage()).contains("revision 5", "3,000 bytes", "2,000", "fragments");
+    assertThat(why.getMessage()).contains("revision 5", excess, "holds 2", "fragments");
     assertThat(List.of(watcher.of(2).getLast(), watcher.of(3).getLast())).containsOnly("5: -c");
   }
 

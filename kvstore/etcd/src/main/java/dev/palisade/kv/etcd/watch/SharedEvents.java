@@ -25,9 +25,9 @@ final class SharedEvents {
   private static final long MOST_BYTES = LongMessage.MOST_BYTES - 1_024L;
 
   static final EventEncoding WITH_PREVIOUS =
-      new EventEncoding(change -> bytesOf(eventOf(change, true)), MOST_BYTES);
+      new EventEncoding(change -> bytesOf(eventOf(change, true)), MOST_BYTES, Integer.MAX_VALUE);
   static final EventEncoding WITHOUT_PREVIOUS =
-      new EventEncoding(change -> bytesOf(eventOf(change, false)), MOST_BYTES);
+      new EventEncoding(change -> bytesOf(eventOf(change, false)), MOST_BYTES, Integer.MAX_VALUE);
 
   /** The events of a revision or a fragment. */
   static final class Events {
