@@ -151,13 +151,30 @@ public final class Writes {
       return request;
     }
     Step.Choice root = write.root();
-    if (ProposalPlan.readBytes(root) == 0) {
+    boolean deletesMany = mostDeleted(root) > Limits.DELETED_KEY_BYTES / Limits.KEY_BYTES;
+    if (!deletesMany && ProposalPlan.readBytes(root) == 0) {
       return request;
     }
-    boolean deletesRange =
-        root.has(step -> step instanceof Step.Delete delete && !Keys.isSingleKey(delete.range()));
+
     return request.with(
-        new Request.Room(deletesRange ? space.deletionBytes() : 0, arrival.reply().inlineBytes()));
+        new Request.Room(deletesMany ? space.deletionBytes() : 0, arrival.reply().inlineBytes()));
+  }
+
+  private static long mostDeleted(Step step) {
+    return switch (step) {
+      case Step.Delete delete -> Keys.isSingleKey(delete.range()) ? 1 : Integer.MAX_VALUE;
+      case Step.Choice choice ->
+          Math.max(mostDeleted(choice.success()), mostDeleted(choice.failure()));
+      case Step.Put _, Step.Get _, Step.Range _, Step.OfFence _ -> 0;
+    };
+  }
+
+  private static long mostDeleted(List<Step> steps) {
+    long keys = 0;
+    for (Step step : steps) {
+      keys += mostDeleted(step);
+    }
+    return keys;
   }
 
   private static boolean mayAnswerLong(ProposalPlan plan) {
