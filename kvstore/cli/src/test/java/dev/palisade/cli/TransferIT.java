@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.differential.RealEtcd;
 import dev.palisade.cli.local.TemporaryCluster;
@@ -17,6 +18,11 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.harness.net.Programs;
 import dev.palisade.kv.state.command.RequestLimits;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.PutRequest;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -289,6 +295,29 @@ class TransferIT {
 
       ok(Clusters.run(Run.in(folder).typing(before), temporary.cluster(), "import"));
       assertThat(content("g/")).isEqualTo(Map.of(Bytes.of("g/twice"), Bytes.EMPTY));
+    }
+  }
+
+  @Test
+  void aValueOfAnEtcdWithRaisedLimitsIsMoved() throws Exception {
+    try (RealEtcd etcd = new RealEtcd(folder, "--max-request-bytes=10485760")) {
+      ManagedChannel channel =
+          Grpc.newChannelBuilder(etcd.address(), InsecureChannelCredentials.create()).build();
+      try {
+        KVGrpc.newBlockingStub(channel)
+            .put(
+                PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("k"))
+                    .setValue(ByteString.copyFrom(new byte[10_485_000]))
+                    .build());
+      } finally {
+        channel.shutdownNow();
+      }
+
+      Run move = run("snapshot", "from-etcd", "large.backup", "--etcd=" + etcd.address());
+
+      assertThat(ok(move)).contains("equal to etcd's", "1 keys");
+      assertThat(move.err()).contains("10,485,001 bytes", "max-request-bytes");
     }
   }
 
