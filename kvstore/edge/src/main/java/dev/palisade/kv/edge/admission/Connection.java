@@ -74,6 +74,14 @@ public abstract class Connection {
     return null;
   }
 
+  /**
+   * Whether its bytes may still wait for this node's turn to send. Only in a turn that serves
+   * clients.
+   */
+  public boolean waitsForNode() {
+    return false;
+  }
+
   /** Its client was granted a lease, or has renewed one. */
   public final synchronized void leased(long nowNanos, long ttlMillis) {
     longestTtlMillis = Math.max(longestTtlMillis, ttlMillis);

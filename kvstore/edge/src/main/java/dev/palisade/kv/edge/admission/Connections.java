@@ -132,7 +132,8 @@ public final class Connections {
     long now = time.monotonicNanos();
     for (Connection each : holding()) {
       long stalled = each.stalledNanos(now, LEAST_PROGRESS_BYTES, excusedNanos);
-      if (stalled > patienceNanos) {
+      // Thousands of watchers get one change one after the other, which can take a second.
+      if (stalled > patienceNanos && (stalled > PATIENCE_NANOS || !each.waitsForNode())) {
         each.close(
             "%,d bytes wait for it, and the client has read nothing for %,d ms"
                 .formatted(each.allBytes(), stalled / 1_000_000));

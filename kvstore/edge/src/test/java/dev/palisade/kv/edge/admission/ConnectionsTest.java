@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.raft.clock.TimeSource;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,32 @@ class ConnectionsTest {
     lackMemory(1, 0);
 
     assertThat(List.of(watcher, sender)).allMatch(each -> each.closed.size() == 1);
+  }
+
+  @Test
+  void aConnectionAtTheEndOfTheNodesBacklogHasTheFullFifteenSeconds() {
+    List<String> closed = new ArrayList<>();
+    Connection last =
+        new Connection(0) {
+          @Override
+          public void close(String why) {
+            closed.add(why);
+          }
+
+          @Override
+          public boolean waitsForNode() {
+            return true;
+          }
+        };
+    connections.opened(last);
+    last.hold(16_000);
+
+    lackMemory(0, 0);
+    lackMemory(15, 0);
+    assertThat(closed).isEmpty();
+
+    lackMemory(1, 0);
+    assertThat(closed).hasSize(1);
   }
 
   @Test

@@ -191,6 +191,11 @@ public final class ClientConnection extends Connection {
     updateSlot(System.nanoTime());
   }
 
+  @Override
+  public boolean waitsForNode() {
+    return channel instanceof ClientConnections.Accepted socket && socket.waitsForTurn();
+  }
+
   boolean isKeptOpen() {
     return keepingCalls > 0;
   }

@@ -42,7 +42,11 @@ public final class ClientConnections {
 
   /** Prepares a port that uses these connections. */
   NioServerSocketChannel listen() {
-    return new Listening();
+    return listen(new WriteHelper());
+  }
+
+  NioServerSocketChannel listen(WriteHelper helper) {
+    return new Listening(helper);
   }
 
   /** What these connections must show. */
@@ -84,6 +88,12 @@ public final class ClientConnections {
   }
 
   private final class Listening extends NioServerSocketChannel {
+    private final WriteHelper helper;
+
+    Listening(WriteHelper helper) {
+      this.helper = helper;
+    }
+
     @Override
     protected int doReadMessages(List<Object> accepted) throws IOException {
       SocketChannel socket = javaChannel().accept();
@@ -104,11 +114,14 @@ public final class ClientConnections {
   }
 
   /** Measures how much its client reads. */
-  private final class Accepted extends NioSocketChannel {
+  final class Accepted extends NioSocketChannel {
     private final ClientConnection connection;
+    private final WriteHelper helper;
+    private WriteHelper.@Nullable Offer offered;
 
-    Accepted(Listening parent, SocketChannel socket, ConnectionSlots room) {
+    private Accepted(Listening parent, SocketChannel socket, ConnectionSlots room) {
       super(parent, socket);
+      helper = parent.helper;
       // Connections take turns after 64 KiB at most, so that a flood does not delay the others.
       config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
       connection = new ClientConnection(this, System.nanoTime());
@@ -135,9 +148,30 @@ public final class ClientConnections {
       return bytes;
     }
 
+    boolean waitsForTurn() {
+      return offered != null || WriteHelper.hasBacklog(eventLoop());
+    }
+
+    @Override
+    protected void doClose() throws Exception {
+      if (offered != null) {
+        var unused = offered.takeBack(); // Its buffers are freed next.
+        offered = null;
+      }
+      super.doClose();
+    }
+
     @Override
     protected void doWrite(ChannelOutboundBuffer out) throws Exception {
+      WriteHelper.Offer earlier = offered;
+      offered = earlier == null ? helper.offer(this, javaChannel(), out) : null;
+      if (offered != null) {
+        return;
+      }
       long before = out.totalPendingWriteBytes();
+      if (earlier != null) {
+        out.removeBytes(earlier.takeBack());
+      }
       super.doWrite(out);
       long written = Math.max(0, before - out.totalPendingWriteBytes());
       capacity.sentBytes.add(written);
