@@ -31,42 +31,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Fills the state machine with everything that clients can make it keep, up to every limit at once.
- * It must not need more heap than its share of the budget in docs/limits.md. That budget leaves 6 %
- * of the heap free, and consists of these parts:
- *
- * <pre>
- * MiB
- *  21  requests in flight: 16 MiB, and 250 bytes for each of 20,000; those that read count twice
- *   7  calls that wait for locks: 2 MiB, and 450 bytes for each of 10,000
- *  35  unread answers: 32 MiB, and a piece of 1 MiB in each of three reading threads
- *   3  fences: the last 1,024 used, and the history of 64
- *   5  protected prefixes: 4 MiB
- *   3  roles and principals: 2 MiB
- *   5  quotas: 1,000, each with one key of up to 4 KiB while its keys are counted
- *   9  sessions: 10,000, with one bit for each refused sequence
- *   6  kept answers: 24,576 and one for each session; those above 64 bytes as a digest
- *  24  leases: 100,000, and on the leader the time of each
- *   8  places in locks
- *  27  memtables: two of 12 MiB, and an index
- *  13  newest versions of keys in use: 12 MiB, and an index
- *  24  one turn of the applier: 4 MiB of changes or answers, and a transaction of 4 MiB as entry,
- *      request, rows and answer
- *  18  index of the log, 32 bytes an entry: 350,000 until the next snapshot, 87,381 kept before
- *      the last one, 131,072 in the oldest segment
- *   4  newest records of the log
- *   6  watches: 10,000 with 1 MiB of keys, and 1 MiB of the newest revisions
- *   8  a debug bundle until it is sent: 768 KiB a text, 2 MiB of flight recording
- *  12  code, gRPC, buffers of connections and files
- *  65  the unused rest of the collector's regions of 1 MiB, behind large objects
- * </pre>
- *
- * <p>Incomplete messages are in direct memory: 32 MiB from clients, and 24 MiB from at most 256
- * connections of peers.
+ * It must not need more heap than its share of the memory plan in docs/limits.md. {@code
+ * AllLimitsAtOnceIT} adds the clients of a real node.
  */
 @Isolated("measures what the whole heap holds")
 @Tag("slow")
 class LimitsFitTheHeapTest {
-  /** What this test fills of the budget above. */
+  /**
+   * What this test fills of that share: all but the quotas, and the times of leases on a leader.
+   */
   private static final long SHARE_BYTES = 53L << 20;
 
   /** Small, because memtables have a share of their own. */

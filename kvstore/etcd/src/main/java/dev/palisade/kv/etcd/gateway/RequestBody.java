@@ -15,7 +15,9 @@ final class RequestBody {
 
   private final int mostBytes;
   private final LongConsumer held;
-  private ByteBuf bytes = Unpooled.buffer(0);
+
+  /** In direct memory, where the memory plan has room for partial messages. */
+  private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
 
   // How far the search for the end of the first object has come.
   private int searched;
@@ -41,6 +43,12 @@ final class RequestBody {
     int count = more.readableBytes();
     if (count > mostBytes - bytes.readableBytes()) {
       return false;
+    }
+    if (count == 0) {
+      return true;
+    }
+    if (count > bytes.writableBytes()) {
+      resize(bytes.readableBytes() + count + bytes.readableBytes() / 4);
     }
     bytes.writeBytes(more, more.readerIndex(), count);
     held.accept(count);
@@ -78,6 +86,9 @@ final class RequestBody {
   }
 
   private String take(int count) {
+    if (count == 0) {
+      return "";
+    }
     String text = bytes.toString(bytes.readerIndex(), count, StandardCharsets.UTF_8);
     drop(count);
     dropBlanks();
@@ -96,9 +107,15 @@ final class RequestBody {
     }
     searched = 0;
     bytes.skipBytes(count);
-    if (bytes.readerIndex() >= bytes.readableBytes()) {
-      bytes = Unpooled.buffer(bytes.readableBytes()).writeBytes(bytes);
-    }
     held.accept(-count);
+    if (bytes.readerIndex() >= bytes.readableBytes()) {
+      resize(bytes.readableBytes());
+    }
+  }
+
+  private void resize(int capacity) {
+    ByteBuf old = bytes;
+    bytes = capacity == 0 ? Unpooled.EMPTY_BUFFER : Unpooled.directBuffer(capacity).writeBytes(old);
+    old.release();
   }
 }

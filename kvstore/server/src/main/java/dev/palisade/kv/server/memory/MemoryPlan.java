@@ -115,7 +115,9 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
               .formatted(
                   mib(heapBytes()),
                   mib(process.heap()),
-                  process.size().isPresent() ? "PALISADE_MEMORY" : "-Xmx"));
+                  process.size().isPresent()
+                      ? "PALISADE_MEMORY and any -Xmx in PALISADE_JVM"
+                      : "-Xmx"));
     }
     if (totalBytes() > process.size().orElse(Long.MAX_VALUE)) {
       all.add(
