@@ -188,6 +188,16 @@ public abstract class Connection {
     writtenBytes += bytes;
   }
 
+  /**
+   * More of a request has arrived. That is progress too, unless an answer waits. On the same
+   * thread.
+   */
+  public final void uploaded(long bytes) {
+    if (heldBytes() == 0) {
+      wrote(bytes);
+    }
+  }
+
   /** Bytes of answers that the client has not read. */
   public final long heldBytes() {
     return heldBytes.get();

@@ -108,6 +108,24 @@ class ConnectionsTest {
   }
 
   @Test
+  void aSlowUploadIsProgressUnlessAnswersWait() {
+    SilentConnection sender = open();
+    SilentConnection deaf = open();
+    deaf.hold(1_000);
+
+    for (int i = 0; i < 3; i++) {
+      for (Connection each : List.of(sender, deaf)) {
+        each.holdPartial(20_000);
+        each.uploaded(20_000);
+      }
+      lookAfter(10);
+    }
+
+    assertThat(sender.closed).isEmpty();
+    assertThat(deaf.closed).hasSize(1);
+  }
+
+  @Test
   void theTimeInWhichTheNodeIsTooBusyToSendDoesNotCount() {
     SilentConnection watcher = open();
     watcher.hold(1_000_000);

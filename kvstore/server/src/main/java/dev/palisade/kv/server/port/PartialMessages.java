@@ -40,6 +40,7 @@ public final class PartialMessages extends ServerStreamTracer.Factory {
   /** Adds or subtracts bytes that this node holds for a connection. */
   public void hold(ClientConnection of, long bytes) {
     of.holdPartial(bytes);
+    of.uploaded(Math.max(0, bytes));
     if (heldBytes.addAndGet(bytes) > mostBytes) {
       connections.open().closeGreediest(mostBytes);
     }
