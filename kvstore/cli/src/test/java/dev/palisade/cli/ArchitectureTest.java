@@ -411,6 +411,7 @@ class ArchitectureTest {
             "FenceHistory",
             "LeaseView",
             "Limits",
+            "RequestLimits",
             "LockKeys",
             "LockShare",
             "Outcome",
