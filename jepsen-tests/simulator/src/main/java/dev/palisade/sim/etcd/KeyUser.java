@@ -5,6 +5,7 @@ import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
 import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.TxnRequest;
@@ -17,7 +18,10 @@ import dev.palisade.sim.world.Rng;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
@@ -44,6 +48,7 @@ final class KeyUser {
     repeat("lists", 400, this::list);
     repeat("puts", 800, this::put);
     repeat("deletions", 3_000, this::delete);
+    repeat("lists between puts", 1_500, this::listBetweenPuts);
     repeat("fences", 2_000, this::takeFence);
     repeat("tokens", 700, this::writeWithToken);
     repeat("locks of one key", 1_500, this::takeKeyLock);
@@ -146,8 +151,67 @@ final class KeyUser {
         DeleteRangeRequest.newBuilder()
             .setKey(Messages.bytes(prefix))
             .setRangeEnd(Messages.endOf(prefix))
+            .setPrevKv(true)
             .build();
-    client.call(KVGrpc.getDeleteRangeMethod(), request, client.anyTokens(), _ -> {}, _ -> {});
+    client.call(
+        KVGrpc.getDeleteRangeMethod(),
+        request,
+        client.anyTokens(),
+        answer -> {
+          long before = answer.getHeader().getRevision() - Long.signum(answer.getDeleted());
+          requirePairs(
+              "the deletion of " + prefix,
+              answer.getPrevKvsList(),
+              workload.history().at(before).below(prefix));
+        },
+        _ -> {});
+  }
+
+  /** Lists all keys by their last change, between two puts of one revision. */
+  private void listBetweenPuts() {
+    String value = workload.newValue();
+    List<String> keys = Workload.PLAIN_KEYS.subList(0, 2);
+    RangeRequest.Builder all =
+        RangeRequest.newBuilder()
+            .setKey(Messages.bytes("a"))
+            .setRangeEnd(Messages.endOf(""))
+            .setSortTarget(RangeRequest.SortTarget.MOD);
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addSuccess(Messages.put(keys.get(0), value, 0))
+            .addSuccess(RequestOp.newBuilder().setRequestRange(all))
+            .addSuccess(Messages.put(keys.get(1), value, 0))
+            .build();
+    AtomicCalls calls = workload.history().calls();
+    calls.sent(new AtomicCalls.Intent(value, keys, List.of(), List.of()));
+    client.call(
+        KVGrpc.getTxnMethod(),
+        txn,
+        client.anyTokens(),
+        answer -> {
+          long revision = answer.getHeader().getRevision();
+          calls.succeeded(value, revision);
+          TreeMap<String, Pair> between =
+              new TreeMap<>(workload.history().at(revision - 1).pairs().subMap("a", "~"));
+          between.put(
+              keys.get(0),
+              Objects.requireNonNull(workload.history().at(revision).get(keys.get(0))));
+          requirePairs(
+              "the list within revision " + revision,
+              answer.getResponses(1).getResponseRange().getKvsList(),
+              between.values().stream()
+                  .sorted(Comparator.comparingLong(Pair::modRevision))
+                  .toList());
+        },
+        status -> failed(value, status));
+  }
+
+  private static void requirePairs(String what, List<KeyValue> answered, List<Pair> expected) {
+    List<Pair> pairs = answered.stream().map(Messages::pairOf).toList();
+    if (!pairs.equals(expected)) {
+      throw new Violation(
+          Oracle.LINEARIZABILITY, "%s answers %s instead of %s".formatted(what, pairs, expected));
+    }
   }
 
   private void takeFence() {
