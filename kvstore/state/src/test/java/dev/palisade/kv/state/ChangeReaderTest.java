@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.state.ChangeReader.Part;
 import dev.palisade.kv.state.ChangeReader.Wish;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.keys.RecentRevisions;
@@ -59,6 +60,26 @@ class ChangeReaderTest {
     }
     assertThat(seen).containsExactly(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
     assertThat(parts).isEqualTo(3);
+  }
+
+  @Test
+  void aPartEndsBeforeAWideRevisionWhoseChangesAreReadOneByOne() {
+    kv.runTogether(
+        put("a", "1"),
+        put("b", "2"),
+        new Command.Delete(new KeyRange(new byte[] {'a'}, null), List.of()));
+
+    try (StateView view = kv.machine.view()) {
+      Part part = view.changes().read(3, _ -> Wish.CHANGE_AND_PREVIOUS, 200, () -> {});
+      ChangeReader.StoredRevision wide = view.changes().open(4);
+
+      assertThat(show(part)).containsExactly("3 b=2");
+      assertThat(part)
+          .extracting(Part::throughRevision, Part::wideRevision)
+          .containsExactly(3L, 4L);
+      assertThat(wide.size()).isEqualTo(2);
+      assertThat(wide.read(1, true).previous()).extracting(TestMachine::text).isEqualTo("2");
+    }
   }
 
   @Test
