@@ -67,7 +67,7 @@ class ChangeReaderTest {
     kv.runTogether(
         put("a", "1"),
         put("b", "2"),
-        new Command.Delete(new KeyRange(new byte[] {'a'}, null), List.of()));
+        new Command.Delete(new KeyRange(new byte[] {'a'}, null), List.of(), false));
 
     try (StateView view = kv.machine.view()) {
       Part part = view.changes().read(3, _ -> Wish.CHANGE_AND_PREVIOUS, 200, () -> {});

@@ -63,6 +63,10 @@ public final class WatchStream {
   private int unreadNotices;
   private long waitingBytes;
   private long sentBytes;
+
+  /** Those of the sent bytes that count as reserved, not as unread. */
+  private long reservedBytes;
+
   private boolean paused;
   private boolean clientDone;
   private boolean ended;
@@ -171,9 +175,9 @@ public final class WatchStream {
       watches.ended(this);
       items.clear();
       notices.clear();
-      answering.memory().release(connection, waitingBytes + sentBytes);
+      answering.memory().release(connection, waitingBytes);
       waitingBytes = 0;
-      sentBytes = 0;
+      releaseSent();
     }
   }
 
@@ -246,11 +250,19 @@ public final class WatchStream {
     }
     if (sentBytes > 0) {
       // The stream is ready, so earlier messages were sent.
-      answering.memory().release(connection, sentBytes);
-      sentBytes = 0;
+      releaseSent();
       unreadNotices = 0;
     }
     return true;
+  }
+
+  private void releaseSent() {
+    answering.memory().release(connection, sentBytes - reservedBytes);
+    if (reservedBytes > 0) {
+      watches.unreserve(connection, reservedBytes);
+    }
+    sentBytes = 0;
+    reservedBytes = 0;
   }
 
   /** Tells of the start or the end of a watch, before any further changes. */
@@ -291,6 +303,11 @@ public final class WatchStream {
   void sendFragment(WatchItem item) {
     add(item);
     sendItems();
+    boolean isJoined = inFragments != null && !inFragments.takesFragments();
+    if (isJoined && watches.reserve(connection, sentBytes - reservedBytes)) {
+      answering.memory().release(connection, sentBytes - reservedBytes);
+      reservedBytes = sentBytes;
+    }
     if (!item.getRevision().getFragment()) {
       endFragments();
     }

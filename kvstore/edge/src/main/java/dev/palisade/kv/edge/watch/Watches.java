@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.watch;
 
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.VisibleResult;
 import dev.palisade.kv.edge.node.ObserverRead;
@@ -99,6 +100,7 @@ public final class Watches {
   private @Nullable RecentRevisions recent;
   private long position;
   private long tokensCheckedAt;
+  private long reservedBytes;
 
   /** The roles that allow all watches. */
   private Policy judged = Policy.OPEN;
@@ -193,6 +195,24 @@ public final class Watches {
   /** This stream has something to send at the end of the turn. */
   void hasNews(WatchStream stream) {
     withNews.add(stream);
+  }
+
+  /**
+   * Reserves room for a piece of a long message. A client that leaves it unread then loses only its
+   * stream, not its connection. That takes longer, so such pieces together get only one share.
+   */
+  boolean reserve(Connection connection, long bytes) {
+    boolean fits = reservedBytes + bytes <= answering.memory().shareBytes();
+    if (fits) {
+      reservedBytes += bytes;
+      answering.memory().reserveAnyway(connection, bytes);
+    }
+    return fits;
+  }
+
+  void unreserve(Connection connection, long bytes) {
+    reservedBytes -= bytes;
+    answering.memory().unreserve(connection, bytes);
   }
 
   /** Starts a watch soon; returns why it cannot start, or null. */

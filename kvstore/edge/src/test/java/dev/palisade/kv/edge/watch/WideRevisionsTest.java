@@ -135,6 +135,22 @@ class WideRevisionsTest {
   }
 
   @Test
+  void anUnreadPieceOfALongMessageIsCountedButClosesNoConnection() throws IOException {
+    watcher.pausesAtFragments = true;
+    watcher.start(all(1, 5));
+    run(deleteAll());
+    node.connections.closeStalled();
+    node.sleep(20_000);
+    node.connections.closeStalled();
+    long counted = node.edge.figures().answerBytes().used();
+    watcher.stream.end();
+
+    assertThat(watcher.events).singleElement().asString().startsWith("join");
+    assertThat(counted - node.edge.figures().answerBytes().used())
+        .isEqualTo(watcher.items.getLast().getSerializedSize());
+  }
+
+  @Test
   void aWindowClosesOnlyAfterTheLastFragment() throws IOException {
     watcher.start(all(1, 5).setFragments(true).setWindowBytes(1));
     run(deleteAll(), put(1, "z", "4"));
