@@ -25,6 +25,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,38 @@ class OpenCallsTest {
 
     call.onCancel();
     fill(KvGrpc.getPutMethod(), MOST);
+  }
+
+  @Test
+  void openRequestsGetLessRoomWhenCallsTakeTheHeap() {
+    assertThat(requestsHeldBeside(0)).isEqualTo(31);
+    assertThat(requestsHeldBeside(900)).isEqualTo(27);
+  }
+
+  /** How many requests of 1 KiB fit a room of 32, if so many of 1,000 calls are open. */
+  private static long requestsHeldBeside(int idleCalls) {
+    CallGuard etcd =
+        new CallGuard(
+            new ClientConnections(
+                new ClientCapacity(10, 1_000),
+                new Connections(new SystemTime()),
+                ClientSecurity.NONE),
+            Api.ETCD,
+            new ClientLimits.Requests(1 << 10, 128, 32 << 10),
+            broken -> {
+              throw broken;
+            });
+    @SuppressWarnings("unchecked") // The guard gets requests as bytes, whatever their method.
+    var put = (MethodDescriptor<InputStream, ?>) (MethodDescriptor<?, ?>) KvGrpc.getPutMethod();
+    for (int i = 0; i < idleCalls + 40; i++) {
+      var call =
+          etcd.interceptCall(
+              new RecordedCall<>(put), new Metadata(), (_, _) -> new ServerCall.Listener<>() {});
+      if (i >= idleCalls) {
+        call.onMessage(new ByteArrayInputStream(new byte[1 << 10]));
+      }
+    }
+    return etcd.requests().length() >> 10;
   }
 
   @Test
