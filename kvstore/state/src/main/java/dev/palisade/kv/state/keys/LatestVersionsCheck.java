@@ -7,6 +7,7 @@ import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the latest versions of a range in parallel with its history, and checks that each is the
@@ -14,12 +15,24 @@ import java.util.Arrays;
  * answer. Not thread-safe.
  */
 public final class LatestVersionsCheck implements AutoCloseable {
-  private final Store.Cursor latest;
+  private final Store store;
+  private final KeyRange range;
+  private final Store.Direction direction;
   private final boolean ascending;
+
+  /**
+   * Null while all keys so far are deleted. Opening it passes every deleted row before the next
+   * live one, which each piece of a range would otherwise do again after a wide deletion.
+   */
+  private Store.@Nullable Cursor rows;
+
+  private byte @Nullable [] lastDeleted;
 
   LatestVersionsCheck(Store store, KeyRange range, Store.Direction direction) {
     ascending = direction == Store.Direction.ASCENDING;
-    latest = VersionScan.latestRows(store, range, direction);
+    this.store = store;
+    this.range = range;
+    this.direction = direction;
   }
 
   /**
@@ -30,6 +43,11 @@ public final class LatestVersionsCheck implements AutoCloseable {
    */
   void newest(byte[] historyKey, byte[] row) {
     byte[] key = Layout.userKeyOfHistory(historyKey);
+    if (rows == null && Version.isTombstoneRow(row)) {
+      lastDeleted = key;
+      return;
+    }
+    Store.Cursor latest = rows();
     boolean isLatest = false;
     if (latest.valid()) {
       byte[] latestKey = Layout.rest(latest.key());
@@ -59,6 +77,15 @@ public final class LatestVersionsCheck implements AutoCloseable {
    * @throws StateDamagedException if there are more latest versions
    */
   void end() {
+    requireNone(rows());
+  }
+
+  private Store.Cursor rows() {
+    rows = rows == null ? VersionScan.latestRows(store, range, direction) : rows;
+    return rows;
+  }
+
+  private static void requireNone(Store.Cursor latest) {
     if (latest.valid()) {
       throw differ(Layout.rest(latest.key()));
     }
@@ -69,8 +96,21 @@ public final class LatestVersionsCheck implements AutoCloseable {
         "the history and the latest version disagree about key " + Keys.show(key));
   }
 
+  /**
+   * @throws StateDamagedException if only deleted keys were passed, but a live one lies among them
+   */
   @Override
   public void close() {
-    latest.close();
+    if (rows != null) {
+      rows.close();
+    } else if (lastDeleted != null) {
+      KeyRange passed =
+          ascending
+              ? new KeyRange(range.from(), Arrays.copyOf(lastDeleted, lastDeleted.length + 1))
+              : new KeyRange(lastDeleted, range.toExclusive());
+      try (Store.Cursor latest = VersionScan.latestRows(store, passed, direction)) {
+        requireNone(latest);
+      }
+    }
   }
 }
