@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -329,7 +330,7 @@ class EtcdWatchesTest {
   }
 
   private static KvGrpc.KvBlockingStub kv() {
-    return cluster.nodes().kv(cluster.nodes().leader());
+    return cluster.nodes().kv(cluster.nodes().leader()).withDeadlineAfter(1, TimeUnit.MINUTES);
   }
 
   private long put(String key, String value) {

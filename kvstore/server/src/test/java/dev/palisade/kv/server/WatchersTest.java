@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.kv.DeleteRequest;
+import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.WatchItem;
 import dev.palisade.proto.kv.WatchRequest;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -65,26 +67,22 @@ class WatchersTest {
   void aClientThatTakesNoFragmentsGetsAWideRevisionInOneMessage() throws Exception {
     try (EtcdCluster one = EtcdCluster.ofOne(directory);
         Watcher watcher = new Watcher(one.nodes(), one.nodes().leader())) {
-      NodeId leader = one.nodes().leader();
+      KvGrpc.KvBlockingStub kv =
+          one.nodes().kv(one.nodes().leader()).withDeadlineAfter(2, TimeUnit.MINUTES);
       watcher.call.request(Integer.MAX_VALUE);
       List<Long> revisions = new ArrayList<>();
       for (int i = 0; i < PUTS; i++) {
         revisions.add(
-            one.nodes()
-                .kv(leader)
-                .put(put().toBuilder().setKey(copyFromUtf8("k" + i)).build())
-                .getRevision());
+            kv.put(put().toBuilder().setKey(copyFromUtf8("k" + i)).build()).getRevision());
       }
       revisions.add(
-          one.nodes()
-              .kv(leader)
-              .delete(
+          kv.delete(
                   DeleteRequest.newBuilder()
                       .setKey(copyFromUtf8("k"))
                       .setRangeEnd(copyFromUtf8("l"))
                       .build())
               .getRevision());
-      revisions.add(one.nodes().kv(leader).put(put()).getRevision());
+      revisions.add(kv.put(put()).getRevision());
 
       watcher.awaits(revisions);
       assertThat(watcher.previousBytes).hasValue((long) PUTS * VALUE_BYTES);
