@@ -606,7 +606,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
             && membership.drains();
     AnswerBudget answer =
         lacksRoom
-            ? AnswerBudget.smallOrNothing()
+            ? AnswerBudget.smallOrNothing(request.room())
             : AnswerBudget.of(request, answerBytes, bounds.rules());
     Outcome outcome = executor.run(request, batch, at, hlc, answer);
     answeredBytes += answer.takenBytes();

@@ -99,9 +99,12 @@ public final class AnswerBudget {
   }
 
   /** A small answer from any number of keys; a command that needs more changes nothing. */
-  public static AnswerBudget smallOrNothing() {
-    return new AnswerBudget(
-        Limits.SMALL_ANSWER_BYTES, Limits.TXN_RANGE_KEYS, true, Bounds.Rules.CURRENT);
+  public static AnswerBudget smallOrNothing(Request.Room room) {
+    AnswerBudget small =
+        new AnswerBudget(
+            Limits.SMALL_ANSWER_BYTES, Limits.TXN_RANGE_KEYS, true, Bounds.Rules.CURRENT);
+    small.room = room;
+    return small;
   }
 
   /** For a read that is not in the log: it may pass any number of keys, until its deadline. */
@@ -224,8 +227,9 @@ public final class AnswerBudget {
 
   /** Examined bytes are no longer in memory. */
   void dropped(long bytes) {
-    if (isLongCommand()) {
-      leftKeys = (int) Math.max(0, leftKeys - bytes / BYTES_A_KEY);
+    long keys = isLongCommand() ? bytes / BYTES_A_KEY : 0;
+    while (keys > 0 && takeKey()) {
+      keys--;
     }
     if (isLongCommand() || !limitsWork()) {
       leftExaminedBytes += Math.min(bytes, MOST_COUNTED_BYTES);
@@ -238,7 +242,7 @@ public final class AnswerBudget {
       return false;
     }
     dropped(bytes);
-    return true;
+    return !(isLongCommand() && isExceeded);
   }
 
   /** Whether anything was denied. */

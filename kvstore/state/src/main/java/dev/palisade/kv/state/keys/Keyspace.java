@@ -227,12 +227,17 @@ public final class Keyspace {
    */
   void deleteWide(KeyRange range, int keys, Map<byte[], Quotas.Growth> growth) {
     SortedMap<byte[], Version> wasPending = new TreeMap<>(pendingIn(range));
-    List<KeyRange> wasHidden = List.copyOf(hidden);
+    int hiddenBefore = hidden.size();
     addWide(
         keys,
         () ->
             new NewestScan(
-                this, store, range, Store.Direction.ASCENDING, wasPending.values(), wasHidden),
+                this,
+                store,
+                range,
+                Store.Direction.ASCENDING,
+                wasPending.values(),
+                hidden.subList(0, hiddenBefore)),
         wasPending);
     pendingIn(range).clear();
     hidden.add(range);

@@ -32,7 +32,7 @@ final class NewestScan implements VersionScan {
       Iterable<Version> ofBatch,
       List<KeyRange> hidden) {
     this.range = range;
-    this.hidden = hidden;
+    this.hidden = hidden.isEmpty() ? List.of() : overlapping(hidden, range);
     this.keyspace = keyspace;
     values = new ValuesInOrder(store, range);
     this.ascending = direction == Store.Direction.ASCENDING;
@@ -91,6 +91,12 @@ final class NewestScan implements VersionScan {
       }
     }
     return null;
+  }
+
+  private static List<KeyRange> overlapping(List<KeyRange> ranges, KeyRange range) {
+    return ranges.stream()
+        .filter(each -> contains(each, range.from()) || contains(range, each.from()))
+        .toList();
   }
 
   private static boolean contains(KeyRange range, byte[] key) {

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,19 @@ class WideDeletionsTest {
     assertThat(kv.run(new Command.RevokeLease(7, List.of())))
         .isEqualTo(new Outcome.LeaseRevoked(true, KEYS, before + 1));
     requireNothingAfterACompaction();
+  }
+
+  @Test
+  void comparedValuesAreLongWorkAndHaveALimit() {
+    AnswerBudget budget =
+        AnswerBudget.of(
+            ALL.with(new Request.Room(0, 1)), Limits.ANSWER_BYTES, Bounds.Rules.CURRENT);
+    AtomicLong pauses = new AtomicLong();
+    budget.whenLong(pauses::incrementAndGet);
+
+    assertThat(IntStream.range(0, 7_000).takeWhile(_ -> budget.skim(1 << 20)).count())
+        .isEqualTo(25_000_000 / 4_096);
+    assertThat(pauses).hasPositiveValue();
   }
 
   @Test
