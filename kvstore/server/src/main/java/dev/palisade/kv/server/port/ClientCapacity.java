@@ -44,11 +44,11 @@ public final class ClientCapacity {
             ? system.getMaxFileDescriptorCount()
             : -1;
     int connections = connectionsWithin(files, limits.connections());
-    if (connections < limits.connections()) {
+    if (files >= 0 && files < limits.connections() + OTHER_FILES) {
       LOG.warn(
-          "the limit of {} open files allows only {} of {} connections; raise it to {}",
+          "the limit of {} open files is enough for only {} of {} connections; raise it to {}",
           files,
-          connections,
+          Math.max(0, files - OTHER_FILES),
           limits.connections(),
           limits.connections() + OTHER_FILES);
     }
@@ -56,13 +56,14 @@ public final class ClientCapacity {
   }
 
   /**
-   * Clients get what the node leaves. A limit that leaves next to nothing is still enough for a
-   * small database, so they get an eighth of it.
+   * Clients get what the node leaves. A small database needs few files, so a low limit still gives
+   * them seven eighths of it, up to the connections of the smallest node.
    *
    * @param files negative if there is no limit
    */
   static int connectionsWithin(long files, int planned) {
-    return files < 0 ? planned : Math.clamp(Math.max(files - OTHER_FILES, files / 8), 1, planned);
+    long least = Math.min(files - files / 8, ClientLimits.STANDARD.connections());
+    return files < 0 ? planned : Math.clamp(Math.max(files - OTHER_FILES, least), 1, planned);
   }
 
   /** For the connections of one port that find no slot. */

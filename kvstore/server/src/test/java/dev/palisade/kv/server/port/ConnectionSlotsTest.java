@@ -85,7 +85,7 @@ class ConnectionSlotsTest {
   void clientsGetOnlyTheOpenFilesThatTheNodeLeaves() {
     assertThat(List.of(1_024, 4_096, 65_536, -1))
         .map(files -> ClientCapacity.connectionsWithin(files, 12_000))
-        .containsExactly(128, 2_560, 12_000, 12_000);
+        .containsExactly(896, 2_560, 12_000, 12_000);
   }
 
   private ClientConnection identifiedIn(ConnectionSlots room) {
