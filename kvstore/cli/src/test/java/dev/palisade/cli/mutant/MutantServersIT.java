@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     named = MutantServersIT.PROPERTY,
     matches = ".+",
     disabledReason = "takes ten minutes; run scripts/chaos-mutants")
-@Timeout(900)
+@Timeout(1_800)
 class MutantServersIT {
   /** {@code true}, or names of trials, separated by commas. */
   static final String PROPERTY = "palisade.mutants";

@@ -48,7 +48,7 @@ record Trial(
             StayingReaders.LABEL,
             "clock-step,partition-leader",
             40,
-            8,
+            16,
             REGISTER),
         new Trial(
             List.of("acknowledge-before-fsync"), "counter", "disk-power-loss", 40, 4, COUNTER),

@@ -91,6 +91,10 @@ record TrialRun(String verdict, Map<String, String> checks, Path directory) {
     List<String> server = new ArrayList<>(ServerProgram.command());
     System.setProperty(MutantHome.PROPERTY, MutantHome.original().toString());
     server.add("--until-stdin-closes");
+    if (staysWithLeaders(trial)) {
+      // On a busy machine, the timeout would outgrow most partitions, and no successor would write.
+      server.add("--max-election-timeout-millis=0");
+    }
     long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     Target palisade = new PalisadeTarget(new PalisadeSystem(server, clusterId, Map.of()));
     return staysWithLeaders(trial) ? new StayingClients(palisade) : palisade;
