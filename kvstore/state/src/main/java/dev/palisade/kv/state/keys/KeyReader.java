@@ -34,7 +34,9 @@ public final class KeyReader {
   /** For a log entry, which never pauses. */
   public KeyReader(Keyspace keyspace, RevisionHistory past, AnswerBudget budget) {
     this.budget = budget;
-    budget.whenLong(keyspace.pieces()::passedKey);
+    if (budget.deferral().isAllowed()) {
+      budget.whenLong(keyspace.pieces()::passedKey);
+    }
     source = new RangeCursor.Source(keyspace, past, budget, new ReadPace(), null);
   }
 

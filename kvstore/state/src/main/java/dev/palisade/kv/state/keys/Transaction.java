@@ -28,7 +28,7 @@ public final class Transaction {
   private final Dialect dialect;
   private final KeyReader reader;
   private final TxnPath path;
-  private final List<StepResult> keyResults = new ArrayList<>();
+  private final List<StepResult> keyResults = new ArrayList<>(1);
   private final List<PairSource> sources = new ArrayList<>(0);
   private @Nullable Refused refusal;
 
@@ -150,7 +150,7 @@ public final class Transaction {
       Iterator<StepResult> ofKeys,
       Function<Step.OfFence, StepResult> runner) {
     boolean succeeded = decisions.next();
-    List<StepResult> results = new ArrayList<>();
+    List<StepResult> results = new ArrayList<>(1);
     for (Step step : succeeded ? choice.success() : choice.failure()) {
       results.add(
           switch (step) {

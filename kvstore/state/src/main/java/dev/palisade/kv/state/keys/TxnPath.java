@@ -22,9 +22,9 @@ public final class TxnPath {
   private final Dialect dialect;
 
   /** Whether each choice on the path succeeded, in the order in which they are reached. */
-  private final List<Boolean> decisions = new ArrayList<>();
+  private final List<Boolean> decisions = new ArrayList<>(1);
 
-  private final List<Taken> taken = new ArrayList<>();
+  private final List<Taken> taken = new ArrayList<>(1);
   private final List<Step.OfFence> fenceSteps = new ArrayList<>(0);
   private final List<Guard> tokens = new ArrayList<>(0);
   private final List<Guard> endedTokens = new ArrayList<>(0);
