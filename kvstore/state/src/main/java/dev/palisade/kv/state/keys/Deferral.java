@@ -14,6 +14,9 @@ public final class Deferral {
   /** The size for a caller that wants the view, however short the answer is. */
   public static final int ALWAYS = 1;
 
+  /** It never changes, so all commands share it. */
+  private static final Deferral NONE = new Deferral(NEVER);
+
   private final int inlineBytes;
   private boolean isDeferred;
   private List<PairSource> sources = List.of();
@@ -25,7 +28,7 @@ public final class Deferral {
   }
 
   public static Deferral never() {
-    return new Deferral(NEVER);
+    return NONE;
   }
 
   public boolean isDeferred() {
@@ -50,7 +53,9 @@ public final class Deferral {
 
   /** The answer would grow to this size; returns whether it is deferred instead. */
   boolean defersAt(long bytes) {
-    isDeferred |= isAllowed() && bytes > inlineBytes;
+    if (isAllowed() && bytes > inlineBytes) {
+      isDeferred = true;
+    }
     return isDeferred;
   }
 }
