@@ -219,8 +219,7 @@ public final class PalisadeServer implements AutoCloseable {
 
   /** The edge knows no limit until this has run, so no client or peer may reach it before. */
   private SpaceWatch measureSpace() {
-    SpaceWatch watch =
-        new SpaceWatch(config, storage, () -> state.machine().compactedRevision(), edge, node);
+    SpaceWatch watch = new SpaceWatch(config, storage, state::machine, edge, node);
     watch.look();
     return watch;
   }

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.admission.Space.Level;
 import dev.palisade.kv.edge.admission.Space.Usage;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.NodeId;
@@ -14,7 +15,7 @@ import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ final class SpaceWatch {
   private Level level = Level.ENOUGH;
   private boolean isHistoryCutShort;
   private long handedOverNanos = System.nanoTime() - HAND_OVER_EVERY_NANOS;
-  private final LongSupplier compactedRevision;
+  private final Supplier<KvStateMachine> machine;
   private long reclaimedNanos = System.nanoTime() - RECLAIM_EVERY_NANOS;
 
   /** The compacted revision at which space was last reclaimed. */
@@ -58,16 +59,13 @@ final class SpaceWatch {
 
   private volatile boolean awaitsSnapshot;
 
-  /**
-   * @param compactedRevision is called on the thread that applies entries
-   */
   SpaceWatch(
       ServerConfig config,
       StateStorage storage,
-      LongSupplier compactedRevision,
+      Supplier<KvStateMachine> machine,
       Edge edge,
       RaftNode<Outcome> node) {
-    this.compactedRevision = compactedRevision;
+    this.machine = machine;
     this.config = config;
     this.storage = storage;
     this.edge = edge;
@@ -81,9 +79,12 @@ final class SpaceWatch {
     if (disk.limitBytes() > 0) {
       space.observeFreeDisk(disk.limitBytes() - disk.usedBytes());
     }
+    long leaseBytes = machine.get().ownership().leases().diskBytesToEnd();
     Level now =
         space.observe(
-            List.of(Usage.ofDisk(disk.usedBytes(), disk.limitBytes(), state.usedBytes()), state));
+            List.of(
+                Usage.ofDisk(disk.usedBytes(), disk.limitBytes(), state.usedBytes(), leaseBytes),
+                state));
     if (now != level) {
       level = now;
       tell(now);
@@ -131,7 +132,7 @@ final class SpaceWatch {
 
   /** Values leave the store when their history is compacted, not when their keys are deleted. */
   private void reclaimIfCompacted() {
-    long compacted = compactedRevision.getAsLong();
+    long compacted = machine.get().compactedRevision();
     if (compacted != reclaimedRevision) {
       reclaimedRevision = compacted;
       storage.reclaimSpace();

@@ -44,8 +44,15 @@ public final class Space {
      * for that, the rest counts as used, up to 90 %: so it stops puts, but no other writes.
      */
     public static Usage ofDisk(long usedBytes, long allBytes, long stateBytes) {
+      return ofDisk(usedBytes, allBytes, stateBytes, 0);
+    }
+
+    /** The same, and it keeps this much free to record the ends of leases. */
+    public static Usage ofDisk(long usedBytes, long allBytes, long stateBytes, long leaseBytes) {
       long toRewrite =
-          2 * Math.min(stateBytes, MOST_PART_BYTES) + Math.min(stateBytes, MOST_MARGIN_BYTES);
+          leaseBytes
+              + 2 * Math.min(stateBytes, MOST_PART_BYTES)
+              + Math.min(stateBytes, MOST_MARGIN_BYTES);
       long counted = Math.min(usedBytes + toRewrite - allBytes / 10, allBytes - allBytes / 10);
       return counted > usedBytes
           ? new Usage("disk (with the room to rewrite the state)", counted, allBytes)

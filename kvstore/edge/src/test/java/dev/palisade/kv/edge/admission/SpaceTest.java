@@ -93,6 +93,8 @@ class SpaceTest {
     long mib = 1 << 20;
     assertThat(levelOf(Space.Usage.ofDisk(400 * mib, 1_000 * mib, 150 * mib)))
         .isEqualTo(Space.Level.ENOUGH);
+    assertThat(levelOf(Space.Usage.ofDisk(400 * mib, 1_000 * mib, 150 * mib, 700 * mib)))
+        .isEqualTo(Space.Level.NO_NEW_DATA);
     assertThat(levelOf(Space.Usage.ofDisk(500 * mib, 1_000 * mib, 200 * mib)))
         .isEqualTo(Space.Level.NO_NEW_DATA);
     assertThat(levelOf(Space.Usage.ofDisk(940 * mib, 1_000 * mib, 400 * mib)))

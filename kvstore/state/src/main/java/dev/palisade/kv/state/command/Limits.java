@@ -143,6 +143,11 @@ public final class Limits {
 
   private Limits() {}
 
+  /** A deletion writes each key into at most four rows, with 128 other bytes in all. */
+  public static long diskBytesToDelete(long keys, long keyBytes) {
+    return 4 * keyBytes + 128 * keys;
+  }
+
   /**
    * How a request exceeds the limits; {@code message} says what is wrong, with which value, and
    * what to do.

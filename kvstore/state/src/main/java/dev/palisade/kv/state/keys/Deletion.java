@@ -19,10 +19,6 @@ import org.jspecify.annotations.Nullable;
  * {@link Limits#DELETED_KEY_BYTES} bytes, and more if its request grants it the room on the disk.
  */
 public final class Deletion {
-  /** A deletion writes its key into at most so many rows, and so many bytes beside. */
-  private static final int ROWS = 4;
-
-  private static final int ROW_BYTES = 32;
 
   private final Keyspace keyspace;
   private final AnswerBudget budget;
@@ -136,7 +132,7 @@ public final class Deletion {
   }
 
   private boolean fits() {
-    long diskBytes = ROWS * (bytesBefore + deletedBytes + ROW_BYTES * (keysBefore + deleted));
+    long diskBytes = Limits.diskBytesToDelete(keysBefore + deleted, bytesBefore + deletedBytes);
     return (deleted <= mostKeys && deletedBytes <= mostBytes)
         || (budget.diskBytes() > 0 && diskBytes <= budget.diskBytes());
   }

@@ -1,5 +1,6 @@
 package dev.palisade.kv.state.lease;
 
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.BigEndian;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ public final class Leases {
 
   /** For other threads. */
   private volatile boolean isEmpty = true;
+
+  private final AtomicLong diskBytesToEnd = new AtomicLong();
 
   /** Allows at most {@code most} leases. */
   public Leases(StateHash hash, int most, MembershipRow membership) {
@@ -50,6 +54,7 @@ public final class Leases {
         RowDamage.requireLength("the key of a lease", rows.key(), 1 + Long.BYTES);
         long id = BigEndian.getLong(rows.key(), 1);
         Lease lease = Lease.ofRow(id, rows.value());
+        diskBytesToEnd.addAndGet(diskBytesOf(lease));
         leases.put(id, lease);
         grantOrder.add(lease);
         shares.add(lease.owner, 1);
@@ -65,6 +70,17 @@ public final class Leases {
   /** Whether a lease may have any number of keys. */
   boolean takeAnyKeys() {
     return membership.featureLevel() >= FeatureLevel.ANY_SIZE;
+  }
+
+  /** How much disk the ends of the wide leases may take; nobody can refuse them. Any thread. */
+  public long diskBytesToEnd() {
+    return diskBytesToEnd.get();
+  }
+
+  private static long diskBytesOf(Lease lease) {
+    return lease.keys > Limits.DELETED_KEYS || lease.keyBytes > Limits.DELETED_KEY_BYTES
+        ? Limits.diskBytesToDelete(lease.keys, lease.keyBytes)
+        : 0;
   }
 
   public LeaseIds ids() {
@@ -139,8 +155,10 @@ public final class Leases {
   /** Counts a key that was attached to the lease; with sign -1, one that no longer is. */
   void countKey(Lease lease, byte[] key, int sign) {
     change(lease);
+    long before = diskBytesOf(lease);
     lease.keys += sign;
     lease.keyBytes += (long) sign * key.length;
+    diskBytesToEnd.addAndGet(diskBytesOf(lease) - before);
     Invariant.check(lease.keys >= 0, "lease %d has %d keys", lease.id, lease.keys);
     Invariant.check(lease.keyBytes >= 0, "lease %d has %d bytes of keys", lease.id, lease.keyBytes);
   }

@@ -59,10 +59,13 @@ class WideDeletionsTest {
   void aLeaseTakesAnyNumberOfKeysAndEndsWithThem() {
     kv.run(new Command.GrantLeaseAs(7, 1_000));
     fill(7);
+    kv.reopen();
+    assertThat(kv.machine.ownership().leases().diskBytesToEnd()).isGreaterThan(128L * KEYS);
     long before = kv.machine.revision();
 
     assertThat(kv.run(new Command.RevokeLease(7, List.of())))
         .isEqualTo(new Outcome.LeaseRevoked(true, KEYS, before + 1));
+    assertThat(kv.machine.ownership().leases().diskBytesToEnd()).isZero();
     requireNothingAfterACompaction();
   }
 
