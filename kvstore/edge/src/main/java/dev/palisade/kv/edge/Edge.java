@@ -103,7 +103,8 @@ public final class Edge {
     reporter = new CallReporter(replica.self(), ports.calls(), time);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
     RequestSizes sizes =
-        new RequestSizes(settings.limits().requests(), () -> state.get().featureLevel());
+        new RequestSizes(
+            settings.limits().requests(), () -> state.get().featureLevel(), leadership);
     calls =
         new Calls(
             admission, renewals, queue, answers, new Routing(replica, leadership), sizes, time);

@@ -1,6 +1,7 @@
 package dev.palisade.kv.edge.call;
 
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Limits.Breach;
 import dev.palisade.kv.state.command.RequestLimits;
@@ -17,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class RequestSizes {
   private final RequestLimits own;
   private final IntSupplier featureLevel;
+  private final Leadership leadership;
 
-  public RequestSizes(ClientLimits.Requests settings, IntSupplier featureLevel) {
+  public RequestSizes(
+      ClientLimits.Requests settings, IntSupplier featureLevel, Leadership leadership) {
+    this.leadership = leadership;
     own = RequestLimits.ofSettings(settings.maxBytes(), settings.maxTxnOps());
     this.featureLevel = featureLevel;
   }
@@ -28,7 +32,21 @@ public final class RequestSizes {
    *
    * @param check how the request exceeds given limits, or null
    */
-  public @Nullable Error refusalOf(Function<RequestLimits, @Nullable Breach> check, Reply caller) {
+  public @Nullable Error refusalOf(
+      Function<RequestLimits, @Nullable Breach> check, Reply caller, boolean isStale) {
+    Error refusal = refusalHere(check, caller);
+    // Such a caller is looking for the leader, which may take more.
+    boolean isForLeader =
+        refusal != null
+            && !isStale
+            && caller.wantsRedirect()
+            && !leadership.isHere()
+            && check.apply(RequestLimits.CEILING) == null;
+    return isForLeader ? leadership.refusalWithoutLeader() : refusal;
+  }
+
+  private @Nullable Error refusalHere(
+      Function<RequestLimits, @Nullable Breach> check, Reply caller) {
     // A follower has judged by its own settings.
     Breach breach = check.apply(caller.ofFollower() == null ? own : RequestLimits.CEILING);
     if (breach != null) {

@@ -51,7 +51,8 @@ public final class Lookups {
             ? WireErrors.of(breach)
             : calls
                 .sizes()
-                .refusalOf(sizes -> Limits.check(lookup.query(), sizes), arrival.reply());
+                .refusalOf(
+                    sizes -> Limits.check(lookup.query(), sizes), arrival.reply(), lookup.stale());
     if (refusal != null) {
       calls.refuse(operation, refusal, arrival.reply());
       return;

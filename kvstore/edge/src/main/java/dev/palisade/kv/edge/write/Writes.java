@@ -70,7 +70,8 @@ public final class Writes {
         policy.knowsPrincipals()
             ? decoded.by(WriteCaller.of(operation, arrival.reply().proof(), policy))
             : decoded; // Every replica judges the caller again when it applies the entry.
-    Error breach = calls.sizes().refusalOf(sizes -> Limits.check(request, sizes), arrival.reply());
+    Error breach =
+        calls.sizes().refusalOf(sizes -> Limits.check(request, sizes), arrival.reply(), false);
     if (breach != null) {
       calls.refuse(operation, breach, arrival.reply());
       return;
