@@ -92,6 +92,25 @@ final class Memtables {
     }
   }
 
+  /** The same for the thread that writes, which runs this at short intervals while it waits. */
+  void flush(Runnable meanwhile) {
+    while (!flushBriefly()) {
+      meanwhile.run();
+    }
+  }
+
+  private synchronized boolean flushBriefly() {
+    requireWorking();
+    if (tables.length == 1) {
+      if (tables[0].isEmpty()) {
+        return true;
+      }
+      begin(0);
+    }
+    waitUninterruptibly(TableFiles.STEP_MILLIS);
+    return false;
+  }
+
   /** Has the newest table written if it cannot grow again as it did since the last call. */
   synchronized void flushIfSoonFull() {
     long all = writtenBytes + bytes();

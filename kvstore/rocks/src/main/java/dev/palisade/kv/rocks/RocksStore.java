@@ -401,9 +401,8 @@ public final class RocksStore implements Store {
         List<String> paths = rows.finish(meanwhile);
         rows.close();
         staged = null;
-        memtables.flush(); // Their rows are older, but would hide those of the files.
-        meanwhile.run();
-        files.ingest(paths);
+        memtables.flush(meanwhile); // Their rows are older, but would hide those of the files.
+        files.ingest(paths, meanwhile);
         DurableFiles.delete(directory.resolve(StagedFiles.FOLDER));
       } catch (RocksDBException | IOException failure) {
         throw failed("write to", failure);

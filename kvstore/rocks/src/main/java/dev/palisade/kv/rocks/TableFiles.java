@@ -2,6 +2,8 @@ package dev.palisade.kv.rocks;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +26,10 @@ final class TableFiles implements AutoCloseable {
   /** More than any memtable, so that RocksDB never writes a part of one by itself. */
   static final long RESERVED_BYTES = 1L << 30;
 
+  /** A wide deletion answers renewals this often while it waits for the files. */
+  static final long STEP_MILLIS = 20;
+
+  private final ReentrantLock turn = new ReentrantLock(true);
   private final RocksDB db;
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
   private final FlushOptions whole =
@@ -44,7 +50,12 @@ final class TableFiles implements AutoCloseable {
    * @param limits ascending
    * @param reached gets each limit while the database has exactly the changes below it
    */
-  synchronized void add(Memtable table, int[] limits, IntConsumer reached) throws RocksDBException {
+  void add(Memtable table, int[] limits, IntConsumer reached) throws RocksDBException {
+    between(() -> addInStages(table, limits, reached));
+  }
+
+  private void addInStages(Memtable table, int[] limits, IntConsumer reached)
+      throws RocksDBException {
     BatchRep rows = new BatchRep(CHUNK_BYTES);
     List<IntStream.Builder> stages = stagesOf(table, limits);
     for (int i = 0; i < limits.length; i++) {
@@ -99,16 +110,41 @@ final class TableFiles implements AutoCloseable {
   /**
    * Moves table files into the database, all or none. Rows of later files override those of earlier
    * ones.
+   *
+   * @param meanwhile runs at short intervals while other work has the database
    */
-  synchronized void ingest(List<String> paths) throws RocksDBException {
+  void ingest(List<String> paths, Runnable meanwhile) throws RocksDBException {
+    awaitTurn(meanwhile);
     try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
       db.ingestExternalFile(paths, options.setMoveFiles(true).setWriteGlobalSeqno(false));
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private void awaitTurn(Runnable meanwhile) {
+    boolean wasInterrupted = false;
+    for (boolean hasTurn = false; !hasTurn; ) {
+      meanwhile.run();
+      try {
+        hasTurn = turn.tryLock(STEP_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        wasInterrupted = true;
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
   /** Runs this while no memtable is half written. */
-  synchronized void between(Work work) throws RocksDBException {
-    work.run();
+  void between(Work work) throws RocksDBException {
+    turn.lock();
+    try {
+      work.run();
+    } finally {
+      turn.unlock();
+    }
   }
 
   /** Something to do with the database. */
