@@ -97,6 +97,20 @@ class ArchiveCommandsTest {
   }
 
   @Test
+  void aRevisionFromASnapshotNamesTheTimeForTheOtherNodes() {
+    Run restored = restore("--at-revision=4");
+    assertThat(ok(restored)).startsWith("restored revision 4");
+    assertThat(restored.err()).contains("other nodes with --at-time 2026-12-28T06:48:34.579Z+0");
+  }
+
+  @Test
+  void aScriptThatReadsJsonIsWarnedOfASmallJump() {
+    Run restored = restore("--at-time=" + NEWEST, "--revision-jump=small", "-ojson");
+    assertThat(ok(restored)).startsWith("{");
+    assertThat(restored.err()).contains("the jump is small");
+  }
+
+  @Test
   void itNeedsItsKey() throws IOException {
     Files.writeString(folder.resolve("key"), "cd".repeat(32));
 
@@ -119,14 +133,14 @@ class ArchiveCommandsTest {
     }
   }
 
-  private Run restore(String option) {
-    return run(
-        "restore",
-        option,
-        "--data=data",
-        "--node-id=1",
-        "--cluster-id=2",
-        "--members=1=127.0.0.1:7001,127.0.0.1:7002");
+  private Run restore(String... options) {
+    Stream<String> node =
+        Stream.of(
+            "--data=data",
+            "--node-id=1",
+            "--cluster-id=2",
+            "--members=1=127.0.0.1:7001,127.0.0.1:7002");
+    return run("restore", Stream.concat(Stream.of(options), node).toArray(String[]::new));
   }
 
   private Run run(String command, String... options) {

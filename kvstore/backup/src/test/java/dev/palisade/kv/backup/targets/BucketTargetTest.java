@@ -23,6 +23,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -282,13 +283,23 @@ class BucketTargetTest {
       assertThatThrownBy(() -> ArchiveTarget.open(address, KEYS).put("a", ABC))
           .hasMessageContaining("add ca-file=");
       ArchiveTarget.open(address + "&ca-file=" + file, KEYS).put("b", ABC);
+      ArchiveTarget.open(address, withBundle(file)).put("c", ABC);
+      Path useless = Files.writeString(folder.resolve("useless.pem"), "no certificate");
+      ArchiveTarget ignoring = ArchiveTarget.open(address, withBundle(useless));
+      assertThatThrownBy(() -> ignoring.put("d", ABC)).hasMessageContaining("add ca-file=");
 
       assertThat(requests)
           .map(request -> request.getRequestURI().getPath())
-          .containsOnly("/bucket/b");
+          .containsOnly("/bucket/b", "/bucket/c");
     } finally {
       secure.stop(0);
     }
+  }
+
+  private static Map<String, String> withBundle(Path file) {
+    Map<String, String> variables = new HashMap<>(KEYS);
+    variables.put("AWS_CA_BUNDLE", file.toString());
+    return variables;
   }
 
   private HttpsServer secureServer(CertificateAuthority.Issued own) throws Exception {
