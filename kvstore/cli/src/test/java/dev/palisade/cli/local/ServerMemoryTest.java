@@ -128,6 +128,22 @@ class ServerMemoryTest {
   }
 
   @Test
+  void settingsGiveEachOfManyWatchesItsOwnStream() throws IOException {
+    write("node.conf", "node-id=1\ncluster-id=1\ndata=d\nmembers=1=a:1,a:2");
+    ServerConfig config =
+        ServerConfig.load(
+            Map.of("max-open-calls", "240000", "max-watches", "210000", "max-connections", "3000"),
+            Map.of(),
+            Optional.of(root.resolve("node.conf")),
+            process("2g"));
+    ClientLimits limits = config.edge().limits();
+    assertThat(limits.calls()).isEqualTo(240_000);
+    assertThat(limits.connections()).isEqualTo(3_000);
+    assertThat(limits.watches()).isEqualTo(new ClientLimits.Watches(210_000, 42_000_000));
+    assertThat(config.memory().warnings()).isEmpty();
+  }
+
+  @Test
   void largeRequestsArePartOfTheSum() throws IOException {
     Map<Budget, Long> large = Map.of(Budget.REQUEST_BYTES, 10L << 20);
     assertThat(MemoryPlan.of(process("640m"), large).warnings())

@@ -265,7 +265,7 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
       thread.schedule(() -> later(step), 0, TimeUnit.NANOSECONDS);
     }
 
-    /** Whoever catches a failure logs it, but would leave the client waiting. */
+    /** Ends the call if a step throws; the thread then logs the exception. */
     private void step(Runnable step) {
       if (isStopped) {
         return;

@@ -38,7 +38,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   private static final long PROGRESS_SECONDS = 5;
 
-  /** With more watches on the node, periods grow so that it sends no more notifications. */
+  /** The most that a node sends. With many watches, the period between them grows. */
   private static final long NOTIFICATIONS_A_SECOND = 2_000;
 
   /** A request that the edge has not answered yet. */
@@ -291,7 +291,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   private void endPeriod() {
     beginPeriod();
-    for (EtcdWatch watch : ids.wantingProgress()) {
+    for (EtcdWatch watch : ids.running()) {
       if (watch.endPeriod()) {
         owedProgress.add(watch);
       }

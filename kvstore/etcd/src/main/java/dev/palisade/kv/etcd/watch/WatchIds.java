@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,7 @@ final class WatchIds {
   private final LinkedHashMap<Long, EtcdWatch> byId = new LinkedHashMap<>(2);
   private final LinkedHashMap<Long, EtcdWatch> byIdAtEdge = new LinkedHashMap<>(2);
   private final SequencedSet<Long> ended = new LinkedHashSet<>();
-  private final Set<EtcdWatch> wantingProgress = new LinkedHashSet<>(2);
+
   private long nextId;
 
   boolean isInUse(long id) {
@@ -39,9 +38,6 @@ final class WatchIds {
   void add(EtcdWatch watch) {
     byId.put(watch.id(), watch);
     byIdAtEdge.put(watch.idAtEdge(), watch);
-    if (watch.wantsProgress()) {
-      wantingProgress.add(watch);
-    }
   }
 
   @Nullable EtcdWatch atEdge(long idAtEdge) {
@@ -50,10 +46,6 @@ final class WatchIds {
 
   Collection<EtcdWatch> running() {
     return byId.values();
-  }
-
-  Collection<EtcdWatch> wantingProgress() {
-    return wantingProgress;
   }
 
   /** The server has ended this watch. */
@@ -71,7 +63,6 @@ final class WatchIds {
     EtcdWatch watch = byId.remove(id);
     if (watch != null) {
       byIdAtEdge.remove(watch.idAtEdge());
-      wantingProgress.remove(watch);
     }
     return watch;
   }

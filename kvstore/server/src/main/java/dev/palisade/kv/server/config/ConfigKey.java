@@ -130,6 +130,18 @@ public enum ConfigKey {
       "max-txn-ops",
       "128",
       "how many compares a transaction may have, and how many operations in each list; 128 to 16384"),
+  MAX_CONNECTIONS(
+      "max-connections",
+      "2000",
+      "how many connections clients may have, on both ports together; 64 to 10000000"),
+  MAX_OPEN_CALLS(
+      "max-open-calls",
+      "12288",
+      "how many calls and streams may be open; streams may take seven eighths, and one connection half of what the others leave; 4096 to 100000000"),
+  MAX_WATCHES(
+      "max-watches",
+      "10000",
+      "how many watches may be open; one connection may use four fifths; 100 to 100000000"),
   SEGMENT_BYTES(
       "segment-bytes",
       "67108864",

@@ -55,6 +55,9 @@ record GivenSettings(Map<ConfigKey, Given> given) {
               ConfigKey.MAX_IN_FLIGHT_OPERATIONS, Budget.IN_FLIGHT_OPERATIONS, 1, 1_000_000),
           new BudgetSetting(
               ConfigKey.MAX_IN_FLIGHT_BYTES, Budget.IN_FLIGHT_BYTES, 8L << 20, 4L << 30),
+          new BudgetSetting(ConfigKey.MAX_CONNECTIONS, Budget.CONNECTIONS, 64, 10_000_000),
+          new BudgetSetting(ConfigKey.MAX_OPEN_CALLS, Budget.CALLS, 4_096, 100_000_000),
+          new BudgetSetting(ConfigKey.MAX_WATCHES, Budget.WATCHES, 100, 100_000_000),
           new BudgetSetting(ConfigKey.MAX_WAITING_CALLS, Budget.WAITING_CALLS, 1, 1_000_000),
           new BudgetSetting(ConfigKey.MAX_WAITING_BYTES, Budget.WAITING_BYTES, 65_536, 4L << 30),
           new BudgetSetting(ConfigKey.MAX_ANSWER_BYTES, Budget.ANSWER_BYTES, 1L << 20, 4L << 30),

@@ -30,6 +30,9 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
   /** What RocksDB needs to merge files. To write one, it also copies a memtable. */
   private static final long MERGE_BYTES = 20 << 20;
 
+  /** Both ends of a watch's range, on average. */
+  private static final long KEY_BYTES_OF_WATCH = 200;
+
   /**
    * Shares out the memory of a process.
    *
@@ -39,6 +42,11 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
     Map<Budget, Long> chosen = new EnumMap<>(Budget.class);
     chosen.putAll(process.chosen());
     chosen.putAll(settings);
+    if (chosen.get(Budget.WATCHES) instanceof Long watches) {
+      chosen.put(
+          Budget.WATCH_KEY_BYTES,
+          Math.max(Budget.WATCH_KEY_BYTES.at(0), watches * KEY_BYTES_OF_WATCH));
+    }
     long moreMib = Math.clamp(process.size().orElse(0) >> 20, LEAST_MIB, MOST_MIB) - LEAST_MIB;
 
     MemoryPlan plan = grown(process, moreMib, chosen);

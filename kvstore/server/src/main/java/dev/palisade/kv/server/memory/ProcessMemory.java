@@ -68,7 +68,7 @@ public record ProcessMemory(
     System.getProperties().putIfAbsent(NETWORK, Long.toString(network));
   }
 
-  /** Like {@link Long#getLong}, this ignores a value that is no number. */
+  /** Like {@link Long#getLong}, this ignores a value that is not a number. */
   private static OptionalLong bytes(Properties properties, String name, long unit) {
     try {
       return OptionalLong.of(Long.decode(properties.getProperty(name, "")) * unit);
