@@ -65,6 +65,14 @@ class TransferIT {
   }
 
   @Test
+  void anExportThatFailsAtOnceCannotBeImported() throws IOException {
+    Files.writeString(
+        folder.resolve("failed.jsonl"), run("export", "--at-revision=999999999").out());
+
+    assertThat(run("import", "failed.jsonl").err()).contains("its export failed");
+  }
+
+  @Test
   void anyBytesSurviveARoundTrip() throws IOException {
     Random random = new Random(1);
     for (int size : new int[] {0, 1, 300, 700_000, RequestLimits.ORIGINAL.valueBytes()}) {

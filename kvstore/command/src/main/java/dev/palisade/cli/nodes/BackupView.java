@@ -37,7 +37,7 @@ public record BackupView(List<NodeStatus> nodes) {
     source
         .backupChecks()
         .restorableFrom()
-        .ifPresent(hlc -> lines.add("checked: every moment since " + show(hlc)));
+        .ifPresent(hlc -> lines.add("restorable: every moment since " + show(hlc)));
     if (repairs() > 0) {
       lines.add("repairs: %,d since the nodes started".formatted(repairs()));
     }

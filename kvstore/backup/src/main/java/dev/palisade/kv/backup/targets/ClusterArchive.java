@@ -152,7 +152,7 @@ public final class ClusterArchive implements Archive {
           home
               + name
               + (key == null
-                  ? " is encrypted; give the file with its key"
+                  ? " is encrypted; give the file with its key (--key-file, or backup-key-file for a node)"
                   : " is not encrypted; leave out the key, or use another target"));
     }
     try {
