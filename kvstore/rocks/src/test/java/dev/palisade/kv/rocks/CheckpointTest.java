@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,7 +102,7 @@ class CheckpointTest {
     await("the other thread to wait or to end")
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(1))
-        .until(() -> !thread.isAlive() || thread.getState() == Thread.State.BLOCKED);
+        .until(() -> !thread.isAlive() || LockSupport.getBlocker(thread) != null);
   }
 
   private static Batch put(String value) {
