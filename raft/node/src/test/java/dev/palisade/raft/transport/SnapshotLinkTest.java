@@ -23,11 +23,13 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,7 +69,11 @@ class SnapshotLinkTest {
 
       server.shutdownNow().awaitTermination();
       one.transport.ask(TWO, new SnapshotMessage.AskParts("lost"));
-      Server again = two.listen(port);
+      // The JDK frees the port only at the next turn of the selector.
+      Server again =
+          Awaitility.await("the port to be free")
+              .ignoreExceptionsInstanceOf(IOException.class)
+              .until(() -> two.listen(port), Objects::nonNull);
       Awaitility.await("asked again until it is heard")
           .atMost(Duration.ofSeconds(10))
           .pollInterval(Duration.ofMillis(20))
