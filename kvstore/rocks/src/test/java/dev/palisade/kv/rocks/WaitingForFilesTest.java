@@ -3,67 +3,64 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.LargeBatch;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Only the work of the waiting thread ends each wait, so a thread that just blocks never returns.
+ * Only the work of the waiting thread ends the wait, so a thread that just blocks never returns.
  */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WaitingForFilesTest {
-  private static final int STEPS = 3;
-  private final Semaphore steps = new Semaphore(0);
+  private static final byte[] KEY = {1};
 
-  @Test
-  void aFlushKeepsWorkingWhileTheFilesAreBusy() {
-    Memtables tables = new Memtables(1 << 20, _ -> steps.acquireUninterruptibly(STEPS));
-    Batch batch = new Batch();
-    batch.put(new byte[] {1}, new byte[] {2});
-    tables.write(batch);
+  /** More than a commit makes without waiting. */
+  private static final int STEPS = 10;
 
-    tables.flush(steps::release);
-
-    assertThat(tables.get(new byte[] {1})).isNull();
-    tables.end();
-  }
-
-  @Test
-  void anIngestionKeepsWorkingWhileTheFilesAreRewritten(@TempDir Path folder) throws Exception {
-    RocksStore.small(folder.resolve("db")).close();
-    try (Options options = new Options();
-        RocksDB db = RocksDB.open(options, folder.resolve("db").toString());
-        TableFiles files = new TableFiles(db);
-        StagedFiles rows = new StagedFiles(folder.resolve("staged"), options);
-        ExecutorService other = Executors.newSingleThreadExecutor()) {
-      Batch batch = new Batch();
-      batch.put(new byte[] {1}, new byte[] {2});
-      rows.add(batch);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeBatchKeepsWorkingWhileTheFilesAreRewritten(boolean needsFlush, @TempDir Path folder)
+      throws Exception {
+    try (RocksStore store = new RocksStore(folder.resolve("db"))) {
+      store.write(put(1));
+      if (!needsFlush) {
+        store.flush();
+      }
+      LargeBatch large = store.largeBatch();
+      large.add(put(2));
+      Semaphore steps = new Semaphore(0);
       CountDownLatch began = new CountDownLatch(1);
-      Future<Boolean> rewrite =
-          other.submit(
+      FutureTask<Boolean> rewrite =
+          new FutureTask<>(
               () -> {
-                files.between(
-                    () -> {
-                      began.countDown();
-                      steps.acquireUninterruptibly(STEPS);
-                    });
+                store
+                    .files()
+                    .between(
+                        () -> {
+                          began.countDown();
+                          steps.acquireUninterruptibly(STEPS);
+                        });
                 return true;
               });
+      Thread.ofPlatform().daemon().start(rewrite);
       began.await();
 
-      files.ingest(rows.finish(() -> {}), steps::release);
+      large.commit(steps::release);
 
       assertThat(rewrite.get()).isTrue();
-      assertThat(db.get(new byte[] {1})).containsExactly(2);
+      assertThat(store.get(KEY)).containsExactly(2);
     }
+  }
+
+  private static Batch put(int value) {
+    Batch batch = new Batch();
+    batch.put(KEY, new byte[] {(byte) value});
+    return batch;
   }
 }
