@@ -139,8 +139,14 @@ class ServerMemoryTest {
     ClientLimits limits = config.edge().limits();
     assertThat(limits.calls()).isEqualTo(240_000);
     assertThat(limits.connections()).isEqualTo(3_000);
-    assertThat(limits.watches()).isEqualTo(new ClientLimits.Watches(210_000, 42_000_000));
+    assertThat(limits.watches()).isEqualTo(new ClientLimits.Watches(210_000, 41_048_576));
     assertThat(config.memory().warnings()).isEmpty();
+  }
+
+  @Test
+  void writingOutTheDefaultOfWatchesChangesNothing() throws IOException {
+    assertThat(MemoryPlan.of(process("640m"), Map.of(Budget.WATCHES, 10_000L)))
+        .isEqualTo(plan("640m"));
   }
 
   @Test

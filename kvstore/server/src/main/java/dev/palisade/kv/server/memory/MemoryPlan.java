@@ -45,7 +45,8 @@ public record MemoryPlan(ProcessMemory process, Map<Budget, Long> budgets) {
     if (chosen.get(Budget.WATCHES) instanceof Long watches) {
       chosen.put(
           Budget.WATCH_KEY_BYTES,
-          Math.max(Budget.WATCH_KEY_BYTES.at(0), watches * KEY_BYTES_OF_WATCH));
+          Budget.WATCH_KEY_BYTES.at(0)
+              + Math.max(0, watches - Budget.WATCHES.at(0)) * KEY_BYTES_OF_WATCH);
     }
     long moreMib = Math.clamp(process.size().orElse(0) >> 20, LEAST_MIB, MOST_MIB) - LEAST_MIB;
 
