@@ -56,7 +56,8 @@ final class WatchLimits {
               .formatted(here, keyBytesOfConnections.of(connection));
     }
     if (full != null) {
-      return WireErrors.overloaded(full + "; end some, use another node, or raise PALISADE_MEMORY");
+      return WireErrors.overloaded(
+          full + "; end some, use another node, or raise PALISADE_MEMORY or max-watches");
     }
     count(watch, 1);
     started++;

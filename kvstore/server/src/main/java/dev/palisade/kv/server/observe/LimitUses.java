@@ -43,12 +43,12 @@ final class LimitUses {
         of(
             "connections",
             node.traffic().connections(),
-            "share one client in each process, or raise PALISADE_MEMORY and the limit of open files"));
+            "share one client in each process, or raise PALISADE_MEMORY or max-connections, and the limit of open files"));
     all.add(
         of(
             "open-calls",
             node.traffic().calls(),
-            "let watches share streams, or raise PALISADE_MEMORY"));
+            "let watches share streams, or raise PALISADE_MEMORY or max-open-calls"));
     if (edge.isHistoryCutShort()) {
       all.add(roomForHistory(edge.space().scarcest()));
     }

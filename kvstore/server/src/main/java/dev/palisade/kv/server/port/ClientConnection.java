@@ -157,7 +157,7 @@ public final class ClientConnection extends Connection {
     }
     return "all %,d connections of this node are in use, so this one gets no watch, lease or lock;"
             .formatted(ofNode.most())
-        + " use another node, or raise its PALISADE_MEMORY and its limit of open files";
+        + " use another node, or raise its PALISADE_MEMORY or max-connections, and its limit of open files";
   }
 
   /** Its client has learned that it cannot stay, so the next newcomer may replace it. */
