@@ -65,11 +65,13 @@ class TransferIT {
   }
 
   @Test
-  void anExportThatFailsAtOnceCannotBeImported() throws IOException {
-    Files.writeString(
-        folder.resolve("failed.jsonl"), run("export", "--at-revision=999999999").out());
+  void anExportThatFailsAtOncePrintsNothingAndItsImportWarns() throws IOException {
+    Run failed = run("export", "--at-revision=999999999");
+    Files.writeString(folder.resolve("failed.jsonl"), failed.out());
 
-    assertThat(run("import", "failed.jsonl").err()).contains("its export failed");
+    assertThat(failed.exitCode()).isNotZero();
+    assertThat(failed.out()).isEmpty();
+    assertThat(run("import", "failed.jsonl").err()).contains("has no keys");
   }
 
   @Test

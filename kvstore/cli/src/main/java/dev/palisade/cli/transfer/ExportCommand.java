@@ -32,7 +32,7 @@ import tools.jackson.core.json.JsonFactory;
           + " value_base64 instead. A key with a lease also has the field lease."
     })
 public final class ExportCommand implements Callable<Integer> {
-  /** The field of the last line of an export that failed. */
+  /** The field of the last line of an export that failed midway. */
   static final String FAILED = "export_failed";
 
   private final GlobalOptions options;
@@ -57,9 +57,9 @@ public final class ExportCommand implements Callable<Integer> {
     Progress progress = new Progress(options, "exported");
     try (PalisadeClient client = Connection.open(options);
         JsonGenerator lines = factory.createGenerator(ObjectWriteContext.empty(), out)) {
-      Pages pages;
+      Pages pages =
+          new Pages(client, Bytes.wrap(BytesText.ESCAPED.parse(prefix)), past.readOptions());
       try {
-        pages = new Pages(client, Bytes.wrap(BytesText.ESCAPED.parse(prefix)), past.readOptions());
         while (pages.hasNext() && (progress.keys() % 1_024 != 0 || !out.checkError())) {
           write(pages.next(), lines);
           progress.next();
