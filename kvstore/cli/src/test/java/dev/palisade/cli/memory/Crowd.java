@@ -130,6 +130,14 @@ final class Crowd implements AutoCloseable {
                       ObserveRequest.newBuilder()
                           .setLock("o%0150d".formatted(i))
                           .setAtMostMillis(600_000)));
+      // A call is in flight until it waits. Without this read, a slow node meets that limit first.
+      each.send(
+          1_000,
+          1_001,
+          _ ->
+              Operation.newBuilder()
+                  .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("none"))));
+      var _ = each.next();
     }
     assertThat(waiters.getLast().next().getError().getMessage()).contains("calls wait for locks");
   }
