@@ -15,6 +15,7 @@ package dev.palisade.raft;
  *   <li>5: {@link #ONE_TRANSACTION}
  *   <li>6: {@link #ONE_HISTORY}
  *   <li>7: {@link #ANY_SIZE}
+ *   <li>8: {@link #IN_PLACE}
  * </ul>
  */
 public final class FeatureLevel {
@@ -51,7 +52,13 @@ public final class FeatureLevel {
   /** From this level on, deletions and leases have any size, and requests may be larger. */
   public static final int ANY_SIZE = 7;
 
-  private static final int NEWEST = 7;
+  /**
+   * From this level on, a cluster can stand in the place of etcd: members have names and URLs, and
+   * passwords may be hashed as etcd hashes them.
+   */
+  public static final int IN_PLACE = 8;
+
+  private static final int NEWEST = 8;
 
   private FeatureLevel() {}
 
