@@ -305,6 +305,18 @@
         <artifactId>jackson-core</artifactId>
         <version>3.2.3</version>
       </dependency>
+      <!-- Reads etcd's configuration file, which is YAML 1.1. -->
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>2.7</version>
+      </dependency>
+      <!-- Has bcrypt, with which etcd hashes passwords. It needs nothing else of Spring. -->
+      <dependency>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-crypto</artifactId>
+        <version>7.2.0</version>
+      </dependency>
       <!-- Signs the requests of the guard for objects in its test against an S3 server. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

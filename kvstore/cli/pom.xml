@@ -55,6 +55,10 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
     <!-- Only so that ArchitectureTest sees them. -->
     <dependency>
       <groupId>dev.palisade</groupId>

@@ -60,6 +60,10 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+    </dependency>
     <!-- Over the JDK's HTTP client instead of another one. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
