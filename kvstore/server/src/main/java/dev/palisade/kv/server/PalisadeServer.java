@@ -146,7 +146,7 @@ public final class PalisadeServer implements AutoCloseable {
                 new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
                 this::halted));
     audit = config.security().audit().open(config.data()); // Not before: a start may fail.
-    passwords = new Passwords(this::policy, clients::run);
+    passwords = new Passwords(this::policy, clients::run, config.bcryptCost());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);

@@ -92,7 +92,7 @@ public final class Policy {
       switch (credential) {
         case Credential.Certificate(_, var name) -> set(certificates, name, caller);
         case Credential.Token(_, var digest) -> set(tokens, digest, caller);
-        case Credential.Password _ -> {} // Compared before there is a proof.
+        case Credential.Hashed _ -> {} // Compared before there is a proof.
       }
     }
   }

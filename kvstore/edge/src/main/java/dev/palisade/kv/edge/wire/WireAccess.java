@@ -80,7 +80,7 @@ public final class WireAccess {
     };
   }
 
-  private static Role role(AccessRole role) {
+  public static Role role(AccessRole role) {
     return new Role(role.getName(), role.getRulesList().stream().map(WireAccess::rule).toList());
   }
 
@@ -110,11 +110,13 @@ public final class WireAccess {
     return switch (credential.getProofCase()) {
       case CERTIFICATE -> new Credential.Certificate(0, readable(credential.getCertificate()));
       case PASSWORD ->
-          new Credential.Password(
-              0,
-              credential.getPassword().getIterations(),
-              credential.getPassword().getSalt().toByteArray(),
-              credential.getPassword().getHash().toByteArray());
+          !credential.getPassword().getBcrypt().isEmpty()
+              ? new Credential.Bcrypt(0, credential.getPassword().getBcrypt())
+              : new Credential.Password(
+                  0,
+                  credential.getPassword().getIterations(),
+                  credential.getPassword().getSalt().toByteArray(),
+                  credential.getPassword().getHash().toByteArray());
       case TOKEN_DIGEST -> new Credential.Token(0, credential.getTokenDigest());
       case PROOF_NOT_SET ->
           throw new IllegalArgumentException(
@@ -181,7 +183,7 @@ public final class WireAccess {
       AccessCredential.Builder each = AccessCredential.newBuilder().setId(credential.id());
       switch (credential) {
         case Credential.Certificate(_, var name) -> each.setCertificate(name);
-        case Credential.Password _ -> each.setPassword(PasswordHash.getDefaultInstance());
+        case Credential.Hashed _ -> each.setPassword(PasswordHash.getDefaultInstance());
         case Credential.Token _ -> each.setTokenDigest("");
       }
       wire.addCredentials(each);

@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.auth;
 
+import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.access.Role;
@@ -56,6 +57,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -159,12 +161,12 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
       call.fail(AuthError.NO_USER_NAME.exception());
     } else if (request.getOptions().getNoPassword()) {
       edit(call, listing -> UserEdits.addWithoutPassword(listing, name), answer);
-    } else if (!request.getHashedPassword().isEmpty()) {
-      call.fail(passwordNeeded());
+
     } else {
       hash(
           call,
           new Login(request.getName(), request.getPassword()),
+          request.getHashedPassword(),
           password -> edit(call, listing -> UserEdits.add(listing, name, password), answer));
     }
   }
@@ -174,13 +176,14 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
       AuthUserChangePasswordRequest request,
       StreamObserver<AuthUserChangePasswordResponse> observer) {
     EtcdCall<AuthUserChangePasswordResponse> call = new EtcdCall<>(node, observer);
-    if (request.getPassword().isEmpty() || !request.getHashedPassword().isEmpty()) {
+    if (request.getPassword().isEmpty() && request.getHashedPassword().isEmpty()) {
       call.fail(passwordNeeded());
       return;
     }
     hash(
         call,
         new Login(request.getName(), request.getPassword()),
+        request.getHashedPassword(),
         password ->
             edit(
                 call,
@@ -348,7 +351,11 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
   }
 
   /** Hashing is slow, so the caller first shows that it is an administrator. */
-  private void hash(EtcdCall<?> call, Login login, Consumer<AccessCredential> then) {
+  private void hash(EtcdCall<?> call, Login login, String given, Consumer<AccessCredential> then) {
+    if (login.password().isEmpty() && !given.isEmpty()) {
+      then.accept(UserEdits.credentialOf(decode(given)));
+      return;
+    }
     if (isTooLong(login.password())) {
       call.fail(passwordTooLong());
       return;
@@ -366,6 +373,16 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
                     then.accept(UserEdits.credentialOf(hashed));
                   }
                 }));
+  }
+
+  /** The store refuses what is no hash, and says why. */
+  private static Credential.Bcrypt decode(String base64) {
+    try {
+      return new Credential.Bcrypt(
+          0, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException notBase64) {
+      return new Credential.Bcrypt(0, base64);
+    }
   }
 
   /** The read is linearizable, so {@link #policy} is current afterwards. */
@@ -391,8 +408,6 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
   }
 
   private static StatusRuntimeException passwordNeeded() {
-    return EtcdErrors.own(
-        Status.INVALID_ARGUMENT,
-        "the password is empty or hashed; send the password itself, since bcrypt is not supported");
+    return EtcdErrors.own(Status.INVALID_ARGUMENT, "the password is empty; give one");
   }
 }

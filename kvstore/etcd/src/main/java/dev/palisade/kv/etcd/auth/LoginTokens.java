@@ -62,7 +62,7 @@ public final class LoginTokens {
 
   /** The token for a login; null if its principal has no password. */
   public static @Nullable String seal(Login login, Policy policy, Instant now) {
-    Credential.Password stored = passwordOf(login.name(), policy);
+    Credential.Hashed stored = passwordOf(login.name(), policy);
     if (stored == null) {
       return null;
     }
@@ -93,7 +93,7 @@ public final class LoginTokens {
       Base64.Decoder text = Base64.getUrlDecoder();
       String name = new String(text.decode(token.substring(PREFIX.length(), dot)), UTF_8);
       byte[] sealed = text.decode(token.substring(dot + 1));
-      Credential.Password stored = passwordOf(name, policy);
+      Credential.Hashed stored = passwordOf(name, policy);
       if (stored == null || sealed.length < NONCE_BYTES + PADDED_BYTES + TAG_BYTES) {
         return null;
       }
@@ -114,11 +114,11 @@ public final class LoginTokens {
   }
 
   /** The stored password of a principal; null if there is none. */
-  public static Credential.@Nullable Password passwordOf(String name, Policy policy) {
+  public static Credential.@Nullable Hashed passwordOf(String name, Policy policy) {
     Principal principal = policy.principal(name);
     if (principal != null) {
       for (Credential each : principal.credentials()) {
-        if (each instanceof Credential.Password password) {
+        if (each instanceof Credential.Hashed password) {
           return password;
         }
       }
@@ -127,7 +127,7 @@ public final class LoginTokens {
   }
 
   /** For the token whose sealed part begins with this nonce. */
-  private static Cipher cipher(int mode, String name, Credential.Password stored, byte[] sealed)
+  private static Cipher cipher(int mode, String name, Credential.Hashed stored, byte[] sealed)
       throws GeneralSecurityException {
     Mac keys = Mac.getInstance("HmacSHA256");
     keys.init(new SecretKeySpec(stored.hash(), "HmacSHA256"));

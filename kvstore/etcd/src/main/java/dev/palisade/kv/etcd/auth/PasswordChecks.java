@@ -22,5 +22,5 @@ public interface PasswordChecks {
   Runnable check(Connection from, Login login, Consumer<@Nullable Proof> then);
 
   /** Makes the credential for a new password. */
-  void hash(Connection from, Login login, Consumer<Credential.@Nullable Password> then);
+  void hash(Connection from, Login login, Consumer<Credential.@Nullable Hashed> then);
 }

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Role;
+import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.edge.wire.WireAccess;
 import dev.palisade.kv.etcd.auth.Edit.Step;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.proto.kv.AccessCredential;
 import dev.palisade.proto.kv.AccessPrincipal;
-import dev.palisade.proto.kv.AccessRole;
-import dev.palisade.proto.kv.AccessRule;
 import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.PasswordHash;
 import dev.palisade.proto.kv.PrincipalCredential;
@@ -26,6 +26,9 @@ final class UserEdits {
   /** Every user of etcd may grant leases. This role allows that; etcd's lists leave it out. */
   static final String EVERY_USER = "palisade/etcd-user";
 
+  static final Role OF_EVERY_USER =
+      new Role(EVERY_USER, List.of(new Rule(List.of(Verb.LEASE), null, null)));
+
   private UserEdits() {}
 
   /** The roles that a client of etcd sees. */
@@ -33,13 +36,17 @@ final class UserEdits {
     return roles.stream().filter(role -> !role.equals(EVERY_USER)).toList();
   }
 
-  static AccessCredential credentialOf(Credential.Password password) {
+  static AccessCredential credentialOf(Credential.Hashed password) {
+    PasswordHash.Builder wire = PasswordHash.newBuilder();
     return AccessCredential.newBuilder()
         .setPassword(
-            PasswordHash.newBuilder()
-                .setIterations(password.iterations())
-                .setSalt(ByteString.copyFrom(password.salt()))
-                .setHash(ByteString.copyFrom(password.hash())))
+            switch (password) {
+              case Credential.Bcrypt(_, var text) -> wire.setBcrypt(text);
+              case Credential.Password(_, var iterations, var salt, var hash) ->
+                  wire.setIterations(iterations)
+                      .setSalt(ByteString.copyFrom(salt))
+                      .setHash(ByteString.copyFrom(hash));
+            })
         .build();
   }
 
@@ -150,10 +157,8 @@ final class UserEdits {
   }
 
   private static Step defineEveryUser() {
-    AccessRule.Builder leases = AccessRule.newBuilder().addVerbs(Verb.LEASE.word());
     return new Step.Prepare(
-        ChangeAccessRequest.newBuilder()
-            .setPutRole(AccessRole.newBuilder().setName(EVERY_USER).addRules(leases)));
+        ChangeAccessRequest.newBuilder().setPutRole(WireAccess.wire(OF_EVERY_USER)));
   }
 
   private static ChangeAccessRequest.Builder put(String name, Stream<String> roles) {

@@ -126,6 +126,10 @@ public enum ConfigKey {
       "max-request-bytes",
       "1572864",
       "size of the largest request on the etcd port, and of the largest value on the native one; 16384 to 10485760"),
+  BCRYPT_COST(
+      "bcrypt-cost",
+      "0",
+      "passwords that are set through etcd's API are hashed by bcrypt with this cost, so that they can go back to etcd; 4 to 15, or 0 for PBKDF2"),
   MAX_TXN_OPS(
       "max-txn-ops",
       "128",

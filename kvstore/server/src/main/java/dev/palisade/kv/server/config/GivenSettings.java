@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.S3Address;
 import dev.palisade.kv.edge.EdgeSettings;
@@ -92,6 +93,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
             isTrue(ConfigKey.INSECURE),
             SecurityConfig.Clients.of(isTrue(ConfigKey.REQUIRE_CLIENT_CERTIFICATE)),
             audit()),
+        bcryptCost(),
         joins(members),
         timeouts(),
         failures(),
@@ -407,5 +409,11 @@ record GivenSettings(Map<ConfigKey, Given> given) {
                 value.source(),
                 why,
                 key.description()));
+  }
+
+  private int bcryptCost() {
+    int most = Credential.Bcrypt.MOST_COST;
+    boolean isUsed = number(ConfigKey.BCRYPT_COST, 0, most) != 0;
+    return isUsed ? (int) number(ConfigKey.BCRYPT_COST, Credential.Bcrypt.LEAST_COST, most) : 0;
   }
 }

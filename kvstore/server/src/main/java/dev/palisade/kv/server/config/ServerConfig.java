@@ -44,6 +44,7 @@ public record ServerConfig(
     List<MemberEndpoints> members,
     Listen listen,
     SecurityConfig security,
+    int bcryptCost,
     boolean joins,
     Timeouts timeouts,
     FailureSettings failures,

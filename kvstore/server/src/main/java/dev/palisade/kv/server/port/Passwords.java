@@ -23,6 +23,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
 
   private final Supplier<Policy> policy;
   private final Executor clients;
+  private final int bcryptCost;
   private final SecretKeySpec key = new SecretKeySpec(randomBytes(32), "HmacSHA256");
   private final PasswordQueue waiting = new PasswordQueue();
 
@@ -64,6 +66,12 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
    * @param clients the thread that gets the results
    */
   public Passwords(Supplier<Policy> policy, Executor clients) {
+    this(policy, clients, 0);
+  }
+
+  /** The same, but new passwords are hashed by bcrypt if its cost is not 0. */
+  public Passwords(Supplier<Policy> policy, Executor clients, int bcryptCost) {
+    this.bcryptCost = bcryptCost;
     this.policy = policy;
     this.clients = clients;
   }
@@ -72,7 +80,7 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
    * What this proves, if it was checked against the same stored password before; otherwise null.
    */
   public synchronized @Nullable Proof known(Login login) {
-    Credential.Password stored = storedOf(policy.get(), login.name());
+    Credential.Hashed stored = storedOf(policy.get(), login.name());
     String digest = digest(login, stored);
     if (right.contains(digest)) {
       right.addLast(digest);
@@ -101,16 +109,23 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
 
   /** The result is remembered, so the first login at this node needs no second hash. */
   @Override
-  public void hash(Connection from, Login login, Consumer<Credential.@Nullable Password> then) {
+  public void hash(Connection from, Login login, Consumer<Credential.@Nullable Hashed> then) {
     Runnable work =
         () -> {
-          byte[] salt = randomBytes(NOBODY.salt().length);
-          byte[] hash = Pbkdf2.hash(login.password(), salt, NOBODY.iterations());
-          var stored = new Credential.Password(0, NOBODY.iterations(), salt, hash);
+          Credential.Hashed stored = hashOf(login.password());
           remember(right, digest(login, stored));
           clients.execute(() -> then.accept(stored));
         };
     var _ = enqueue(new Check(from.network(), "", work, () -> then.accept(null)));
+  }
+
+  private Credential.Hashed hashOf(String password) {
+    if (bcryptCost != 0 && Bcrypt.takes(password)) {
+      return new Credential.Bcrypt(0, Bcrypt.hash(password, bcryptCost));
+    }
+    byte[] salt = randomBytes(NOBODY.salt().length);
+    return new Credential.Password(
+        0, NOBODY.iterations(), salt, Pbkdf2.hash(password, salt, NOBODY.iterations()));
   }
 
   /** The checks that wait. */
@@ -142,10 +157,17 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
 
   private Proof compute(Login login) {
     Policy now = policy.get();
-    Credential.Password stored = storedOf(now, login.name());
-    byte[] hash = Pbkdf2.hash(login.password(), stored.salt(), stored.iterations());
-    var _ = Pbkdf2.hash(login.password(), stored.salt(), fillerIterations(now, login.name()));
-    boolean isRight = MessageDigest.isEqual(hash, stored.hash()) && !stored.equals(NOBODY);
+    Credential.Hashed stored = storedOf(now, login.name());
+    // Every name goes through each function that any name needs.
+    int mostCost =
+        all(now, Credential.Bcrypt.class).mapToInt(Credential.Bcrypt::cost).max().orElse(0);
+    boolean isRight = mostCost > 0 && Bcrypt.matches(login.password(), stored, mostCost);
+    if (mostCost == 0 || all(now, Credential.Password.class).findAny().isPresent()) {
+      Credential.Password own = pbkdf2Of(now, login.name());
+      byte[] hash = Pbkdf2.hash(login.password(), own.salt(), own.iterations());
+      var _ = Pbkdf2.hash(login.password(), own.salt(), fillerIterations(now, login.name()));
+      isRight |= MessageDigest.isEqual(hash, own.hash()) && !own.equals(NOBODY);
+    }
     remember(isRight ? right : wrong, digest(login, stored));
     return isRight ? new Proof.Password(login.name(), stored.id()) : Proof.NOTHING;
   }
@@ -157,12 +179,23 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
   static int fillerIterations(Policy policy, String name) {
     int most = NOBODY.iterations();
     for (Principal principal : policy.principals()) {
-      most = Math.max(most, storedOf(policy, principal.name()).iterations());
+      most = Math.max(most, pbkdf2Of(policy, principal.name()).iterations());
     }
-    return most - storedOf(policy, name).iterations();
+    return most - pbkdf2Of(policy, name).iterations();
   }
 
-  private static Credential.Password storedOf(Policy policy, String name) {
+  private static <T> Stream<T> all(Policy policy, Class<T> kind) {
+    return policy.principals().stream()
+        .flatMap(each -> each.credentials().stream())
+        .filter(kind::isInstance)
+        .map(kind::cast);
+  }
+
+  private static Credential.Password pbkdf2Of(Policy policy, String name) {
+    return storedOf(policy, name) instanceof Credential.Password own ? own : NOBODY;
+  }
+
+  private static Credential.Hashed storedOf(Policy policy, String name) {
     return Objects.requireNonNullElse(LoginTokens.passwordOf(name, policy), NOBODY);
   }
 
@@ -173,7 +206,7 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
     }
   }
 
-  private String digest(Login login, Credential.Password stored) {
+  private String digest(Login login, Credential.Hashed stored) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(key);

@@ -35,7 +35,7 @@ class EtcdLoginsTest {
   }
 
   private void giveAnn(String password) throws Exception {
-    CompletableFuture<Credential.Password> hashed = new CompletableFuture<>();
+    CompletableFuture<Credential.Hashed> hashed = new CompletableFuture<>();
     passwords.hash(connection, new Login("ann", password), hashed::complete);
     TreeMap<String, Principal> principals = new TreeMap<>();
     principals.put(

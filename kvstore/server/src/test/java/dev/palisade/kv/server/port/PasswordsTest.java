@@ -61,7 +61,7 @@ class PasswordsTest {
     assertThat(passwords.known(ANN)).isEqualTo(Proof.NOTHING);
     assertThat(passwords.known(new Login("bob", ANN.password()))).isNull();
 
-    CompletableFuture<Credential.Password> hashed = new CompletableFuture<>();
+    CompletableFuture<Credential.Hashed> hashed = new CompletableFuture<>();
     passwords.hash(connection, ANN, hashed::complete);
     store(hashed.get());
     assertThat(passwords.known(ANN)).isEqualTo(new Proof.Password("ann", 1));
@@ -77,7 +77,7 @@ class PasswordsTest {
     return proof;
   }
 
-  private void store(Credential.Password password) {
+  private void store(Credential.Hashed password) {
     Principal ann = new Principal("ann", List.of(), List.of(password.withId(1)));
     policy = new Policy(true, new TreeMap<>(), new TreeMap<>(Map.of("ann", ann)));
   }

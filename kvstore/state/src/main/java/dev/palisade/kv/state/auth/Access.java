@@ -89,6 +89,32 @@ public final class Access {
     policy = policy.with(all.isEnforced, all.roles, all.principals);
   }
 
+  /**
+   * Gives a new state the policy of another store.
+   *
+   * @throws IllegalArgumentException if commands could not have made it; the message says why
+   */
+  public void inherit(Policy other, Batch batch) {
+    requireValid(other);
+    Change all = new Change(other.isEnforced());
+    other.roles().forEach(role -> all.roles.put(role.name(), role));
+    all.roles.remove(Role.ROOT.name());
+    other.principals().forEach(principal -> all.principals.put(principal.name(), principal));
+    bytes += growthBy(all);
+    store(all, batch);
+    policy = other;
+    version = digest.sum1();
+  }
+
+  /** The check of {@link #inherit}. */
+  public static void requireValid(Policy other) {
+    AccessBounds.requireWithin(other);
+    if (other.isEnforced() && !other.canBeChanged()) {
+      throw new IllegalArgumentException(
+          "authentication is enabled, but no user with the role root can log in; give root a password");
+    }
+  }
+
   private static void read(byte[] key, byte[] row, Change into) {
     if (Arrays.equals(key, ENFORCED_KEY)) {
       into.isEnforced = true;
@@ -267,7 +293,7 @@ public final class Access {
         switch (credential) {
           case Credential.Certificate(_, var name) -> policy.callerOf(new Proof.Certificate(name));
           case Credential.Token(_, var digest) -> policy.callerOf(new Proof.Token(digest));
-          case Credential.Password _ -> Caller.STRANGER;
+          case Credential.Hashed _ -> Caller.STRANGER;
         };
     if (known instanceof Caller.Known(var owner, _)) {
       return String.format(Locale.ROOT, "this credential already belongs to principal '%s'", owner);
@@ -333,7 +359,7 @@ public final class Access {
   private static Principal with(Credential credential, Principal principal) {
     List<Credential> credentials = new ArrayList<>(principal.credentials());
     credentials.removeIf(
-        each -> each instanceof Credential.Password && credential instanceof Credential.Password);
+        each -> each instanceof Credential.Hashed && credential instanceof Credential.Hashed);
     credentials.add(credential);
     return new Principal(principal.name(), principal.roles(), List.copyOf(credentials));
   }

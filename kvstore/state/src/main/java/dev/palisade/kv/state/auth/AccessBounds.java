@@ -2,11 +2,17 @@ package dev.palisade.kv.state.auth;
 
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Interval;
+import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Rights;
 import dev.palisade.kv.access.Role;
 import dev.palisade.kv.access.Rule;
+import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Keys;
+import dev.palisade.kv.state.command.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,44 @@ final class AccessBounds {
   private static final int NAME_OVERHEAD_BYTES = 64;
 
   private AccessBounds() {}
+
+  /** Throws {@link IllegalArgumentException} with the first limit that a whole policy exceeds. */
+  static void requireWithin(Policy policy) {
+    long bytes = -costOf(Role.ROOT);
+    for (Role role : policy.roles()) {
+      require("role", role.name(), new Command.PutRole(role));
+      bytes += costOf(role);
+    }
+    for (Principal user : policy.principals()) {
+      require("user", user.name(), new Command.PutPrincipal(user.name(), user.roles()));
+      user.credentials()
+          .forEach(
+              each -> require("user", user.name(), new Command.AddCredential(user.name(), each)));
+      bytes += costOf(user);
+    }
+    int roles = policy.roles().size() - 1;
+    int users = policy.principals().size();
+    if (roles > ROLES || users > PRINCIPALS || bytes > BYTES) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "%,d roles and %,d users take %,d bytes, but the limits are %,d, %,d and %,d; delete those that nobody uses",
+              roles,
+              users,
+              bytes,
+              ROLES,
+              PRINCIPALS,
+              BYTES));
+    }
+  }
+
+  private static void require(String kind, String name, Command.AccessCommand command) {
+    Limits.Breach breach = Limits.check(command);
+    if (breach != null) {
+      throw new IllegalArgumentException(
+          kind + " " + Keys.show(Rights.nameBytes(name)) + ": " + breach.message());
+    }
+  }
 
   /** How much a role counts towards the limit in bytes; 0 for null. */
   static long costOf(@Nullable Role role) {
@@ -58,6 +102,7 @@ final class AccessBounds {
               + switch (credential) {
                 case Credential.Certificate(_, var name) -> bytesOf(name);
                 case Credential.Password(_, _, var salt, var hash) -> salt.length + hash.length;
+                case Credential.Bcrypt(_, var text) -> bytesOf(text);
                 case Credential.Token(_, var digest) -> bytesOf(digest);
               };
     }

@@ -17,6 +17,7 @@ public final class AccessCodec {
   private static final int CERTIFICATE = 0;
   private static final int PASSWORD = 1;
   private static final int TOKEN = 2;
+  private static final int BCRYPT = 3;
 
   private static final int OF_KEYS = 1;
   private static final int OF_FENCES = 2;
@@ -116,6 +117,11 @@ public final class AccessCodec {
         writer.bytes(salt);
         writer.bytes(hash);
       }
+      case Credential.Bcrypt(var id, var text) -> {
+        writer.number8(BCRYPT);
+        writer.varint(id);
+        writer.text(text);
+      }
       case Credential.Token(var id, var digest) -> {
         writer.number8(TOKEN);
         writer.varint(id);
@@ -131,6 +137,7 @@ public final class AccessCodec {
       case PASSWORD ->
           new Credential.Password(
               reader.varint(), reader.smallNumber(), reader.bytes(), reader.bytes());
+      case BCRYPT -> new Credential.Bcrypt(reader.varint(), reader.text());
       case TOKEN -> new Credential.Token(reader.varint(), reader.text());
       default -> throw reader.malformed("kind of credential " + kind);
     };

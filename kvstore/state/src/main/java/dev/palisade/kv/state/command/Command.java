@@ -30,7 +30,10 @@ public sealed interface Command {
       case Txn(var root, _, var dialect) ->
           root.allFences().isEmpty() ? dialect.featureLevel : FeatureLevel.ONE_TRANSACTION;
       case RevokeLease(_, var guards) when !guards.isEmpty() -> FeatureLevel.ONE_TRANSACTION;
-      case ProtectByLock _, GrantLeaseAs _, ChangeAccessIf _ -> FeatureLevel.ANY_NODE;
+      case ProtectByLock _, GrantLeaseAs _ -> FeatureLevel.ANY_NODE;
+      case ChangeAccessIf(_, var change, _) ->
+          Math.max(FeatureLevel.ANY_NODE, change.featureLevel());
+      case AddCredential(_, Credential.Bcrypt _) -> FeatureLevel.IN_PLACE;
       case CheckpointLeases(_, var leases) when leases.stream().anyMatch(each -> each.lease < 0) ->
           FeatureLevel.ANY_NODE;
       case ExpireLeases(_, var leases) when leases.stream().anyMatch(each -> each.lease < 0) ->

@@ -486,7 +486,7 @@ public final class Limits {
   }
 
   /** How the command exceeds the limits, or null. */
-  private static @Nullable Breach check(Command.AccessCommand command) {
+  public static @Nullable Breach check(Command.AccessCommand command) {
     return switch (command) {
       case Command.PutRole(var role) -> first(checkName("role", role.name()), check(role));
       case Command.DropRole(var role) -> checkName("role", role);
@@ -574,6 +574,16 @@ public final class Limits {
                     LEAST_ITERATIONS,
                     MOST_ITERATIONS));
       }
+      case Credential.Bcrypt password ->
+          password.cost() >= Credential.Bcrypt.LEAST_COST
+                  && password.cost() <= Credential.Bcrypt.MOST_COST
+              ? null
+              : new Breach.Malformed(
+                  String.format(
+                      Locale.ROOT,
+                      "the password's hash is not one of bcrypt with a cost of %d to %d; set the password again",
+                      Credential.Bcrypt.LEAST_COST,
+                      Credential.Bcrypt.MOST_COST));
       case Credential.Token(_, var digest) ->
           DIGEST.matcher(digest).matches()
               ? null

@@ -63,7 +63,9 @@ public record Request(
 
   /** The feature level from which the log may contain it. */
   public int featureLevel() {
-    return room.equals(Room.NONE) ? command.featureLevel() : FeatureLevel.ANY_SIZE;
+    return room.equals(Room.NONE)
+        ? command.featureLevel()
+        : Math.max(command.featureLevel(), FeatureLevel.ANY_SIZE);
   }
 
   public Request(@Nullable Once once, Command command, Answer answer, Caller caller) {
