@@ -74,6 +74,15 @@ public record Endpoint(String host, int port) {
     return left.equalsIgnoreCase(right);
   }
 
+  /** Whether the host stands for all addresses of a machine, so that no other one can dial it. */
+  public boolean isWildcard() {
+    return host.matches("0\\.0\\.0\\.0|\\[[0:.]+]");
+  }
+
+  boolean isLoopback() {
+    return host.matches("localhost|127\\.[0-9.]+|\\[::1]");
+  }
+
   @Override
   public String toString() {
     return host + ":" + port;

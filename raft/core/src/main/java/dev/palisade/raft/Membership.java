@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of the cluster. During a change, decisions need two majorities (joint
@@ -107,6 +108,12 @@ public record Membership(
     return new Membership(voters, outgoing, learners, retired, addresses, featureLevel, all);
   }
 
+  /** Null unless the node is a named member. */
+  public @Nullable MemberProfile profileOf(NodeId node) {
+    MemberAddress address = addresses.get(node);
+    return address == null ? null : address.profile();
+  }
+
   public boolean isVoter(NodeId node) {
     return voters.contains(node) || outgoing.contains(node);
   }
@@ -168,7 +175,7 @@ public record Membership(
     int ids = voters.size() + outgoing.size() + learners.size() + retired.size();
     int bytes = 24 + 4 * ids;
     for (MemberAddress address : addresses.values()) {
-      bytes += 8 + address.utf8Bytes();
+      bytes += 4 + address.encodedBytes();
     }
     for (Eviction eviction : evictions) {
       bytes += 20 + eviction.reason().getBytes(StandardCharsets.UTF_8).length;

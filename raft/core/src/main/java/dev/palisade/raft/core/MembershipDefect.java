@@ -49,6 +49,10 @@ final class MembershipDefect {
       if (address == null || address.equals(current.addresses().get(member))) {
         continue;
       }
+      if (address.profile() != null && current.featureLevel() < FeatureLevel.IN_PLACE) {
+        return "members have names and URLs from feature level %d on, and the cluster is at %d; upgrade and start every member"
+            .formatted(FeatureLevel.IN_PLACE, current.featureLevel());
+      }
       String defect = ofAddress(member, address, all);
       if (defect != null) {
         return defect;

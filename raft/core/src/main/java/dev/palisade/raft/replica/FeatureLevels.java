@@ -1,5 +1,6 @@
 package dev.palisade.raft.replica;
 
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Event;
@@ -60,7 +61,8 @@ final class FeatureLevels {
     }
     int all = own;
     for (NodeId member : membership.members()) {
-      all = Math.min(all, supported.getOrDefault(member, 0));
+      int least = membership.profileOf(member) == null ? 0 : FeatureLevel.IN_PLACE;
+      all = Math.min(all, supported.getOrDefault(member, least));
     }
     if (all <= membership.featureLevel()) {
       return 0;

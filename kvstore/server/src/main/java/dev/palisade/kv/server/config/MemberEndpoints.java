@@ -2,19 +2,24 @@ package dev.palisade.kv.server.config;
 
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/**
- * A member of the cluster and where it listens.
- *
- * @param peers where the other nodes reach it
- * @param clients where clients reach it
- */
-public record MemberEndpoints(NodeId id, InetSocketAddress peers, InetSocketAddress clients) {
+/** A member of the cluster and where others reach it, as the setting {@code members} has it. */
+public record MemberEndpoints(NodeId id, MemberAddress address) {
+  /** The text that {@link #parseAll} takes. */
+  public static String format(List<MemberEndpoints> members) {
+    return members.stream().map(MemberEndpoints::text).collect(Collectors.joining(";"));
+  }
+
   /**
    * Parses members separated by semicolons, each as {@link #parse} takes it; ascending by id.
    *
@@ -50,7 +55,7 @@ public record MemberEndpoints(NodeId id, InetSocketAddress peers, InetSocketAddr
       if (member.address().isOne()) {
         throw new IllegalArgumentException(
             "gives peers and clients of %s one address, %s; a node needs two ports"
-                .formatted(member.id(), show(member.peers)));
+                .formatted(member.id(), member.address.peer()));
       }
       for (MemberEndpoints other : members.subList(0, i)) {
         if (member.address().overlaps(other.address())) {
@@ -61,23 +66,69 @@ public record MemberEndpoints(NodeId id, InetSocketAddress peers, InetSocketAddr
     }
   }
 
-  /** Parses {@code 1=host:port,host:port}: id, endpoint for peers, endpoint for clients. */
+  /**
+   * Parses {@code 1=host:port,host:port}: id, endpoint for peers, endpoint for clients. Or a named
+   * member, {@code 1=name,URL URL,URL URL}: id, name as in the query of a URL, peer URLs, client
+   * URLs.
+   */
   static MemberEndpoints parse(String text) {
     int equals = text.indexOf('=');
     String[] endpoints = text.substring(equals + 1).split(",", -1);
+    if (equals > 0 && endpoints.length == 3 && endpoints[1].contains("://")) {
+      String name = URLDecoder.decode(endpoints[0].strip(), StandardCharsets.UTF_8);
+      return new MemberEndpoints(
+          new NodeId(id(text, text.substring(0, equals).strip())),
+          MemberAddress.of(new MemberProfile(name, urls(endpoints[1]), urls(endpoints[2]))));
+    }
     if (equals < 1 || endpoints.length != 2) {
       throw new IllegalArgumentException(
           "member '" + text + "' is not of the form ID=PEER_HOST:PORT,CLIENT_HOST:PORT");
     }
     return new MemberEndpoints(
         new NodeId(id(text, text.substring(0, equals).strip())),
-        endpoint(text, endpoints[0].strip()),
-        endpoint(text, endpoints[1].strip()));
+        new MemberAddress(
+            show(endpoint(text, endpoints[0].strip())),
+            show(endpoint(text, endpoints[1].strip()))));
   }
 
-  /** Both endpoints, as a membership contains them. */
-  public MemberAddress address() {
-    return new MemberAddress(show(peers), show(clients));
+  /** Whether it has a name and URLs, and serves all clients at its client URLs. */
+  public boolean isNamed() {
+    return address.profile() != null;
+  }
+
+  /** Where the other nodes reach it. */
+  public InetSocketAddress peers() {
+    return endpoint(address.peer());
+  }
+
+  /**
+   * Where clients reach it.
+   *
+   * @throws IllegalArgumentException for a named member without a client URL
+   */
+  public InetSocketAddress clients() {
+    if (address.client().isEmpty()) {
+      throw new IllegalArgumentException(
+          id + " has no client URL; give it one of the form http://HOST:PORT or https://HOST:PORT");
+    }
+    return endpoint(address.client());
+  }
+
+  private String text() {
+    MemberProfile profile = address.profile();
+    return profile == null
+        ? id.value() + "=" + address.peer() + "," + address.client()
+        : id.value()
+            + "="
+            + String.join(
+                ",",
+                URLEncoder.encode(profile.name(), StandardCharsets.UTF_8),
+                String.join(" ", profile.peerUrls()),
+                String.join(" ", profile.clientUrls()));
+  }
+
+  private static List<String> urls(String text) {
+    return text.isBlank() ? List.of() : List.of(text.strip().split(" +"));
   }
 
   public static String show(InetSocketAddress endpoint) {

@@ -3,6 +3,7 @@ package dev.palisade.raft.log.format;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.nio.ByteBuffer;
@@ -26,7 +27,9 @@ import java.util.stream.IntStream;
  * 16  4  count of retired nodes
  * 20  4  count of addresses
  * 24     the node ids, 4 bytes each: voters, outgoing, learners, retired, each ascending
- *        the addresses, ascending by node: id (4), bytes of each (2, 2), peer, client, in UTF-8
+ *        the addresses, ascending by node: id (4), bytes of each (2, 2), peer, client, in UTF-8;
+ *        if the top bit of the peer's length is set, a profile follows: 1 if added as a voter (1),
+ *        counts of peer and client URLs (1, 1), then the name and the URLs, each as bytes (2), UTF-8
  *        the evictions, the oldest first: node (4), caller or 0 (4), number (8), 1 if stopped (2),
  *        bytes of the reason (2), the reason in UTF-8
  * </pre>
@@ -36,6 +39,7 @@ import java.util.stream.IntStream;
 public final class MembershipCodec {
   private static final byte VERSION = 1;
   private static final int IDS_AT = 24;
+  private static final int HAS_PROFILE = 0x8000; // On disk, never renumber.
 
   /** More than any cluster has of one kind; the bytes may come from a faulty peer. */
   private static final int MOST_IDS = Membership.MOST_RETIRED + 2 * Membership.MOST_MEMBERS;
@@ -56,7 +60,7 @@ public final class MembershipCodec {
     for (List<NodeId> group : groups(membership)) {
       group.forEach(node -> payload.putInt(node.value()));
     }
-    membership.addresses().forEach((node, address) -> put(payload, node, address));
+    membership.addresses().forEach((node, address) -> put(payload.putInt(node.value()), address));
     membership.evictions().forEach(eviction -> put(payload, eviction));
     return payload.flip().asReadOnlyBuffer();
   }
@@ -115,17 +119,41 @@ public final class MembershipCodec {
     return membership;
   }
 
+  /** One address as a membership has it, without the id. */
+  public static ByteBuffer encodeAddress(MemberAddress address) {
+    ByteBuffer bytes = ByteBuffer.allocate(address.encodedBytes());
+    put(bytes, address);
+    return bytes.flip();
+  }
+
+  /**
+   * The address with which these bytes begin; their position does not move.
+   *
+   * @throws BadRecordException if there is none
+   */
+  public static MemberAddress decodeAddress(ByteBuffer bytes) {
+    return address(bytes.slice());
+  }
+
   private static List<List<NodeId>> groups(Membership membership) {
     return List.of(
         membership.voters(), membership.outgoing(), membership.learners(), membership.retired());
   }
 
-  private static void put(ByteBuffer payload, NodeId node, MemberAddress address) {
+  private static void put(ByteBuffer payload, MemberAddress address) {
     byte[] peer = address.peer().getBytes(StandardCharsets.UTF_8);
     byte[] client = address.client().getBytes(StandardCharsets.UTF_8);
-    payload.putInt(node.value());
-    payload.putShort((short) peer.length).putShort((short) client.length);
-    payload.put(peer).put(client);
+    MemberProfile profile = address.profile();
+    payload.putShort((short) (peer.length | (profile == null ? 0 : HAS_PROFILE)));
+    payload.putShort((short) client.length).put(peer).put(client);
+    if (profile != null) {
+      payload.put((byte) (profile.isAddedAsVoter() ? 1 : 0));
+      payload.put((byte) profile.peerUrls().size()).put((byte) profile.clientUrls().size());
+      for (String text : profile.texts()) {
+        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+        payload.putShort((short) encoded.length).put(encoded);
+      }
+    }
   }
 
   private static void put(ByteBuffer payload, Eviction eviction) {
@@ -163,21 +191,55 @@ public final class MembershipCodec {
     TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
     int before = 0;
     for (int i = 0; i < count; i++) {
-      if (bytes.remaining() < 8) {
-        throw new BadRecordException("a membership ends within an address");
-      }
-      int id = bytes.getInt();
+      int id = within(bytes, 8).getInt();
       if (id <= before) {
         throw new BadRecordException(
             "the address of node " + id + " follows that of node " + before + " in a membership");
       }
-      int peer = bytes.getShort();
-      int client = bytes.getShort();
-      addresses.put(
-          new NodeId(id), new MemberAddress(address(bytes, peer), address(bytes, client)));
+      addresses.put(new NodeId(id), address(bytes));
       before = id;
     }
     return addresses;
+  }
+
+  private static MemberAddress address(ByteBuffer bytes) {
+    int peer = Short.toUnsignedInt(within(bytes, 4).getShort());
+    int client = bytes.getShort();
+    return new MemberAddress(
+        address(bytes, peer & ~HAS_PROFILE),
+        address(bytes, client),
+        (peer & HAS_PROFILE) == 0 ? null : profile(bytes));
+  }
+
+  private static MemberProfile profile(ByteBuffer bytes) {
+    int flags = within(bytes, 3).get();
+    int peers = bytes.get();
+    int clients = bytes.get();
+    if ((flags & ~1) != 0
+        || peers < 1
+        || clients < 0
+        || Math.max(peers, clients) > MemberProfile.MOST_URLS) {
+      throw new BadRecordException(
+          "a member with flags %d, %d peer URLs and %d client URLs in a membership"
+              .formatted(flags, peers, clients));
+    }
+    return new MemberProfile(
+        texts(bytes, 1).getFirst(), texts(bytes, peers), texts(bytes, clients), flags == 1);
+  }
+
+  private static List<String> texts(ByteBuffer bytes, int count) {
+    List<String> texts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      texts.add(text(bytes, within(bytes, 2).getShort(), MemberAddress.MAX_BYTES, "a name or URL"));
+    }
+    return texts;
+  }
+
+  private static ByteBuffer within(ByteBuffer bytes, int needed) {
+    if (bytes.remaining() < needed) {
+      throw new BadRecordException("a membership ends within an address");
+    }
+    return bytes;
   }
 
   private static String address(ByteBuffer bytes, int length) {
