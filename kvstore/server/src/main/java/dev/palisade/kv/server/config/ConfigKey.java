@@ -126,6 +126,10 @@ public enum ConfigKey {
       "max-request-bytes",
       "1572864",
       "size of the largest request on the etcd port, and of the largest value on the native one; 16384 to 10485760"),
+  ETCD_SNAPSHOT_FORMAT(
+      "etcd-snapshot-format",
+      "palisade",
+      "what 'etcdctl snapshot save' gets: 'palisade' for a backup, or 'etcd' for a file that etcd's tools check and restore too"),
   BCRYPT_COST(
       "bcrypt-cost",
       "0",

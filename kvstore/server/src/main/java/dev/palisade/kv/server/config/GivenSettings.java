@@ -94,6 +94,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
             SecurityConfig.Clients.of(isTrue(ConfigKey.REQUIRE_CLIENT_CERTIFICATE)),
             audit()),
         bcryptCost(),
+        savesEtcdFiles(),
         joins(members),
         timeouts(),
         failures(),
@@ -345,6 +346,14 @@ record GivenSettings(Map<ConfigKey, Given> given) {
       case "true" -> true;
       case "false" -> false;
       default -> throw wrong(key, "is neither true nor false");
+    };
+  }
+
+  private boolean savesEtcdFiles() {
+    return switch (get(ConfigKey.ETCD_SNAPSHOT_FORMAT).value().toLowerCase(Locale.ROOT)) {
+      case "etcd" -> true;
+      case "palisade" -> false;
+      default -> throw wrong(ConfigKey.ETCD_SNAPSHOT_FORMAT, "is neither palisade nor etcd");
     };
   }
 

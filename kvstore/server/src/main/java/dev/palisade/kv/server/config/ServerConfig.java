@@ -45,6 +45,7 @@ public record ServerConfig(
     Listen listen,
     SecurityConfig security,
     int bcryptCost,
+    boolean savesEtcdFiles,
     boolean joins,
     Timeouts timeouts,
     FailureSettings failures,
