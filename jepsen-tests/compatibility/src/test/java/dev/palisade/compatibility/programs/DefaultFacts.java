@@ -132,8 +132,8 @@ final class DefaultFacts {
   /** Empty settings for which the node works out a value. */
   private void addDerivedSettings() throws IOException {
     ServerConfig plain = load(Map.of());
-    add("empty listen-peers of member a:1,b:2", plain.listen().peers());
-    add("empty listen-clients of member a:1,b:2", plain.listen().clients());
+    add("empty listen-peers of member a:1,b:2", plain.listen().peers().getFirst());
+    add("empty listen-clients of member a:1,b:2", Objects.requireNonNull(plain.listen().clients()));
     add("empty keep-seconds", plain.edge().keepSeconds());
     add(
         "empty keep-seconds with keep-revisions",
@@ -141,7 +141,7 @@ final class DefaultFacts {
     ServerConfig.Etcd etcd = load(Map.of("listen-etcd", "0.0.0.0:3")).listen().etcd();
     add(
         "empty advertise-etcd of member a:1,b:2 on 0.0.0.0:3",
-        Objects.requireNonNull(etcd).advertised());
+        Objects.requireNonNull(etcd).advertised().getFirst().address());
   }
 
   private static ServerConfig load(Map<String, String> more) throws IOException {

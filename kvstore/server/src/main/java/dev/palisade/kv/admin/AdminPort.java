@@ -1,6 +1,5 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.proto.kv.ErrorCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP port for operators: {@code /metrics}, {@code /livez}, {@code /readyz}, {@code
@@ -34,27 +31,21 @@ public final class AdminPort implements AutoCloseable {
       """;
 
   private final HttpListener listener;
-  private final Semaphore scrapes = new Semaphore(MOST_SCRAPES);
-  private final Function<ErrorCode, String> grpcCodes;
+  private final Semaphore permits = new Semaphore(MOST_SCRAPES);
+  private final Scrapes scrapes;
   private final Pages more;
   private final Visitors visitors;
-
-  /** Created for the first scrape, so that nodes start sooner. Guarded by this. */
-  private @Nullable Metrics metrics;
-
-  private volatile @Nullable ObservedNode node;
 
   /**
    * Serves the pages with this listener.
    *
    * @param listener not started; this port closes it
-   * @param grpcCodes the names of the gRPC codes that clients get for errors
+   * @param scrapes has the node to show
    * @param more asked first; decides itself who may see its pages
    */
-  public AdminPort(
-      HttpListener listener, Function<ErrorCode, String> grpcCodes, Pages more, Visitors visitors) {
+  public AdminPort(HttpListener listener, Scrapes scrapes, Pages more, Visitors visitors) {
     this.listener = listener;
-    this.grpcCodes = grpcCodes;
+    this.scrapes = scrapes;
     this.more = more;
     this.visitors = visitors;
   }
@@ -71,31 +62,9 @@ public final class AdminPort implements AutoCloseable {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
-  /** Shows this node from now on; null while there is none. */
-  public void show(@Nullable ObservedNode now) {
-    node = now;
-  }
-
-  private @Nullable ObservedNode shown() {
-    return node;
-  }
-
-  private synchronized Metrics metrics() {
-    if (metrics == null) {
-      metrics = new Metrics(this::shown, grpcCodes, listener::queues);
-    }
-    return metrics;
-  }
-
   @Override
   public void close() {
-    node = null;
     listener.close();
-    synchronized (this) {
-      if (metrics != null) {
-        metrics.close();
-      }
-    }
   }
 
   private void answer(Exchange exchange) throws IOException {
@@ -126,7 +95,7 @@ public final class AdminPort implements AutoCloseable {
 
   private void scrape(Exchange exchange) throws IOException {
     try {
-      if (!scrapes.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!permits.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
         send(exchange, 503, "too many ask for metrics and deep checks; try again later\n");
         return;
       }
@@ -136,26 +105,26 @@ public final class AdminPort implements AutoCloseable {
     }
     try {
       if (exchange.uri().getPath().equals("/metrics")) {
-        Metrics.Page page = metrics().scrape(exchange.header("Accept"));
+        Metrics.Page page = scrapes.metrics().scrape(exchange.header("Accept"));
         exchange.send(200, page.contentType(), page.content());
       } else {
         sendChecks(exchange, deep(), true);
       }
     } finally {
-      scrapes.release();
+      permits.release();
     }
   }
 
   /** A node that starts or repairs itself is alive. */
   private List<HealthCheck> alive() {
-    ObservedNode now = node;
+    ObservedNode now = scrapes.shown();
     return now == null
         ? List.of(new HealthCheck("process", true, "runs; the node is starting"))
         : Health.alive(now.readings());
   }
 
   private List<HealthCheck> ready() {
-    ObservedNode now = node;
+    ObservedNode now = scrapes.shown();
     return now == null
         ? List.of(new HealthCheck("started", false, "the node is starting; its log says how far"))
         : Health.ready(now.readings());
@@ -163,7 +132,7 @@ public final class AdminPort implements AutoCloseable {
 
   private List<HealthCheck> deep() {
     List<HealthCheck> checks = new ArrayList<>(ready());
-    ObservedNode now = node;
+    ObservedNode now = scrapes.shown();
     if (now != null) {
       checks.add(now.canary());
     }

@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
  * well as on any other node.
  */
 public final class Health {
+  /** The name of the check that fails while the node repairs damage. */
+  public static final String INTACT = "intact";
+
   /** A node that is further behind is not ready. */
   static final long MOST_BEHIND = 10_000;
 
@@ -115,7 +118,7 @@ public final class Health {
   private static HealthCheck intact(NodeReadings node) {
     return node.isRepairing()
         ? new HealthCheck(
-            "intact", false, "the disk lost data, which this node is fetching from the others")
-        : new HealthCheck("intact", true, "no data is missing");
+            INTACT, false, "the disk lost data, which this node is fetching from the others")
+        : new HealthCheck(INTACT, true, "no data is missing");
   }
 }

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpListener implements AutoCloseable {
   /** Answers requests. It is interrupted when the connection closes. Thread-safe. */
   @FunctionalInterface
-  interface Handler {
+  public interface Handler {
     void answer(Exchange exchange) throws IOException;
   }
 
@@ -103,11 +103,11 @@ public final class HttpListener implements AutoCloseable {
   }
 
   /** The open connections. */
-  List<QueueUse> queues() {
+  public List<QueueUse> queues() {
     return List.of(requests.use("admin_requests"), streams.use("admin_streams"));
   }
 
-  void start(Handler answering) {
+  public void start(Handler answering) {
     handler = answering;
     listening.config().setAutoRead(true);
   }

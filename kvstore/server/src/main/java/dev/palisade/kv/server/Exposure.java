@@ -1,9 +1,12 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,13 +28,19 @@ final class Exposure {
    *     permit this
    */
   static void check(ServerConfig config) {
-    if (config.security().tls().isPresent()) {
-      return;
-    }
     ServerConfig.Listen listen = config.listen();
-    ServerConfig.Etcd etcd = listen.etcd();
-    Stream.of(listen.peers(), listen.clients(), listen.admin(), etcd == null ? null : etcd.listen())
-        .flatMap(Stream::ofNullable)
+    List<InetSocketAddress> plain = new ArrayList<>();
+    if (config.security().tls().isEmpty()) {
+      plain.addAll(listen.peers());
+    }
+    if (config.security().tls().isEmpty()) {
+      Stream.of(listen.clients(), listen.admin()).flatMap(Stream::ofNullable).forEach(plain::add);
+    }
+    listen.etcdUrls().stream()
+        .filter(url -> !url.hasTls())
+        .map(PortUrl::address)
+        .forEach(plain::add);
+    plain.stream()
         .filter(Exposure::isReachable)
         .findFirst()
         .ifPresent(endpoint -> decide(config, MemberEndpoints.show(endpoint)));

@@ -3,10 +3,12 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.AdminPort;
 import dev.palisade.kv.admin.HttpListener;
+import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.console.Console;
 import dev.palisade.kv.console.ConsoleAccess;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.observe.ConsoleKeys;
 import dev.palisade.kv.server.port.ConsoleHeader;
 import dev.palisade.kv.server.port.ErrorStatus;
@@ -17,6 +19,7 @@ import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,22 +29,27 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The port for operators, with metrics, health checks and the console. It uses TLS if the node
- * does. The console asks the members of the cluster as every client does.
+ * does. The console asks the members of the cluster as every client does. The {@link MetricsPort}
+ * opens and closes with it.
  */
 final class OperatorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.admin");
 
-  private final AdminPort port;
+  private final @Nullable AdminPort port;
+  private final Scrapes scrapes;
+  private final MetricsPort metrics;
   private final Console console;
   private final @Nullable Tls tls;
   private final String reachedAt;
   private volatile @Nullable ServedNode shown;
 
-  private OperatorPort(ServerConfig config, InetSocketAddress listen, ConsoleKeys keys)
-      throws IOException {
+  private OperatorPort(ServerConfig config, ConsoleKeys keys) throws IOException {
+    InetSocketAddress listen = config.listen().admin();
     tls = CertificateWatch.open(config);
     Set<String> hosts = new TreeSet<>(Set.of("localhost"));
-    hosts.add(listen.getHostString());
+    if (listen != null) {
+      hosts.add(listen.getHostString());
+    }
     hosts.add(config.own().clients().getHostString());
     console =
         new Console(
@@ -52,27 +60,41 @@ final class OperatorPort implements AutoCloseable {
                 keys.areNeeded()
                     ? Optional.of(key -> keys.isValid(key, policy()))
                     : Optional.empty()));
+    HttpListener listener =
+        listen == null
+            ? null
+            : new HttpListener(
+                listen, tls == null ? null : tls.acceptingVisitors(config.clusterId()));
+    scrapes = new Scrapes(ErrorStatus::codeName, listener == null ? List::of : listener::queues);
     port =
-        new AdminPort(
-            new HttpListener(
-                listen, tls == null ? null : tls.acceptingVisitors(config.clusterId())),
-            ErrorStatus::codeName,
-            console,
-            new CertifiedVisitors(this::policy));
+        listener == null
+            ? null
+            : new AdminPort(listener, scrapes, console, new CertifiedVisitors(this::policy));
+    try {
+      metrics = new MetricsPort(config, scrapes);
+    } catch (IOException e) {
+      closeAdminPort();
+      throw e;
+    }
     reachedAt =
-        port.endpoint()
-            .replaceFirst( // On all addresses of this machine: clients know one.
-                "^(0\\.0\\.0\\.0|\\[0:0:0:0:0:0:0:0])(?=:\\d+$)",
-                config.own().clients().getHostString());
+        port == null
+            ? ""
+            : port.endpoint()
+                .replaceFirst( // On all addresses of this machine: clients know one.
+                    "^(0\\.0\\.0\\.0|\\[0:0:0:0:0:0:0:0])(?=:\\d+$)",
+                    config.own().clients().getHostString());
   }
 
-  /** Opens it at the address in the settings; null if they have none. */
-  static @Nullable OperatorPort open(ServerConfig config, ConsoleKeys keys) throws IOException {
-    InetSocketAddress listen = config.listen().admin();
-    if (listen == null) {
-      return null;
+  /** Opens it at the addresses in the settings, which may be none. */
+  static OperatorPort open(ServerConfig config, ConsoleKeys keys) throws IOException {
+    OperatorPort opened = new OperatorPort(config, keys);
+    config
+        .listen()
+        .metrics()
+        .forEach(url -> LOG.info("serves metrics and health checks at {}", url));
+    if (opened.port == null) {
+      return opened;
     }
-    OperatorPort opened = new OperatorPort(config, listen, keys);
     if (opened.tls != null) {
       opened.tls.watchQuietly();
     }
@@ -84,7 +106,7 @@ final class OperatorPort implements AutoCloseable {
     return opened;
   }
 
-  /** Where others reach it, host:port. */
+  /** Where others reach it, host:port; empty if there is none. */
   String endpoint() {
     return reachedAt;
   }
@@ -92,7 +114,11 @@ final class OperatorPort implements AutoCloseable {
   /** Shows this node from now on; null while there is none. */
   void show(@Nullable ServedNode now) {
     shown = now;
-    port.show(now);
+    scrapes.show(now);
+    metrics.show(now == null ? EtcdProbes.STARTING : now.server().probes());
+    if (now != null) {
+      now.server().scrapedBy(scrapes);
+    }
   }
 
   /** The roles as this node knows them; while it starts, a certificate is enough. */
@@ -114,7 +140,15 @@ final class OperatorPort implements AutoCloseable {
 
   @Override
   public void close() {
-    port.close();
+    metrics.close();
+    closeAdminPort();
+  }
+
+  private void closeAdminPort() {
+    if (port != null) {
+      port.close();
+    }
+    scrapes.close();
     console.close();
     if (tls != null) {
       tls.close();

@@ -2,6 +2,7 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.EventCounts;
+import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.Ports;
@@ -10,11 +11,15 @@ import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeConfigs;
+import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdPort;
+import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.etcd.EtcdServices;
+import dev.palisade.kv.server.etcd.StartGate;
 import dev.palisade.kv.server.eviction.EvictionHook;
 import dev.palisade.kv.server.observe.AnomalyWatch;
 import dev.palisade.kv.server.observe.CallEvents;
@@ -67,6 +72,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,6 +113,8 @@ public final class PalisadeServer implements AutoCloseable {
   private final SpaceWatch space;
   private final SnapshotService snapshots;
   private final ClientPort port;
+  private final EtcdNode etcdNode;
+  private final EtcdProbes probes;
   private final @Nullable EtcdPort etcd;
   private final ServerFigures figures;
   private final AnomalyWatch anomalies;
@@ -116,6 +124,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
   private final CompletableFuture<Damage> damaged = new CompletableFuture<>();
   private final CompletableFuture<IdHasRunException> refused = new CompletableFuture<>();
+  private volatile @Nullable Scrapes scrapes;
   private boolean closed;
 
   private PalisadeServer(
@@ -159,8 +168,7 @@ public final class PalisadeServer implements AutoCloseable {
         new EvictionHook(
             node, config.failures(), leadership, () -> state.machine().revision(), tls);
     ClientCapacity capacity = ClientCapacity.of(edge.limits());
-    ClientConnections accepted =
-        new ClientConnections(capacity, connections, ClientSecurity.of(tls, config));
+    ClientConnections accepted = new ClientConnections(capacity, connections);
     figures =
         new ServerFigures(
             node,
@@ -177,6 +185,7 @@ public final class PalisadeServer implements AutoCloseable {
     port =
         new ClientPort(
             config.listen().clients(),
+            ClientSecurity.of(tls, config),
             eventLoops,
             accepted,
             new ClientPort.Served(
@@ -184,16 +193,7 @@ public final class PalisadeServer implements AutoCloseable {
                 new NativeAccess(access, passwords, this::isCurrent)),
             edge.limits(),
             e -> halted("clients", e));
-    etcd = etcdPort(access, capacity);
-  }
-
-  /** Null if the settings ask for none. */
-  private @Nullable EtcdPort etcdPort(AccessGuard access, ClientCapacity capacity) {
-    ServerConfig.Etcd address = config.listen().etcd();
-    if (address == null) {
-      return null;
-    }
-    EtcdNode served =
+    etcdNode =
         new EtcdNode(
             config.clusterId(),
             config.self().value(),
@@ -201,12 +201,33 @@ public final class PalisadeServer implements AutoCloseable {
             state::machine,
             leadership,
             new ClientScheduler(eventLoops.next()));
+    ServerConfig.Etcd ofEtcd = config.listen().etcd();
+    probes =
+        new EtcdProbes(
+            etcdNode,
+            replica,
+            figures,
+            new StartGate(ofEtcd == null || !ofEtcd.awaitsFirstLeader()));
+    etcd = ofEtcd == null ? null : etcdPort(ofEtcd, access, accepted);
+  }
+
+  private EtcdPort etcdPort(
+      ServerConfig.Etcd settings, AccessGuard access, ClientConnections ofNativeApi) {
     return new EtcdPort(
-        address.listen(),
+        settings.listen().stream()
+            .map(
+                url ->
+                    new EtcdPort.Listener(
+                        url.address(),
+                        url.hasTls() ? ClientSecurity.of(tls, config) : ClientSecurity.NONE))
+            .toList(),
         port,
-        new ClientConnections(capacity, connections, ClientSecurity.of(tls, config)),
-        new EtcdServices(config, node, storage, snapshots, figures, access, passwords, clients)
-            .on(served),
+        config.listen().clients() == null
+            ? ofNativeApi
+            : new ClientConnections(ofNativeApi.capacity(), connections),
+        new EtcdServices(config, node, storage, snapshots, access, passwords, clients).on(etcdNode),
+        settings.hasAllPages() ? probes() : probes.basic(),
+        probes.gate(),
         edge.limits(),
         e -> halted("clients", e));
   }
@@ -381,6 +402,16 @@ public final class PalisadeServer implements AutoCloseable {
     figures.administeredAt(endpoint);
   }
 
+  /** The health checks as etcd has them. */
+  Probes probes() {
+    return probes.all(() -> scrapes);
+  }
+
+  /** Gives the etcd port its page of metrics. */
+  void scrapedBy(Scrapes source) {
+    scrapes = source;
+  }
+
   /** The replica, for observers. */
   public RaftNode<Outcome> node() {
     return node;
@@ -469,6 +500,7 @@ public final class PalisadeServer implements AutoCloseable {
     port.start();
     if (etcd != null) {
       etcd.start();
+      probes.gate().openWhenCurrent(etcdNode);
       node.announcements().announce(EtcdServices.urlOf(config));
       LOG.info("serves etcd's API at {}", EtcdServices.urlOf(config));
     }
@@ -498,7 +530,11 @@ public final class PalisadeServer implements AutoCloseable {
             "{} of cluster {} serves clients at {}, peers at {}",
             config.self(),
             config.clusterId(),
-            reachedAt(config.own().clients(), config.listen().clients()),
+            reachedAt(
+                config.own().clients(),
+                config.listen().clients() instanceof InetSocketAddress own
+                    ? List.of(own)
+                    : config.listen().etcdUrls().stream().map(PortUrl::address).toList()),
             reachedAt(config.own().peers(), config.listen().peers()));
   }
 
@@ -513,11 +549,13 @@ public final class PalisadeServer implements AutoCloseable {
     }
   }
 
-  private static String reachedAt(InetSocketAddress told, InetSocketAddress listen) {
-    return told.equals(listen)
+  private static String reachedAt(InetSocketAddress told, List<InetSocketAddress> listen) {
+    return listen.equals(List.of(told))
         ? MemberEndpoints.show(told)
         : "%s (listening on %s)"
-            .formatted(MemberEndpoints.show(told), MemberEndpoints.show(listen));
+            .formatted(
+                MemberEndpoints.show(told),
+                listen.stream().map(MemberEndpoints::show).collect(Collectors.joining(", ")));
   }
 
   private void drain() throws InterruptedException {

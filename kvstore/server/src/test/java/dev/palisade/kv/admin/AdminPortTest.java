@@ -38,22 +38,22 @@ class AdminPortTest {
   private final AtomicLong flooded = new AtomicLong();
   private final CompletableFuture<@Nullable IOException> floodEnd = new CompletableFuture<>();
   private AdminPort port;
+  private Scrapes scrapes;
 
   @BeforeEach
   void open() throws IOException {
-    port =
-        new AdminPort(
-            new HttpListener(InetSocketAddress.createUnresolved("127.0.0.1", 0), null),
-            Enum::name,
-            this::stream,
-            _ -> Optional.empty());
+    HttpListener listener =
+        new HttpListener(InetSocketAddress.createUnresolved("127.0.0.1", 0), null);
+    scrapes = new Scrapes(Enum::name, listener::queues);
+    port = new AdminPort(listener, scrapes, this::stream, _ -> Optional.empty());
     port.start();
-    port.show(node);
+    scrapes.show(node);
   }
 
   @AfterEach
   void close() {
     port.close();
+    scrapes.close();
     client.close();
   }
 
@@ -85,7 +85,7 @@ class AdminPortTest {
 
   @Test
   void aNodeThatStartsIsAliveAndNotReadyAndHasMetrics() throws Exception {
-    port.show(null);
+    scrapes.show(null);
     assertThat(get("/livez").statusCode()).isEqualTo(200);
     assertThat(get("/readyz").statusCode()).isEqualTo(503);
     assertThat(get("/metrics").body())

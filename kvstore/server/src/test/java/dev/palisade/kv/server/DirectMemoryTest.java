@@ -9,7 +9,6 @@ import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientLoop;
-import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.PutResponse;
@@ -54,8 +53,7 @@ class DirectMemoryTest {
   void aCallThatFindsNoMemoryIsToldToComeLater() {
     CallGuard guard =
         new CallGuard(
-            new ClientConnections(
-                new ClientCapacity(10, 10), new Connections(new SystemTime()), ClientSecurity.NONE),
+            new ClientConnections(new ClientCapacity(10, 10), new Connections(new SystemTime())),
             Api.NATIVE,
             ClientLimits.STANDARD.requests(),
             broken::add);

@@ -10,7 +10,6 @@ import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.port.ClientConnections;
-import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
@@ -96,10 +95,7 @@ class OpenCallsTest {
   private static long requestsHeldBeside(int idleCalls) {
     CallGuard etcd =
         new CallGuard(
-            new ClientConnections(
-                new ClientCapacity(10, 1_000),
-                new Connections(new SystemTime()),
-                ClientSecurity.NONE),
+            new ClientConnections(new ClientCapacity(10, 1_000), new Connections(new SystemTime())),
             Api.ETCD,
             new ClientLimits.Requests(1 << 10, 128, 32 << 10),
             broken -> {
@@ -168,10 +164,7 @@ class OpenCallsTest {
 
   private static CallGuard guardOf(int mostCalls) {
     return new CallGuard(
-        new ClientConnections(
-            new ClientCapacity(10, mostCalls),
-            new Connections(new SystemTime()),
-            ClientSecurity.NONE),
+        new ClientConnections(new ClientCapacity(10, mostCalls), new Connections(new SystemTime())),
         Api.NATIVE,
         ClientLimits.STANDARD.requests(),
         broken -> {

@@ -8,6 +8,7 @@ import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.transport.PeerSecurity;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -32,7 +33,7 @@ public record NodeConfig(
     long clusterId,
     NodeId self,
     Map<NodeId, InetSocketAddress> peerAddresses,
-    InetSocketAddress listen,
+    List<InetSocketAddress> listen,
     PeerSecurity security,
     Membership initial,
     Log log,

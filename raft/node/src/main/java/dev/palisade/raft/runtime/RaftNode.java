@@ -355,9 +355,12 @@ public final class RaftNode<R> implements AutoCloseable {
   }
 
   private Server buildServer() {
-    InetSocketAddress own = config.listen();
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(new InetSocketAddress(own.getHostString(), own.getPort()));
+    List<InetSocketAddress> own =
+        config.listen().stream()
+            .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
+            .toList();
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(own.getFirst());
+    own.stream().skip(1).forEach(builder::addListenAddress);
     config.security().listening(builder);
     return builder
         .bossEventLoopGroup(eventLoops)

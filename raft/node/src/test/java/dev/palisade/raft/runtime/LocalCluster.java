@@ -81,7 +81,7 @@ final class LocalCluster implements AutoCloseable {
         clusterId,
         id,
         addresses,
-        Objects.requireNonNull(addresses.get(id)),
+        List.of(Objects.requireNonNull(addresses.get(id))),
         PeerSecurity.NONE,
         Membership.ofVoters(List.copyOf(addresses.keySet())),
         new NodeConfig.Log(directory.resolve(id.toString()), 1 << 20, WhenEmpty.BEGIN),

@@ -53,7 +53,7 @@ public final class HttpDecoder implements Decoder {
       new Gateway(
           SERVICES.stream().map(this::answering).toList(),
           ServerInterceptors::useInputStreamMessages,
-          new Probes(() -> true, () -> false, List::of, List::of),
+          new Probes(() -> true, () -> false, List::of, List::of, null),
           ClientLimits.STANDARD.requests());
   private int openCalls;
   private int requests;

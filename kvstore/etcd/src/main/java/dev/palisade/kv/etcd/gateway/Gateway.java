@@ -64,11 +64,23 @@ public final class Gateway {
 
   /** Begins to answer a request. */
   Exchange open(RequestHead request, Reply reply, Visitor visitor, EventExecutor thread) {
+    var metrics = probes.metrics();
+    if (metrics != null && request.path().equals("/metrics")) {
+      return request.isRead()
+          ? LatePage.of(
+              metrics
+                  .apply(Objects.requireNonNullElse(request.header("accept"), ""))
+                  .thenApply(page -> page.forMethodOf(request)),
+              reply,
+              visitor,
+              thread)
+          : answer(Page.wrongMethod("GET, HEAD"), reply);
+    }
     String method = Routes.methodOf(request.path());
     Route route = method == null ? null : routes.get(method);
     if (route == null || !request.method().equals("POST")) {
       Page page = route == null ? pageFor(request) : Page.wrongMethod("POST");
-      return answer(request.method().equals("HEAD") ? page.withoutBody() : page, reply);
+      return answer(page.forMethodOf(request), reply);
     }
     OptionalLong timeoutNanos;
     try {
@@ -96,14 +108,14 @@ public final class Gateway {
   }
 
   private Page pageFor(RequestHead request) {
-    Page page = Page.aboutNode(request, probes);
+    Page page = request.path().equals("/version") ? Page.version() : probes.page(request.target());
     if (page == null) {
       return Page.error(
           Status.NOT_FOUND.withDescription(
               "palisade: no such path; this port serves /v3/, /version, /health, /livez and"
-                  + " /readyz, and the admin port serves /metrics"));
+                  + " /readyz, and with etcd-pages=all also /metrics"));
     }
-    return List.of("GET", "HEAD").contains(request.method()) ? page : Page.wrongMethod("GET, HEAD");
+    return request.isRead() ? page : Page.wrongMethod("GET, HEAD");
   }
 
   private static Exchange answer(Page page, Reply reply) {

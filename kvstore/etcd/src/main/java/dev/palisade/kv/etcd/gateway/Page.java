@@ -9,17 +9,22 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A response that is sent as a whole. */
-record Page(HttpResponseStatus status, HttpHeaders headers, byte[] body) {
+public record Page(HttpResponseStatus status, HttpHeaders headers, byte[] body) {
   private static final String TEXT = "text/plain; charset=utf-8";
 
   static Page of(HttpResponseStatus status, String type, String text) {
-    byte[] body = text.getBytes(StandardCharsets.UTF_8);
+    return of(status, type, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static Page of(HttpResponseStatus status, String type, byte[] body) {
     return new Page(
         status, headersOf(type).setInt(HttpHeaderNames.CONTENT_LENGTH, body.length), body);
+  }
+
+  public static Page text(HttpResponseStatus status, String text) {
+    return of(status, TEXT, text);
   }
 
   static HttpHeaders headersOf(String type) {
@@ -40,44 +45,17 @@ record Page(HttpResponseStatus status, HttpHeaders headers, byte[] body) {
     return page;
   }
 
-  /** The page about the node that this request asks for; null if it asks for none. */
-  static @Nullable Page aboutNode(RequestHead request, Probes node) {
-    return switch (request.path()) {
-      case "/version" ->
-          of(
-              HttpResponseStatus.OK,
-              JsonAnswers.TYPE,
-              "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
-                  .formatted(EtcdVersion.OF_NODE, EtcdVersion.OF_CLUSTER));
-      case "/health" -> health(request, node);
-      case "/livez" -> checks(node.notAlive().get());
-      case "/readyz" -> checks(node.notReady().get());
-      default -> null;
-    };
-  }
-
-  private static Page health(RequestHead request, Probes node) {
-    String reason = "";
-    if (node.isFull().getAsBoolean() && !request.asks("exclude=NOSPACE")) {
-      reason = "ALARM NOSPACE";
-    } else if (!node.hasLeader().getAsBoolean() && !request.asks("serializable=true")) {
-      reason = "RAFT NO LEADER";
-    }
+  static Page version() {
     return of(
-        reason.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+        HttpResponseStatus.OK,
         JsonAnswers.TYPE,
-        "{\"health\":\"%b\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason));
+        "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+            .formatted(EtcdVersion.OF_NODE, EtcdVersion.OF_CLUSTER));
   }
 
-  private static Page checks(List<String> failed) {
-    return failed.isEmpty()
-        ? of(HttpResponseStatus.OK, TEXT, "ok\n")
-        : of(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, "failed: " + failed + "\n");
-  }
-
-  /** The response to HEAD. */
-  Page withoutBody() {
-    return new Page(status, headers, new byte[0]);
+  /** The response to HEAD has no body. */
+  Page forMethodOf(RequestHead request) {
+    return request.method().equals("HEAD") ? new Page(status, headers, new byte[0]) : this;
   }
 
   ChannelFuture sendTo(Reply reply) {

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,10 @@ record RequestHead(String method, String target, List<Map.Entry<String, String>>
     return new RequestHead(method, target, headers);
   }
 
+  boolean isRead() {
+    return method.equals("GET") || method.equals("HEAD");
+  }
+
   String path() {
     return target.split("\\?", 2)[0];
   }
@@ -48,6 +53,12 @@ record RequestHead(String method, String target, List<Map.Entry<String, String>>
   /** Whether the query has this part, such as {@code a=b}. */
   boolean asks(String part) {
     return List.of(target.split("[?&]", -1)).contains(part);
+  }
+
+  /** Whether the query has this parameter, with any value or none. */
+  boolean names(String parameter) {
+    return Stream.of(target.split("[?&]", -1))
+        .anyMatch(part -> part.split("=", 2)[0].equals(parameter));
   }
 
   @Nullable String header(String name) {

@@ -57,7 +57,12 @@ class GatewayTest {
                   service ->
                       ServerInterceptors.intercept(
                           ServerInterceptors.useInputStreamMessages(service), new Guard()),
-                  new Probes(() -> hasLeader, () -> false, List::of, () -> List.of("leader")),
+                  new Probes(
+                      () -> hasLeader,
+                      () -> false,
+                      List::of,
+                      () -> List.of(new Probes.Check("linearizable_read", List.of("leader"))),
+                      null),
                   ClientLimits.STANDARD.requests())
               .http1(new Visitor(Attributes.EMPTY, heldBytes::addAndGet, heldBytes::addAndGet)));
 

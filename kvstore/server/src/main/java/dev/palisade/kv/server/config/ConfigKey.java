@@ -23,21 +23,38 @@ public enum ConfigKey {
       "listen-peers",
       "",
       "HOST:PORT on which to listen for peers, if it differs from this node's address in members,"
-          + " for example 0.0.0.0:7001 behind NAT or in a container; empty to use that address"),
+          + " for example 0.0.0.0:7001 behind NAT or in a container; several with commas;"
+          + " empty to use that address"),
   LISTEN_CLIENTS(
       "listen-clients",
       "",
       "HOST:PORT on which to listen for clients, if it differs from this node's address in members;"
-          + " empty to use that address"),
+          + " empty to use that address; etcd to serve them on the etcd port instead"),
   LISTEN_ETCD(
       "listen-etcd",
       "",
-      "HOST:PORT on which to serve etcd's API, as gRPC and as JSON; empty for none"),
+      "where to serve etcd's API, as gRPC and as JSON: HOST:PORT, or a URL with http or https;"
+          + " several with commas; empty for none"),
   ADVERTISE_ETCD(
       "advertise-etcd",
       "",
-      "HOST:PORT at which etcd's clients reach this node, for the list of members; empty to use"
-          + " listen-etcd, with this node's host in members in place of 0.0.0.0"),
+      "where etcd's clients reach this node, for the list of members, in the form of listen-etcd;"
+          + " empty to use listen-etcd, with this node's host in members in place of 0.0.0.0"),
+  ETCD_PAGES(
+      "etcd-pages",
+      "basic",
+      "with all, the etcd port shows /metrics to everybody who can connect, and its /readyz fails"
+          + " on a learner, as etcd's does; basic or all"),
+  AWAIT_FIRST_LEADER(
+      "await-first-leader",
+      "false",
+      "true makes gRPC connections to the etcd port wait after a start, until the node has a leader"
+          + " and has caught up, as etcd does; true or false"),
+  LISTEN_METRICS(
+      "listen-metrics",
+      "",
+      "where to serve only /metrics, /health, /livez and /readyz, without a login, in the form of"
+          + " listen-etcd; empty for none"),
   ADMIN_LISTEN(
       "admin-listen",
       "127.0.0.1:0",

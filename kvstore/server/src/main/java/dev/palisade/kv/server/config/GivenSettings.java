@@ -6,8 +6,6 @@ import dev.palisade.kv.backup.targets.S3Address;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.ServerConfig.Audit;
-import dev.palisade.kv.server.config.ServerConfig.Etcd;
-import dev.palisade.kv.server.config.ServerConfig.Listen;
 import dev.palisade.kv.server.config.ServerConfig.Logs;
 import dev.palisade.kv.server.config.ServerConfig.Traces;
 import dev.palisade.kv.server.memory.Budget;
@@ -20,10 +18,8 @@ import dev.palisade.raft.core.CoreConfig.Timeouts;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
-import java.net.InetSocketAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +72,9 @@ record GivenSettings(Map<ConfigKey, Given> given) {
   ServerConfig config(ProcessMemory process, List<String> warnings) {
     List<MemberEndpoints> members = members();
     NodeId self = new NodeId((int) number(ConfigKey.NODE_ID, 1, Integer.MAX_VALUE));
-    if (members.stream().noneMatch(member -> member.id().equals(self))) {
+    MemberEndpoints own =
+        members.stream().filter(member -> member.id().equals(self)).findFirst().orElse(null);
+    if (own == null) {
       throw wrong(
           ConfigKey.NODE_ID,
           "is not one of the members " + members.stream().map(MemberEndpoints::id).toList());
@@ -87,7 +85,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         number(ConfigKey.CLUSTER_ID, 1, Long.MAX_VALUE),
         path(ConfigKey.DATA),
         members,
-        listen(members, self),
+        new ListenSettings(this, own, tls().isPresent()).read(),
         new SecurityConfig(
             tls(),
             isTrue(ConfigKey.INSECURE),
@@ -217,47 +215,6 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     }
   }
 
-  private Listen listen(List<MemberEndpoints> members, NodeId self) {
-    MemberEndpoints own =
-        members.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
-    Listen listen =
-        new Listen(
-            endpoint(ConfigKey.LISTEN_PEERS, own.peers()),
-            endpoint(ConfigKey.LISTEN_CLIENTS, own.clients()),
-            admin(),
-            etcd(own));
-    if (listen.peers().equals(listen.clients())) {
-      throw new IllegalArgumentException(
-          "node %d would listen on %s both for peers and for clients; give it two ports, with"
-                  .formatted(self.value(), MemberEndpoints.show(listen.peers()))
-              + " members, listen-peers or listen-clients");
-    }
-    Etcd etcd = listen.etcd();
-    if (etcd != null
-        && Arrays.asList(listen.peers(), listen.clients(), listen.admin())
-            .contains(etcd.listen())) {
-      throw wrong(ConfigKey.LISTEN_ETCD, "is another port of this node; give it one of its own");
-    }
-    return listen;
-  }
-
-  private @Nullable Etcd etcd(MemberEndpoints own) {
-    String text = get(ConfigKey.LISTEN_ETCD).value().trim();
-    if (text.isEmpty()) {
-      if (!get(ConfigKey.ADVERTISE_ETCD).value().isBlank()) {
-        throw wrong(ConfigKey.ADVERTISE_ETCD, "needs listen-etcd");
-      }
-      return null;
-    }
-    InetSocketAddress listen = endpoint(ConfigKey.LISTEN_ETCD, text);
-    boolean isOnAllAddresses = listen.getHostString().matches("0\\.0\\.0\\.0|\\[?[0:]+]?");
-    InetSocketAddress standard =
-        isOnAllAddresses
-            ? InetSocketAddress.createUnresolved(own.clients().getHostString(), listen.getPort())
-            : listen;
-    return new Etcd(listen, endpoint(ConfigKey.ADVERTISE_ETCD, standard));
-  }
-
   private Optional<Path> tls() {
     String folder = get(ConfigKey.TLS).value().trim();
     return folder.isEmpty() ? Optional.empty() : Optional.of(path(ConfigKey.TLS));
@@ -280,33 +237,6 @@ record GivenSettings(Map<ConfigKey, Given> given) {
           default -> throw wrong(ConfigKey.AUDIT, "is not one of refusals, writes, all");
         };
     return new Audit(most, isTrue(ConfigKey.AUDIT_HASH_KEYS));
-  }
-
-  private @Nullable InetSocketAddress admin() {
-    String text = get(ConfigKey.ADMIN_LISTEN).value().trim();
-    if (text.isEmpty()) {
-      return null;
-    }
-    if (!text.endsWith(":0")) {
-      return endpoint(ConfigKey.ADMIN_LISTEN, text);
-    }
-    // Other endpoints have no port 0, so this checks the host with another port.
-    String host = text.substring(0, text.length() - 2);
-    return InetSocketAddress.createUnresolved(
-        endpoint(ConfigKey.ADMIN_LISTEN, host + ":1").getHostString(), 0);
-  }
-
-  private InetSocketAddress endpoint(ConfigKey key, InetSocketAddress standard) {
-    String text = get(key).value().trim();
-    return text.isEmpty() ? standard : endpoint(key, text);
-  }
-
-  private InetSocketAddress endpoint(ConfigKey key, String text) {
-    try {
-      return MemberEndpoints.endpoint(text);
-    } catch (IllegalArgumentException e) {
-      throw wrong(key, String.valueOf(e.getMessage()));
-    }
   }
 
   private boolean joins(List<MemberEndpoints> members) {
@@ -333,7 +263,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     return new Traces(parsed(ConfigKey.TRACE_HEADERS, collector::with), percent);
   }
 
-  private <T> T parsed(ConfigKey key, Function<String, T> parser) {
+  <T> T parsed(ConfigKey key, Function<String, T> parser) {
     try {
       return parser.apply(get(key).value().trim());
     } catch (IllegalArgumentException e) {
@@ -341,7 +271,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     }
   }
 
-  private boolean isTrue(ConfigKey key) {
+  boolean isTrue(ConfigKey key) {
     return switch (get(key).value().toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
@@ -397,7 +327,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     throw wrong(key, "is not within %d to %d".formatted(least, most));
   }
 
-  private Given get(ConfigKey key) {
+  Given get(ConfigKey key) {
     Given value = given.get(key);
     if (value == null) {
       throw new IllegalArgumentException(
@@ -408,7 +338,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     return value;
   }
 
-  private IllegalArgumentException wrong(ConfigKey key, String why) {
+  IllegalArgumentException wrong(ConfigKey key, String why) {
     Given value = get(key);
     return new IllegalArgumentException(
         "%s '%s' (%s) %s; it is %s"

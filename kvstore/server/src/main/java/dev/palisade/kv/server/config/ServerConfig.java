@@ -65,21 +65,35 @@ public record ServerConfig(
   /**
    * The addresses of this machine on which a node listens.
    *
+   * @param clients for the native API; null if the etcd port serves it
    * @param admin for metrics and health checks, with port 0 for a free one; null for none
    * @param etcd for etcd's API; null for none
+   * @param metrics for metrics and etcd's health checks alone
    */
   public record Listen(
-      InetSocketAddress peers,
-      InetSocketAddress clients,
+      List<InetSocketAddress> peers,
+      @Nullable InetSocketAddress clients,
       @Nullable InetSocketAddress admin,
-      @Nullable Etcd etcd) {}
+      @Nullable Etcd etcd,
+      List<PortUrl> metrics) {
+    /** Where the etcd port listens; empty if there is none. */
+    public List<PortUrl> etcdUrls() {
+      return etcd == null ? List.of() : etcd.listen();
+    }
+  }
 
   /**
-   * The port for etcd's API.
+   * The port for etcd's API. Neither list is empty.
    *
    * @param advertised where clients reach it
+   * @param hasAllPages see {@link ConfigKey#ETCD_PAGES}
+   * @param awaitsFirstLeader see {@link ConfigKey#AWAIT_FIRST_LEADER}
    */
-  public record Etcd(InetSocketAddress listen, InetSocketAddress advertised) {}
+  public record Etcd(
+      List<PortUrl> listen,
+      List<PortUrl> advertised,
+      boolean hasAllPages,
+      boolean awaitsFirstLeader) {}
 
   /**
    * What the audit log records.

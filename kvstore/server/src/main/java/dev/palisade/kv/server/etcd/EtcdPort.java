@@ -8,6 +8,7 @@ import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientPort;
+import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.LongMessages;
 import dev.palisade.kv.server.port.MessageBytes;
 import dev.palisade.kv.server.port.PartialMessages;
@@ -21,6 +22,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,7 +39,7 @@ public final class EtcdPort {
   private final ServerInterceptor access;
   private final CallGuard guard;
   private final LongMessages longMessages;
-  private final Server server;
+  private final List<Server> servers = new ArrayList<>();
 
   /**
    * What the port serves.
@@ -45,17 +47,22 @@ public final class EtcdPort {
    * @param access refuses a call, or passes it on with {@link AccessGuard#shown} in its context
    */
   public record Served(
-      List<BindableService> services, ServerInterceptor access, Probes probes, Scheduler thread) {}
+      List<BindableService> services, ServerInterceptor access, Scheduler thread) {}
+
+  /** One address of the port. */
+  public record Listener(InetSocketAddress address, ClientSecurity security) {}
 
   /**
    * @param beside shares its thread, its health checks and its budget for partial messages
    * @param broken gets a broken invariant, after which this node must stop
    */
   public EtcdPort(
-      InetSocketAddress listen,
+      List<Listener> listeners,
       ClientPort beside,
       ClientConnections connections,
       Served served,
+      Probes probes,
+      StartGate gate,
       ClientLimits limits,
       Consumer<Invariant.Violation> broken) {
 
@@ -67,23 +74,28 @@ public final class EtcdPort {
         new Gateway(
             served.services().stream().map(BindableService::bindService).toList(),
             this::guarded,
-            served.probes(),
+            probes,
             limits.requests());
-    NettyServerBuilder builder =
-        beside
-            .builder(listen, connections, partial)
-            .maxConcurrentCallsPerConnection(
-                (int) (SHARE_OF_CONNECTION * connections.capacity().mostCalls()))
-            .protocolNegotiator(new ProtocolChoice(connections, partial, gateway))
-            // gRPC would wait in vain for a connection of HTTP/1. TLS has a timeout of its own.
-            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
-    served.services().forEach(service -> builder.addService(guarded(service.bindService())));
-    builder.addService(guarded(beside.health().bindService()));
-    server = builder.build();
+    for (Listener each : listeners) {
+      NettyServerBuilder builder =
+          beside
+              .builder(each.address(), each.security(), connections, partial)
+              .maxConcurrentCallsPerConnection(
+                  (int) (SHARE_OF_CONNECTION * connections.capacity().mostCalls()))
+              .protocolNegotiator(
+                  new ProtocolChoice(each.security(), connections, partial, gateway, gate))
+              // gRPC would wait in vain for a connection of HTTP/1. TLS has a timeout of its own.
+              .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+      served.services().forEach(service -> builder.addService(guarded(service.bindService())));
+      builder.addService(guarded(beside.health().bindService()));
+      servers.add(builder.addServices(beside.sharedServices()).build());
+    }
   }
 
   public void start() throws IOException {
-    server.start();
+    for (Server server : servers) {
+      server.start();
+    }
   }
 
   /** The open calls, and the bytes of their requests. */
@@ -98,7 +110,7 @@ public final class EtcdPort {
    * then try another node, which they would not do for a call that was cancelled.
    */
   public void close() {
-    server.shutdown();
+    servers.forEach(Server::shutdown);
   }
 
   /** The last interceptor is the first that gets a call. */

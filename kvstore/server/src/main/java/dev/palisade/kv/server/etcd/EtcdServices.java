@@ -1,21 +1,16 @@
 package dev.palisade.kv.server.etcd;
 
-import dev.palisade.kv.admin.Health;
-import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.etcd.auth.CurrentRoles;
 import dev.palisade.kv.etcd.auth.EtcdAuth;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.cluster.EtcdMaintenance;
 import dev.palisade.kv.etcd.cluster.EtcdMembers;
-import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.etcd.kv.EtcdKv;
 import dev.palisade.kv.etcd.lease.EtcdLeases;
 import dev.palisade.kv.etcd.lock.EtcdElections;
 import dev.palisade.kv.etcd.lock.EtcdLocks;
 import dev.palisade.kv.etcd.watch.EtcdWatches;
-import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.Passwords;
@@ -32,14 +27,13 @@ public record EtcdServices(
     RaftNode<?> raft,
     StateStorage storage,
     SnapshotService snapshots,
-    ServerFigures figures,
     AccessGuard guard,
     Passwords passwords,
     ClientLoop clients) {
   /** Where etcd's clients reach a node with these settings; empty if it has no such port. */
   public static String urlOf(ServerConfig config) {
     ServerConfig.Etcd port = config.listen().etcd();
-    return port == null ? "" : schemeOf(config) + "://" + MemberEndpoints.show(port.advertised());
+    return port == null ? "" : port.advertised().getFirst().toString();
   }
 
   public EtcdPort.Served on(EtcdNode node) {
@@ -62,19 +56,7 @@ public record EtcdServices(
             new EtcdMembers(node, raft.replica(), schemeOf(config), raft.announcements()::of),
             new EtcdMaintenance(node, raft.replica(), disk));
     EtcdAccess access = new EtcdAccess(guard, node, roles, logins, clients);
-    return new EtcdPort.Served(services, access.interceptor(), probes(node), node.clients());
-  }
-
-  private Probes probes(EtcdNode node) {
-    return new Probes(
-        node.leadership()::isKnown,
-        () -> EtcdMaintenance.isFull(node),
-        () -> failed(Health.alive(figures.readings())),
-        () -> failed(Health.ready(figures.readings())));
-  }
-
-  private static List<String> failed(List<HealthCheck> checks) {
-    return checks.stream().filter(check -> !check.passed()).map(HealthCheck::name).toList();
+    return new EtcdPort.Served(services, access.interceptor(), node.clients());
   }
 
   private static String schemeOf(ServerConfig config) {

@@ -4,6 +4,7 @@ import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Visitor;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientConnections;
+import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.PartialMessages;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -29,11 +30,23 @@ import java.util.List;
  * internal, so {@code EtcdPortTest} must pass with each new version of it.
  */
 final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotiator {
+  /** A client of gRPC sends only its settings before it has those of the server. */
+  private static final int MOST_HELD_BYTES = 4 << 10;
+
+  private final ClientSecurity security;
   private final ClientConnections connections;
   private final PartialMessages partial;
   private final Gateway gateway;
+  private final StartGate gate;
 
-  ProtocolChoice(ClientConnections connections, PartialMessages partial, Gateway gateway) {
+  ProtocolChoice(
+      ClientSecurity security,
+      ClientConnections connections,
+      PartialMessages partial,
+      Gateway gateway,
+      StartGate gate) {
+    this.security = security;
+    this.gate = gate;
     this.connections = connections;
     this.partial = partial;
     this.gateway = gateway;
@@ -69,10 +82,7 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.channel().remoteAddress())
               .build();
-      connections
-          .security()
-          .handshake(channel.alloc())
-          .ifPresent(tls -> channel.pipeline().addFirst(tls));
+      security.handshake(channel.alloc()).ifPresent(tls -> channel.pipeline().addFirst(tls));
     }
 
     @Override
@@ -83,7 +93,7 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
             attributes.toBuilder()
                 .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
                 .build();
-        connections.security().shookHands(attributes);
+        security.shookHands(attributes);
       }
       super.userEventTriggered(channel, event);
     }
@@ -106,15 +116,23 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
         InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(channel.channel());
         channel.pipeline().remove(this);
       } else if (known == preface.readableBytes()) {
-        gateway.joinHttp2(grpc, visitor());
-        channel.pipeline().addAfter(channel.name(), null, grpc);
-        grpc.handleProtocolNegotiationCompleted(attributes, null);
-        channel.pipeline().remove(this);
+        if (first.readableBytes() > MOST_HELD_BYTES && !gate.isOpen()) {
+          channel.channel().unsafe().close(channel.voidPromise());
+        } else {
+          gate.pass(channel.channel(), () -> speakHttp2(channel));
+        }
       }
     }
 
+    private void speakHttp2(ChannelHandlerContext channel) {
+      gateway.joinHttp2(grpc, visitor());
+      channel.pipeline().addAfter(channel.name(), null, grpc);
+      grpc.handleProtocolNegotiationCompleted(attributes, null);
+      channel.pipeline().remove(this);
+    }
+
     private Visitor visitor() {
-      ClientConnection connection = connections.of(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+      ClientConnection connection = connections.of(attributes);
       return new Visitor(
           attributes, bytes -> partial.hold(connection, bytes), connection::holdPartial);
     }

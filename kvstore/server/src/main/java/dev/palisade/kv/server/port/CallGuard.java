@@ -9,7 +9,6 @@ import dev.palisade.raft.transport.FieldLimit;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -89,8 +88,7 @@ public final class CallGuard implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    ClientConnection connection =
-        connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    ClientConnection connection = connections.of(call.getAttributes());
     String method = call.getMethodDescriptor().getFullMethodName();
     int weight = weightOf(headers);
     if (!opened(connection, weight, limitOf(method))) {

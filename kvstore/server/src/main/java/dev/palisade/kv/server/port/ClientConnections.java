@@ -2,6 +2,8 @@ package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.raft.LogLimiter;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
@@ -26,37 +28,39 @@ import org.slf4j.LoggerFactory;
 public final class ClientConnections {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
 
+  /** One port of a client can be connected to several addresses of this node at once. */
+  private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+
   private final ClientCapacity capacity;
   private final ConnectionSlots reserve;
   private final LogLimiter full = new LogLimiter();
   private final Connections open;
-  private final ClientSecurity security;
-  private final Map<SocketAddress, ClientConnection> byAddress = new ConcurrentHashMap<>();
 
-  public ClientConnections(ClientCapacity capacity, Connections open, ClientSecurity security) {
+  private final Map<Ends, ClientConnection> byAddress = new ConcurrentHashMap<>();
+
+  public ClientConnections(ClientCapacity capacity, Connections open) {
     this.capacity = capacity;
     this.open = open;
-    this.security = security;
+
     reserve = capacity.newReserve();
   }
 
   /** Prepares a port that uses these connections. */
-  NioServerSocketChannel listen() {
-    return listen(new WriteHelper());
+  NioServerSocketChannel listen(ClientSecurity security) {
+    return listen(security, new WriteHelper());
   }
 
-  NioServerSocketChannel listen(WriteHelper helper) {
-    return new Listening(helper);
+  NioServerSocketChannel listen(ClientSecurity security, WriteHelper helper) {
+    return new Listening(security, helper);
   }
 
-  /** What these connections must show. */
-  public ClientSecurity security() {
-    return security;
-  }
-
-  /** The connection from that address; one without a channel if there is none. */
-  public ClientConnection of(@Nullable SocketAddress remote) {
-    ClientConnection found = remote == null ? null : byAddress.get(remote);
+  /** The connection with these attributes; one without a channel if there is none. */
+  public ClientConnection of(Attributes transport) {
+    ClientConnection found =
+        byAddress.get(
+            new Ends(
+                transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     return found == null ? new ClientConnection(null, System.nanoTime()) : found;
   }
 
@@ -88,9 +92,11 @@ public final class ClientConnections {
   }
 
   private final class Listening extends NioServerSocketChannel {
+    private final ClientSecurity security;
     private final WriteHelper helper;
 
-    Listening(WriteHelper helper) {
+    Listening(ClientSecurity security, WriteHelper helper) {
+      this.security = security;
       this.helper = helper;
     }
 
@@ -127,13 +133,14 @@ public final class ClientConnections {
       connection = new ClientConnection(this, System.nanoTime());
       SocketAddress remote = remoteAddress();
       if (remote != null) {
-        byAddress.put(remote, connection);
+        Ends ends = new Ends(localAddress(), remote);
+        byAddress.put(ends, connection);
         open.opened(connection);
         connection.enter(room, capacity.slots, System.nanoTime());
         closeFuture()
             .addListener(
                 _ -> {
-                  byAddress.remove(remote, connection);
+                  byAddress.remove(ends, connection);
                   open.ended(connection);
                   connection.leave();
                 });

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port that serves clients: the gRPC server with its limits, and the status for health checks.
@@ -44,7 +46,9 @@ public final class ClientPort {
   private final EventLoopGroup eventLoops;
   private final PartialMessages partial;
   private final CallGuard guard;
-  private final Server server;
+  private final List<ServerServiceDefinition> api = new ArrayList<>();
+  private final ServerServiceDefinition healthChecks;
+  private final @Nullable Server server;
   private ServingStatus lastServing = ServingStatus.NOT_SERVING;
 
   /**
@@ -55,10 +59,12 @@ public final class ClientPort {
   public record Served(List<BindableService> services, NativeAccess access) {}
 
   /**
+   * @param listen null if the etcd port serves this API, with the same connections
    * @param broken gets a broken invariant, after which this node must stop
    */
   public ClientPort(
-      InetSocketAddress listen,
+      @Nullable InetSocketAddress listen,
+      ClientSecurity security,
       EventLoopGroup eventLoops,
       ClientConnections connections,
       Served served,
@@ -68,37 +74,50 @@ public final class ClientPort {
     access = served.access();
     this.eventLoops = eventLoops;
     partial = new PartialMessages(connections, limits.requests().openBytes());
-    NettyServerBuilder builder =
-        builder(listen, connections, partial)
-            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
-    connections.security().listening(builder);
+
     guard = new CallGuard(connections, Api.NATIVE, limits.requests(), broken);
     LongMessages longMessages =
         new LongMessages(connections, new ClientScheduler(eventLoops.next()));
     for (BindableService service : services) {
       ServerServiceDefinition guarded = guarded(service);
       boolean isWatches = guarded.getServiceDescriptor().getName().equals(WatchesGrpc.SERVICE_NAME);
-      builder.addService(isWatches ? longMessages.enableFor(guarded) : guarded);
+      api.add(isWatches ? longMessages.enableFor(guarded) : guarded);
     }
-    builder.addService(guarded(health.getHealthService()));
-    builder.addService(guarded(ProtoReflectionServiceV1.newInstance()));
-    server = builder.build();
+    api.add(guarded(ProtoReflectionServiceV1.newInstance()));
+    healthChecks = guarded(health.getHealthService());
+    if (listen == null) {
+      server = null;
+      return;
+    }
+    NettyServerBuilder builder =
+        builder(listen, security, connections, partial)
+            .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
+    security.listening(builder);
+    server = builder.addServices(api).addService(healthChecks).build();
   }
 
   /** The thread and the limits that every port for clients has. */
   public NettyServerBuilder builder(
-      InetSocketAddress listen, ClientConnections connections, PartialMessages partial) {
+      InetSocketAddress listen,
+      ClientSecurity security,
+      ClientConnections connections,
+      PartialMessages partial) {
     return NettyServerBuilder.forAddress(
             new InetSocketAddress(listen.getHostString(), listen.getPort()))
         .bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
-        .channelFactory(connections::listen)
+        .channelFactory(() -> connections.listen(security))
         .directExecutor()
         .permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .maxInboundMetadataSize(MAX_HEADER_BYTES)
         .addStreamTracerFactory(partial);
+  }
+
+  /** What the etcd port serves in place of this one, behind this port's guards. */
+  public List<ServerServiceDefinition> sharedServices() {
+    return server == null ? List.copyOf(api) : List.of();
   }
 
   public PartialMessages partialMessages() {
@@ -110,7 +129,9 @@ public final class ClientPort {
   }
 
   public void start() throws IOException {
-    server.start();
+    if (server != null) {
+      server.start();
+    }
   }
 
   /** Tells health checks whether this node can serve. One caller at a time. */
@@ -137,7 +158,7 @@ public final class ClientPort {
 
   /** All methods that this port serves, with their services. */
   public List<String> methods() {
-    return server.getImmutableServices().stream()
+    return Stream.concat(api.stream(), Stream.of(healthChecks))
         .flatMap(service -> service.getMethods().stream())
         .map(method -> method.getMethodDescriptor().getFullMethodName())
         .sorted()
@@ -175,7 +196,9 @@ public final class ClientPort {
 
   /** Ends all calls. */
   public void close() {
-    server.shutdownNow();
+    if (server != null) {
+      server.shutdownNow();
+    }
   }
 
   /** The last interceptor is the first that gets a call. */

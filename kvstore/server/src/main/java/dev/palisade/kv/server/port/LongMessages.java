@@ -6,7 +6,6 @@ import dev.palisade.kv.etcd.call.PieceSink;
 import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.etcd.gateway.Http2Output;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
@@ -68,8 +67,7 @@ public record LongMessages(ClientConnections connections, Scheduler thread) {
     if (call instanceof PieceSink json) {
       return json;
     }
-    Http2Output output =
-        connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)).http2();
+    Http2Output output = connections.of(call.getAttributes()).http2();
     return output == null ? CLOSED : new GrpcPieceSink(output);
   }
 

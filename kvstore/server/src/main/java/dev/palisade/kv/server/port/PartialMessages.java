@@ -1,7 +1,6 @@
 package dev.palisade.kv.server.port;
 
 import io.grpc.Context;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
@@ -76,7 +75,7 @@ public final class PartialMessages extends ServerStreamTracer.Factory {
     @Override
     public void serverCallStarted(ServerCallInfo<?, ?> call) {
       isHeldBack = call.getMethodDescriptor().getType().clientSendsOneMessage();
-      connection = connections.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+      connection = connections.of(call.getAttributes());
     }
 
     @Override

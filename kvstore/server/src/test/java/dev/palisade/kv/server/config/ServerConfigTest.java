@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,13 +63,14 @@ class ServerConfigTest {
   @Test
   void aNodeListensWhereItIsReachedUnlessItIsToldOtherwise() throws Exception {
     ServerConfig usual = ServerConfig.load(flags(), Map.of(), Optional.empty());
-    assertThat(usual.listen().peers()).isEqualTo(usual.own().peers());
+    assertThat(usual.listen().peers()).containsExactly(usual.own().peers());
     assertThat(usual.listen().clients()).isEqualTo(usual.own().clients());
     Map<String, String> flags = flags();
     flags.put("listen-clients", "0.0.0.0:17001");
     ServerConfig behind = ServerConfig.load(flags, Map.of(), Optional.empty());
-    assertThat(MemberEndpoints.show(behind.listen().clients())).isEqualTo("0.0.0.0:17001");
-    assertThat(behind.listen().peers()).isEqualTo(behind.own().peers());
+    assertThat(MemberEndpoints.show(Objects.requireNonNull(behind.listen().clients())))
+        .isEqualTo("0.0.0.0:17001");
+    assertThat(behind.listen().peers()).containsExactly(behind.own().peers());
     assertRefused("listen-peers", "7001", "expected HOST:PORT", "0.0.0.0:7001");
     assertRefused("listen-peers", "a:70000", "is not within 1 to 65535");
     assertRefused(

@@ -62,14 +62,12 @@ final class PlayedPort implements Scheduler, AutoCloseable {
             Optional.empty());
     InetSocketAddress address = new InetSocketAddress("127.0.0.1", port);
     ClientConnections connections =
-        new ClientConnections(
-            new ClientCapacity(100, 100),
-            new Connections(new SystemTime()),
-            ClientSecurity.of(tls, config));
+        new ClientConnections(new ClientCapacity(100, 100), new Connections(new SystemTime()));
     AccessGuard guard = new AccessGuard(() -> Policy.OPEN, AuditTrail.NONE);
     ClientPort neverStarted =
         new ClientPort(
             address,
+            ClientSecurity.NONE,
             loop,
             connections,
             new ClientPort.Served(List.of(), new NativeAccess(guard, passwords, () -> true)),
@@ -83,13 +81,15 @@ final class PlayedPort implements Scheduler, AutoCloseable {
             return next.startCall(call, headers);
           }
         };
-    Probes probes = new Probes(() -> true, () -> false, List::of, List::of);
+    Probes probes = new Probes(() -> true, () -> false, List::of, List::of, null);
     etcd =
         new EtcdPort(
-            address,
+            List.of(new EtcdPort.Listener(address, ClientSecurity.of(tls, config))),
             neverStarted,
             connections,
-            new EtcdPort.Served(services, everybody, probes, this),
+            new EtcdPort.Served(services, everybody, this),
+            probes,
+            new StartGate(true),
             ClientLimits.STANDARD,
             _ -> {});
     etcd.start();

@@ -44,8 +44,7 @@ class ClientConnectionsTest {
   private static final int MOST = 2;
 
   private final ClientConnections connections =
-      new ClientConnections(
-          new ClientCapacity(MOST, 10), new Connections(new SystemTime()), ClientSecurity.NONE);
+      new ClientConnections(new ClientCapacity(MOST, 10), new Connections(new SystemTime()));
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final BlockingQueue<SocketAddress> opened = new LinkedBlockingQueue<>();
@@ -85,7 +84,7 @@ class ClientConnectionsTest {
     Channel listening =
         new ServerBootstrap()
             .group(loops)
-            .channelFactory(connections::listen)
+            .channelFactory(() -> connections.listen(ClientSecurity.NONE))
             .childHandler(new Noting())
             .bind(InetAddress.getLoopbackAddress(), 0)
             .sync()
@@ -173,7 +172,12 @@ class ClientConnectionsTest {
 
   private Socket keptOpen() throws Exception {
     Socket socket = connect();
-    ClientConnection connection = connections.of(opened.take());
+    ClientConnection connection =
+        connections.of(
+            Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, new InetSocketAddress("127.0.0.1", port))
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, opened.take())
+                .build());
     loops.submit(() -> connection.addKeepingCalls(1)).sync();
     return socket;
   }

@@ -63,11 +63,10 @@ class WriteHelperTest {
   private static SocketAddress serve(EventLoopGroup loops, WriteHelper helper, byte[] bytes)
       throws InterruptedException {
     ClientConnections connections =
-        new ClientConnections(
-            new ClientCapacity(1, 1), new Connections(new SystemTime()), ClientSecurity.NONE);
+        new ClientConnections(new ClientCapacity(1, 1), new Connections(new SystemTime()));
     return new ServerBootstrap()
         .group(loops)
-        .channelFactory(() -> connections.listen(helper))
+        .channelFactory(() -> connections.listen(ClientSecurity.NONE, helper))
         .childOption(ChannelOption.SO_SNDBUF, 4 << 10)
         .childHandler(
             new ChannelInboundHandlerAdapter() {

@@ -1,0 +1,144 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.kv.server.config.ServerConfig.Etcd;
+import dev.palisade.kv.server.config.ServerConfig.Listen;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the settings that say where a node listens.
+ *
+ * @param own this node among the members
+ * @param hasTls whether it has a certificate for its clients
+ */
+record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) {
+  private static final int MOST_ADDRESSES = 16;
+
+  Listen read() {
+    List<InetSocketAddress> peers = list(ConfigKey.LISTEN_PEERS, MemberEndpoints::endpoint);
+    Listen listen =
+        new Listen(
+            peers.isEmpty() ? List.of(own.peers()) : peers,
+            clients(),
+            admin(),
+            etcd(),
+            listeners(ConfigKey.LISTEN_METRICS));
+    requireApart(listen);
+    return listen;
+  }
+
+  private void requireApart(Listen listen) {
+    Set<InetSocketAddress> taken = new HashSet<>(listen.peers());
+    InetSocketAddress clients = listen.clients();
+    if (clients != null && !taken.add(clients)) {
+      throw new IllegalArgumentException(
+          "node %d would listen on %s both for peers and for clients; give it two ports, with"
+                  .formatted(own.id().value(), MemberEndpoints.show(clients))
+              + " members, listen-peers or listen-clients");
+    }
+    Stream.ofNullable(listen.admin()).forEach(taken::add);
+    take(ConfigKey.LISTEN_ETCD, listen.etcdUrls(), taken);
+    take(ConfigKey.LISTEN_METRICS, listen.metrics(), taken);
+  }
+
+  private void take(ConfigKey key, List<PortUrl> urls, Set<InetSocketAddress> taken) {
+    for (PortUrl url : urls) {
+      if (!taken.add(url.address())) {
+        throw given.wrong(
+            key,
+            "names %s, which is another port of this node; give it one of its own".formatted(url));
+      }
+    }
+  }
+
+  private @Nullable InetSocketAddress clients() {
+    return switch (text(ConfigKey.LISTEN_CLIENTS)) {
+      case "" -> own.isNamed() && !text(ConfigKey.LISTEN_ETCD).isEmpty() ? null : own.clients();
+      case "etcd" -> {
+        if (text(ConfigKey.LISTEN_ETCD).isEmpty()) {
+          throw given.wrong(ConfigKey.LISTEN_CLIENTS, "needs listen-etcd");
+        }
+        yield null;
+      }
+      default -> given.parsed(ConfigKey.LISTEN_CLIENTS, MemberEndpoints::endpoint);
+    };
+  }
+
+  private @Nullable InetSocketAddress admin() {
+    return text(ConfigKey.ADMIN_LISTEN).isEmpty()
+        ? null
+        : given.parsed(ConfigKey.ADMIN_LISTEN, ListenSettings::withAnyPort);
+  }
+
+  /** Other endpoints have no port 0, so this checks the host with another port. */
+  private static InetSocketAddress withAnyPort(String text) {
+    InetSocketAddress checked = MemberEndpoints.endpoint(text.replaceFirst(":0$", ":1"));
+    return text.endsWith(":0")
+        ? InetSocketAddress.createUnresolved(checked.getHostString(), 0)
+        : checked;
+  }
+
+  private @Nullable Etcd etcd() {
+    List<PortUrl> listen = listeners(ConfigKey.LISTEN_ETCD);
+    boolean hasAllPages =
+        switch (text(ConfigKey.ETCD_PAGES).toLowerCase(Locale.ROOT)) {
+          case "basic" -> false;
+          case "all" -> true;
+          default -> throw given.wrong(ConfigKey.ETCD_PAGES, "is neither basic nor all");
+        };
+    boolean awaitsFirstLeader = given.isTrue(ConfigKey.AWAIT_FIRST_LEADER);
+    if (listen.isEmpty()) {
+      if (!text(ConfigKey.ADVERTISE_ETCD).isEmpty()) {
+        throw given.wrong(ConfigKey.ADVERTISE_ETCD, "needs listen-etcd");
+      }
+      return null;
+    }
+    List<PortUrl> advertised = urls(ConfigKey.ADVERTISE_ETCD);
+    return new Etcd(
+        listen,
+        advertised.isEmpty() ? listen.stream().map(this::reachable).toList() : advertised,
+        hasAllPages,
+        awaitsFirstLeader);
+  }
+
+  private PortUrl reachable(PortUrl listen) {
+    return listen.isOnAllAddresses() ? listen.withHost(own.clients().getHostString()) : listen;
+  }
+
+  private List<PortUrl> listeners(ConfigKey key) {
+    List<PortUrl> urls = urls(key);
+    if (!hasTls && urls.stream().anyMatch(PortUrl::hasTls)) {
+      throw given.wrong(key, "has an https URL, which needs a certificate; set tls or cert-file");
+    }
+    return urls;
+  }
+
+  private List<PortUrl> urls(ConfigKey key) {
+    return list(key, each -> PortUrl.parse(each, hasTls));
+  }
+
+  private <T> List<T> list(ConfigKey key, Function<String, T> parser) {
+    if (text(key).isEmpty()) {
+      return List.of();
+    }
+    List<T> all =
+        given.parsed(
+            key,
+            text ->
+                Stream.of(text.split(",", -1)).map(String::strip).map(parser).distinct().toList());
+    if (all.size() > MOST_ADDRESSES) {
+      throw given.wrong(key, "has more than %d addresses".formatted(MOST_ADDRESSES));
+    }
+    return all;
+  }
+
+  private String text(ConfigKey key) {
+    return given.get(key).value().trim();
+  }
+}

@@ -1,0 +1,44 @@
+package dev.palisade.kv.server.config;
+
+import java.net.InetSocketAddress;
+import java.util.Locale;
+
+/**
+ * An address, and whether TLS is spoken there.
+ *
+ * @param address not resolved
+ */
+public record PortUrl(boolean hasTls, InetSocketAddress address) {
+  /**
+   * Parses {@code http://HOST:PORT}, {@code https://HOST:PORT} or {@code HOST:PORT}.
+   *
+   * @param hasTlsByDefault for the form without a scheme
+   * @throws IllegalArgumentException saying what is wrong with it
+   */
+  static PortUrl parse(String text, boolean hasTlsByDefault) {
+    String[] parts = text.split("://", 2);
+    if (parts.length == 1) {
+      return new PortUrl(hasTlsByDefault, MemberEndpoints.endpoint(text));
+    }
+    String scheme = parts[0].toLowerCase(Locale.ROOT);
+    if (!scheme.equals("http") && !scheme.equals("https")) {
+      throw new IllegalArgumentException(
+          "has the scheme '%s'; expected http or https".formatted(parts[0]));
+    }
+    return new PortUrl(scheme.equals("https"), MemberEndpoints.endpoint(parts[1]));
+  }
+
+  /** Whether its host is the wildcard of IPv4 or IPv6. */
+  public boolean isOnAllAddresses() {
+    return address.getHostString().matches("0\\.0\\.0\\.0|\\[?[0:]+]?");
+  }
+
+  public PortUrl withHost(String host) {
+    return new PortUrl(hasTls, InetSocketAddress.createUnresolved(host, address.getPort()));
+  }
+
+  @Override
+  public String toString() {
+    return (hasTls ? "https://" : "http://") + MemberEndpoints.show(address);
+  }
+}

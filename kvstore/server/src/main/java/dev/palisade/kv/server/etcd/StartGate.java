@@ -1,0 +1,71 @@
+package dev.palisade.kv.server.etcd;
+
+import dev.palisade.kv.etcd.auth.CurrentRoles;
+import dev.palisade.kv.etcd.call.EtcdNode;
+import io.netty.channel.Channel;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds connections of HTTP/2 back after a start, until the node has applied all that the cluster
+ * had committed. Go's client uses other members meanwhile, or waits. If it were served, it would
+ * end its watches for good at "no leader", or see a revision below the one that it knows.
+ */
+public final class StartGate {
+  private static final long RETRY_MILLIS = 50;
+
+  /** Only for the thread that serves clients. */
+  private final SequencedMap<Channel, Runnable> held = new LinkedHashMap<>();
+
+  private volatile boolean isOpen;
+
+  public StartGate(boolean isOpen) {
+    this.isOpen = isOpen;
+  }
+
+  /** Any thread. */
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  /** Opens for good once a linearizable read has succeeded on this node. Any thread. */
+  public void openWhenCurrent(EtcdNode node) {
+    if (!isOpen) {
+      node.clients().execute(() -> read(node, new CurrentRoles(node)));
+    }
+  }
+
+  /** Serves a connection now, or when the gate opens; only once, however often it asks before. */
+  void pass(Channel connection, Runnable serve) {
+    if (isOpen) {
+      serve.run();
+    } else if (held.put(connection, serve) == null) {
+      connection.closeFuture().addListener(_ -> held.remove(connection));
+    }
+  }
+
+  private void read(EtcdNode node, CurrentRoles reads) {
+    Runnable retry =
+        () -> node.clients().schedule(() -> read(node, reads), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    if (!node.leadership().isKnown()) {
+      retry.run();
+      return;
+    }
+    reads.await(
+        isCurrent -> {
+          if (isCurrent) {
+            open();
+          } else {
+            retry.run();
+          }
+        });
+  }
+
+  private void open() {
+    isOpen = true;
+    while (!held.isEmpty()) {
+      held.pollFirstEntry().getValue().run();
+    }
+  }
+}
