@@ -3,15 +3,14 @@ package dev.palisade.cli;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Logging;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.memory.ProcessMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -24,7 +23,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import sun.misc.Signal;
 
 /** Runs one node in the foreground until it is stopped. */
 @Command(
@@ -93,32 +91,16 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    NameCache.keepBriefly();
-    ProcessMemory memory = ProcessMemory.ofThisJvm();
-    memory.limitNetwork();
+    NodeProcess process = new NodeProcess(options.environment().variables());
     options.namedTls().ifPresent(folder -> flags.put(ConfigKey.TLS.key(), folder));
     Optional<Path> settings = Optional.ofNullable(file).map(options.environment()::path);
     ServerConfig config =
-        ServerConfig.load(flags, options.environment().variables(), settings, memory);
-    Logging.forServer(config.logs());
-    config.warnings().forEach(each -> LOG.warn("check the settings: {}", each));
-    LOG.info("memory plan: {}", config.memory().summary());
-    config.memory().warnings().forEach(each -> LOG.warn("the memory plan does not fit: {}", each));
-    NodeSupervisor node = new NodeSupervisor(config, new NodeHalt());
-    ServiceNotice service = ServiceNotice.of(options.environment().variables());
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  service.send("STOPPING=1");
-                  node.stop();
-                },
-                "stop"));
-    surviveHangUp();
-    node.start();
+        ServerConfig.load(flags, options.environment().variables(), settings, process.memory());
+    process.begin(config, List.of());
+    NodeSupervisor node = process.start(config);
     // Do not wait for a leader: the first nodes of a cluster find one only after others have
     // started, too.
-    service.send("READY=1");
+    process.service().send("READY=1");
     if (untilStdinCloses) {
       stopWithStandardInput(options.environment().in());
     }
@@ -132,15 +114,6 @@ final class ServerCommand implements Callable<Integer> {
               + " 'palisade member add'");
     }
     return ExitCode.OK;
-  }
-
-  /** Tools that renew certificates send SIGHUP, at which a JVM would exit. */
-  private static void surviveHangUp() {
-    Signal.handle(
-        new Signal("HUP"),
-        _ ->
-            LOG.info(
-                "got SIGHUP; changed certificates take effect within 2 s, other settings at the next start"));
   }
 
   /** A node of a temporary cluster stops when the process at the other end of this pipe ends. */

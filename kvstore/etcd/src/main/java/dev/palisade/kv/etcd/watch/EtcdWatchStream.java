@@ -36,8 +36,6 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   /** In an answer: no watch was created, or the progress is that of all watches. */
   private static final long NO_ID = -1;
 
-  private static final long PROGRESS_SECONDS = 5;
-
   /** The most that a node sends. With many watches, the period between them grows. */
   private static final long NOTIFICATIONS_A_SECOND = 2_000;
 
@@ -45,6 +43,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private record Creation(WatchCreateRequest request, long idAtEdge, boolean hasCurrentRoles) {}
 
   private final EtcdNode node;
+  private final long progressMillis;
   private final EtcdCaller caller = EtcdCaller.current();
   private final ServerCallStreamObserver<WatchResponse> client;
   private final EventSender events;
@@ -64,7 +63,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private boolean isOver;
 
   EtcdWatchStream(
-      EtcdNode node, ServerCallStreamObserver<WatchResponse> client, SharedEvents events) {
+      EtcdNode node,
+      ServerCallStreamObserver<WatchResponse> client,
+      SharedEvents events,
+      long progressMillis) {
+    this.progressMillis = progressMillis;
     this.node = node;
     this.client = client;
     this.events = new EventSender(node, events, this::tell, this::ready);
@@ -283,10 +286,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   private void beginPeriod() {
-    long seconds =
-        Math.max(
-            PROGRESS_SECONDS, node.edge().figures().watching().open() / NOTIFICATIONS_A_SECOND);
-    periods = node.clients().schedule(this::endPeriod, seconds, TimeUnit.SECONDS);
+    long leastMillis = 1_000L * node.edge().figures().watching().open() / NOTIFICATIONS_A_SECOND;
+    periods =
+        node.clients()
+            .schedule(
+                this::endPeriod, Math.max(progressMillis, leastMillis), TimeUnit.MILLISECONDS);
   }
 
   private void endPeriod() {

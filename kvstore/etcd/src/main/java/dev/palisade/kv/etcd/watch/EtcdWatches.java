@@ -9,10 +9,19 @@ import io.grpc.stub.StreamObserver;
 
 /** The service Watch. It runs on the thread that serves clients. */
 public final class EtcdWatches extends WatchGrpc.WatchImplBase {
+  private static final long USUAL_PROGRESS_MILLIS = 5_000;
+
   private final EtcdNode node;
+  private final long progressMillis;
   private final SharedEvents events;
 
   public EtcdWatches(EtcdNode node) {
+    this(node, USUAL_PROGRESS_MILLIS);
+  }
+
+  /** Tells the revision this often to quiet watches that ask for it. */
+  public EtcdWatches(EtcdNode node, long progressMillis) {
+    this.progressMillis = progressMillis;
     this.node = node;
     events = new SharedEvents(node.clients());
   }
@@ -20,7 +29,8 @@ public final class EtcdWatches extends WatchGrpc.WatchImplBase {
   @Override
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
     EtcdWatchStream stream =
-        new EtcdWatchStream(node, (ServerCallStreamObserver<WatchResponse>) responses, events);
+        new EtcdWatchStream(
+            node, (ServerCallStreamObserver<WatchResponse>) responses, events, progressMillis);
     stream.begin();
     return stream;
   }

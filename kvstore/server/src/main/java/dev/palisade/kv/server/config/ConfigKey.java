@@ -167,6 +167,10 @@ public enum ConfigKey {
       "max-watches",
       "10000",
       "how many watches may be open; one connection may use four fifths; 100 to 100000000"),
+  WATCH_PROGRESS_MILLIS(
+      "watch-progress-millis",
+      "5000",
+      "how often a quiet watch on the etcd port is told the revision, if it asks for that; 100 to 86400000"),
   SEGMENT_BYTES(
       "segment-bytes",
       "67108864",

@@ -98,6 +98,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         failures(),
         memory,
         edge(memory),
+        number(ConfigKey.WATCH_PROGRESS_MILLIS, 100, 86_400_000),
         segmentBytes(),
         whenLogIsEmpty(),
         new SnapshotOptions(

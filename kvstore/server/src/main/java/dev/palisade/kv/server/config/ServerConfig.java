@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ public record ServerConfig(
     FailureSettings failures,
     MemoryPlan memory,
     EdgeSettings edge,
+    long watchProgressMillis,
     int segmentBytes,
     WhenEmpty whenLogIsEmpty,
     SnapshotOptions snapshots,
@@ -149,6 +151,21 @@ public record ServerConfig(
       Optional<Path> file,
       ProcessMemory process)
       throws IOException {
+    return load(flags, name -> "flag --" + name, environment, file, process);
+  }
+
+  /**
+   * The same for flags that the user wrote in another form.
+   *
+   * @param sourceOfFlag by the name of a setting, where an error says that its value came from
+   */
+  public static ServerConfig load(
+      Map<String, String> flags,
+      UnaryOperator<String> sourceOfFlag,
+      Map<String, String> environment,
+      Optional<Path> file,
+      ProcessMemory process)
+      throws IOException {
     Map<ConfigKey, Given> given = new EnumMap<>(ConfigKey.class);
     for (ConfigKey key : ConfigKey.values()) {
       if (key.standard() != null) {
@@ -164,7 +181,9 @@ public record ServerConfig(
         given.put(key, new Given(value, "environment variable " + key.environmentName()));
       }
     }
-    flags.forEach((name, value) -> given.put(keyOf(name, "flag --"), flag(name, value)));
+    flags.forEach(
+        (name, value) ->
+            given.put(keyOf(name, "flag --"), new Given(value, sourceOfFlag.apply(name))));
     List<String> warnings = warningsOf(given);
     given.replaceAll(GivenPaths.of(environment)::resolve);
     return new GivenSettings(given).config(process, warnings);
@@ -200,10 +219,6 @@ public record ServerConfig(
           }
         });
     return List.copyOf(all);
-  }
-
-  private static Given flag(String name, String value) {
-    return new Given(value, "flag --" + name);
   }
 
   private static void readFile(Path file, Map<ConfigKey, Given> given) throws IOException {

@@ -49,7 +49,7 @@ public record EtcdServices(
         List.of(
             new EtcdKv(node),
             new EtcdLeases(node),
-            new EtcdWatches(node),
+            new EtcdWatches(node, config.watchProgressMillis()),
             new EtcdLocks(node),
             new EtcdElections(node),
             new EtcdAuth(node, roles, passwords),
