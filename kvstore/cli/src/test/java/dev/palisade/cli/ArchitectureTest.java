@@ -253,6 +253,7 @@ class ArchitectureTest {
           ROCKS,
           BACKUP,
           TLS,
+          TLS_ISSUE,
           PROTO_KV,
           ADMIN,
           AUDIT,

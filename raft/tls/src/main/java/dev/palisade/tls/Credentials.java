@@ -1,18 +1,12 @@
 package dev.palisade.tls;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CertSelector;
@@ -21,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -28,80 +23,81 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checked contents of a TLS folder: the key belongs to the certificate, and one of the
- * authorities has signed the certificate, which is valid now.
+ * The checked contents of {@link TlsFiles}.
  *
- * @param key null for a client without a certificate
- * @param chain the own certificate first; empty for such a client
+ * @param keys the program's own, then the one for dialling if that is another; empty for a client
+ *     without a certificate
  * @param authorities accepts what the authorities have signed; knows nothing of names
  * @param revoked the lists of revoked certificates
  */
 record Credentials(
-    @Nullable PrivateKey key,
-    List<X509Certificate> chain,
-    X509ExtendedTrustManager authorities,
-    List<RevocationList> revoked) {
+    List<CertifiedKey> keys, X509ExtendedTrustManager authorities, List<RevocationList> revoked) {
 
   /**
    * Checks the contents.
    *
    * @throws IOException if something is wrong with them; the message says what
    */
-  static Credentials of(TlsFolder.Contents contents) throws IOException {
-    List<X509Certificate> chain = Pem.certificates(TlsFolder.CERTIFICATE, contents.certificate());
-    List<X509Certificate> authorities =
-        Pem.certificates(TlsFolder.AUTHORITIES, contents.authorities());
-    requireValidNow(chain);
-    PrivateKey key = Pem.key(contents.key(), chain.get(0).getPublicKey());
+  static Credentials of(TlsFiles files, TlsFiles.Contents contents) throws IOException {
     try {
-      if (!belong(key, chain.get(0).getPublicKey())) {
-        throw new IOException(
-            "the key in %s does not belong to the certificate in %s"
-                .formatted(TlsFolder.KEY, TlsFolder.CERTIFICATE));
+      List<CertifiedKey> keys = new ArrayList<>();
+      for (TlsFiles.Pair pair :
+          Stream.of(files.own(), files.dialling()).filter(Objects::nonNull).toList()) {
+        keys.add(CertifiedKey.of(files, pair, contents));
       }
-      KeyStore anchors = storeOf(authorities);
-      verify(chain, anchors);
-      return new Credentials(
-          key,
-          chain,
-          trusting(anchors),
-          RevocationList.read(contents.revoked(), both(chain, authorities)));
+      KeyStore anchors =
+          storeOf(
+              files.authorities() == null
+                  ? SystemAuthorities.all()
+                  : Pem.certificates(
+                      files.nameOf(files.authorities()), contents.of(files.authorities())));
+      if (files.folder() != null && !keys.isEmpty()) {
+        verify(keys.get(0).chain(), anchors);
+      }
+      return new Credentials(List.copyOf(keys), trusting(anchors), List.of())
+          .alsoRefusing(files, contents);
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
     }
   }
 
-  /** As {@link #of}, for a client that only checks the nodes. */
-  static Credentials anonymous(TlsFolder.Contents contents) throws IOException {
-    List<X509Certificate> authorities =
-        Pem.certificates(TlsFolder.AUTHORITIES, contents.authorities());
-    try {
-      return new Credentials(
-          null,
-          List.of(),
-          trusting(storeOf(authorities)),
-          RevocationList.read(contents.revoked(), authorities));
-    } catch (GeneralSecurityException e) {
-      throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
-    }
+  static Credentials selfSigned(CertifiedKey key) {
+    return new Credentials(List.of(key), trusting(key.chain()), List.of());
   }
 
-  X509Certificate own() {
-    return chain.get(0);
+  /** These credentials, which also trust the own certificate and the CAs in its file. */
+  Credentials alsoTrustingItself() {
+    return new Credentials(keys, trusting(both(own().chain(), trusted())), revoked);
+  }
+
+  CertifiedKey own() {
+    return keys.get(0);
+  }
+
+  CertifiedKey dialling() {
+    return keys.get(keys.size() - 1);
+  }
+
+  /** All certificates that this program shows. */
+  List<X509Certificate> chains() {
+    return keys.stream().flatMap(key -> key.chain().stream()).toList();
+  }
+
+  private List<X509Certificate> trusted() {
+    return Arrays.asList(authorities.getAcceptedIssuers());
   }
 
   /** Of the own certificate and those of the CAs above it, the one that expires first. */
   X509Certificate firstToExpire() {
-    return withAuthorities(chain).stream()
+    return withAuthorities(chains()).stream()
         .min(Comparator.comparing(X509Certificate::getNotAfter))
         .orElseThrow();
   }
 
-  /** These credentials, which also refuse what the lists in this text revoke. */
-  Credentials alsoRefusing(String lists) throws IOException {
-    List<X509Certificate> known = both(chain, Arrays.asList(authorities.getAcceptedIssuers()));
-    return new Credentials(
-        key, chain, authorities, both(revoked, RevocationList.read(lists, known)));
+  /** These credentials, which also refuse what the lists in these contents revoke. */
+  Credentials alsoRefusing(TlsFiles files, TlsFiles.Contents contents) throws IOException {
+    List<RevocationList> lists = RevocationList.read(files, contents, both(chains(), trusted()));
+    return new Credentials(keys, authorities, both(revoked, lists));
   }
 
   /**
@@ -158,44 +154,6 @@ record Credentials(
     return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
-  private static boolean belong(PrivateKey key, PublicKey certified)
-      throws GeneralSecurityException {
-    String algorithm =
-        switch (certified.getAlgorithm()) {
-          case "EC" -> "SHA256withECDSA";
-          case "RSA" -> "SHA256withRSA";
-          default -> certified.getAlgorithm();
-        };
-    byte[] text = TlsFolder.KEY.getBytes(StandardCharsets.US_ASCII);
-    Signature signing = Signature.getInstance(algorithm);
-    signing.initSign(key);
-    signing.update(text);
-    Signature verifying = Signature.getInstance(algorithm);
-    verifying.initVerify(certified);
-    verifying.update(text);
-    return verifying.verify(signing.sign());
-  }
-
-  /** Says what the general check below does not: since when, and what to do. */
-  private static void requireValidNow(List<X509Certificate> chain) throws IOException {
-    for (X509Certificate each : chain) {
-      String name = each.getSubjectX500Principal().getName();
-      try {
-        each.checkValidity();
-      } catch (CertificateExpiredException e) {
-        throw new IOException(
-            "the certificate of %s in %s expired at %s; issue a new one, for example with 'palisade certs rotate'"
-                .formatted(name, TlsFolder.CERTIFICATE, each.getNotAfter().toInstant()),
-            e);
-      } catch (CertificateNotYetValidException e) {
-        throw new IOException(
-            "the certificate of %s in %s is valid only from %s on; check the clock of this machine"
-                .formatted(name, TlsFolder.CERTIFICATE, each.getNotBefore().toInstant()),
-            e);
-      }
-    }
-  }
-
   /** The own certificate is checked as others will check it. */
   private static void verify(List<X509Certificate> chain, KeyStore anchors)
       throws GeneralSecurityException {
@@ -228,7 +186,16 @@ record Credentials(
     return store;
   }
 
-  private static X509ExtendedTrustManager trusting(KeyStore anchors)
+  private static X509ExtendedTrustManager trusting(List<X509Certificate> anchors) {
+    try {
+      return trusting(storeOf(anchors));
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this JDK cannot check certificates: " + e.getMessage(), e);
+    }
+  }
+
+  /** Null stands for the CAs of the JDK. */
+  static X509ExtendedTrustManager trusting(@Nullable KeyStore anchors)
       throws GeneralSecurityException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(anchors);

@@ -5,6 +5,7 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
@@ -38,14 +39,17 @@ public final class Handshakes extends ServerTransportFilter {
   private record Begun(Channel channel, long atNanos) {}
 
   private final AcceptedConnections accepted;
+  private final boolean awaitsLogin;
 
   /** By remote address, the oldest first. Guarded by this. */
   private final Map<SocketAddress, Begun> begun = new LinkedHashMap<>();
 
   /**
    * @param tls ends the connections of this port when its certificates change
+   * @param awaitsLogin whether a connection without a certificate must log in to stay
    */
-  public Handshakes(Tls tls) {
+  public Handshakes(Tls tls, boolean awaitsLogin) {
+    this.awaitsLogin = awaitsLogin;
     accepted = tls.accepted();
   }
 
@@ -100,13 +104,18 @@ public final class Handshakes extends ServerTransportFilter {
       // gRPC closes it now. Otherwise a revocation could not end it.
       throw new IllegalStateException("a handshake ended after its connection was replaced");
     }
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls != null) {
+      tls.engine()
+          .setEnableSessionCreation(false); // TLS 1.2 could renegotiate beyond these limits.
+    }
     X509Certificate[] chain = chainOf(session);
     Runnable admit =
         () -> {
           end(remote, channel);
           accepted.add(channel, chain);
         };
-    if (chain.length > 0) {
+    if (chain.length > 0 || !awaitsLogin) {
       admit.run();
     } else {
       awaitLogin(channel, admit);
@@ -138,7 +147,7 @@ public final class Handshakes extends ServerTransportFilter {
     }
   }
 
-  private static X509Certificate[] chainOf(SSLSession session) {
+  static X509Certificate[] chainOf(SSLSession session) {
     try {
       return Arrays.stream(session.getPeerCertificates())
           .map(X509Certificate.class::cast)

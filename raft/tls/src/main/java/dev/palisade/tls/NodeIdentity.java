@@ -1,32 +1,27 @@
 package dev.palisade.tls;
 
-import io.netty.util.NetUtil;
+import dev.palisade.tls.TlsRules.PeerIdentity;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What peers and clients expect of a node's certificate.
  *
- * @param host the name or address to which the cluster sends clients for this node
+ * @param clientHost where the cluster sends clients for this node; null if clients see another
+ *     certificate
+ * @param peerHost where peers dial this node; null if they see another certificate
  */
-record NodeIdentity(CertificateName name, String host) {
-  /** Types of subject alternative names. */
-  private static final int DNS_NAME = 2;
-
-  private static final int IP_ADDRESS = 7;
+public record NodeIdentity(
+    CertificateName name, @Nullable String clientHost, @Nullable String peerHost) {
+  /** The extended usages "server" and "any". */
+  private static final List<String> FOR_SERVERS = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
   /** In TLS 1.3, a cipher suite names no kind of key. */
   private static final String ANY_KEY = "UNKNOWN";
-
-  private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([^,+]+)");
 
   /** Who refuses a certificate. */
   enum RefusedBy {
@@ -43,63 +38,65 @@ record NodeIdentity(CertificateName name, String host) {
   }
 
   /** Why others would refuse these credentials, which are valid now; empty if they would not. */
-  List<Flaw> flawsOf(Credentials credentials) {
+  List<Flaw> flawsOf(Credentials credentials, TlsRules rules) {
     List<Flaw> flaws = new ArrayList<>();
-    X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
+    X509Certificate own = credentials.own().certificate();
     try {
-      if (!CertificateName.of(credentials.own()).equals(Optional.of(name))) {
-        flaws.add(new Flaw(RefusedBy.PEERS, "the certificate lacks the URI of this node, " + name));
+      if (peerHost != null) {
+        lackedName(credentials, rules, peerHost)
+            .ifPresent(
+                name -> flaws.add(new Flaw(RefusedBy.PEERS, "the certificate lacks " + name)));
       }
-      if (!hasHost(credentials.own())) {
+      if (clientHost != null && !HolderNames.serves(own, clientHost)) {
         flaws.add(
             new Flaw(
                 RefusedBy.CLIENTS_OF_THE_HOST,
-                "the certificate lacks the host " + host + ", to which clients are sent"));
+                "the certificate lacks the host " + clientHost + ", to which clients are sent"));
       }
-      credentials.authorities().checkServerTrusted(chain, ANY_KEY);
+      checkAsServer(credentials);
     } catch (CertificateException e) {
       flaws.add(
           new Flaw(
-              RefusedBy.EVERYBODY, "the certificate must serve as a server's: " + e.getMessage()));
+              clientHost == null ? RefusedBy.PEERS : RefusedBy.EVERYBODY,
+              "the certificate must serve as a server's: " + e.getMessage()));
     }
-    try {
-      credentials.authorities().checkClientTrusted(chain, ANY_KEY);
-    } catch (CertificateException e) {
-      flaws.add(
-          new Flaw(RefusedBy.PEERS, "the certificate must serve as a client's: " + e.getMessage()));
+    if (peerHost != null && rules.peerIdentity() != PeerIdentity.NONE) {
+      try {
+        credentials.authorities().checkClientTrusted(credentials.dialling().shown(), ANY_KEY);
+      } catch (CertificateException e) {
+        flaws.add(
+            new Flaw(
+                RefusedBy.PEERS, "the certificate must serve as a client's: " + e.getMessage()));
+      }
     }
     return List.copyOf(flaws);
   }
 
-  /** As the JDK checks a server (RFC 2818, 3.1). */
-  private boolean hasHost(X509Certificate certificate) throws CertificateException {
-    byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-    if (address != null) {
-      return names(certificate, IP_ADDRESS).stream()
-          .map(NetUtil::createByteArrayFromIpAddressString)
-          .anyMatch(each -> Arrays.equals(each, address));
+  /** Peers trust the CAs that this node trusts. Clients may trust others. */
+  private void checkAsServer(Credentials credentials) throws CertificateException {
+    if (peerHost != null) {
+      credentials.authorities().checkServerTrusted(credentials.own().shown(), ANY_KEY);
+      return;
     }
-    List<String> names = names(certificate, DNS_NAME);
-    if (!names.isEmpty()) {
-      return names.stream().anyMatch(this::coversHost);
+    List<String> usages = credentials.own().certificate().getExtendedKeyUsage();
+    if (usages != null && usages.stream().noneMatch(FOR_SERVERS::contains)) {
+      throw new CertificateException("its extended key usage lacks serverAuth");
     }
-    Matcher common = COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName());
-    return common.find() && coversHost(common.group(1));
   }
 
-  private boolean coversHost(String certified) {
-    String pattern = Pattern.quote(certified.toLowerCase(Locale.ROOT)).replace("*", "\\E[^.]*\\Q");
-    return host.toLowerCase(Locale.ROOT).matches(pattern + "\\.?");
-  }
-
-  private static List<String> names(X509Certificate certificate, int type)
+  private Optional<String> lackedName(Credentials credentials, TlsRules rules, String host)
       throws CertificateException {
-    Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-    return all == null
-        ? List.of()
-        : all.stream()
-            .filter(each -> each.get(0).equals(type))
-            .map(each -> String.valueOf(each.get(1)))
-            .toList();
+    if (rules.peerIdentity() != PeerIdentity.URI) {
+      return HolderNames.serves(credentials.own().certificate(), host)
+              && rules.speaksFor(credentials.dialling().certificate(), host, credentials)
+          ? Optional.empty()
+          : Optional.of("the host " + host + ", by which peers know this node");
+    }
+    for (CertifiedKey key : credentials.keys()) {
+      if (!CertificateName.of(key.certificate()).equals(Optional.of(name))) {
+        return Optional.of("the URI of this node, " + name + ", which peer-identity=uri demands");
+      }
+    }
+    return Optional.empty();
   }
 }

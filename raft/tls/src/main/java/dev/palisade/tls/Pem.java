@@ -52,38 +52,37 @@ public final class Pem {
   }
 
   /** The revocation lists; none only if the text is blank. */
-  static List<X509CRL> lists(String text) throws IOException {
+  static List<X509CRL> lists(String file, String text) throws IOException {
     List<X509CRL> found = new ArrayList<>();
     try {
-      for (byte[] der : encoded(TlsFolder.REVOKED, text, "X509 CRL|PKCS7")) {
+      for (byte[] der : encoded(file, text, "X509 CRL|PKCS7")) {
         CertificateFactory.getInstance("X.509")
             .generateCRLs(new ByteArrayInputStream(der))
             .forEach(each -> found.add((X509CRL) each));
       }
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IOException(TlsFolder.REVOKED + " holds no valid list: " + e.getMessage(), e);
+      throw new IOException(file + " holds no valid list: " + e.getMessage(), e);
     }
     if (found.isEmpty() && !text.isBlank()) {
-      throw new IOException(TlsFolder.REVOKED + " holds no list in PEM (BEGIN X509 CRL) or DER");
+      throw new IOException(file + " holds no list in PEM (BEGIN X509 CRL) or DER");
     }
     return List.copyOf(found);
   }
 
   /** The first private key, in PKCS #8, PKCS #1 or SEC 1. */
-  static PrivateKey key(String text, PublicKey certified) throws IOException {
+  static PrivateKey key(String file, String text, PublicKey certified) throws IOException {
     Block block =
-        blocks(TlsFolder.KEY, text).stream()
+        blocks(file, text).stream()
             .filter(each -> each.label().endsWith("PRIVATE KEY"))
             .findFirst()
             .orElseThrow(
                 () ->
                     new IOException(
-                        TlsFolder.KEY
+                        file
                             + " holds no key in PEM (BEGIN PRIVATE KEY, BEGIN RSA PRIVATE KEY or"
                             + " BEGIN EC PRIVATE KEY)"));
     if (block.label().startsWith("ENCRYPTED") || block.body().contains(",ENCRYPTED")) {
-      throw new IOException(
-          "the key in " + TlsFolder.KEY + " is encrypted; decrypt it with 'openssl pkey'");
+      throw new IOException("the key in " + file + " is encrypted; decrypt it with 'openssl pkey'");
     }
     try {
       byte[] der = block.label().equals("PRIVATE KEY") ? block.der() : pkcs8(block, certified);
@@ -92,8 +91,8 @@ public final class Pem {
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       // Without the cause, whose message could show a part of the key.
       throw new IOException(
-          "the key in %s is not a valid %s key, as the certificate in %s needs it"
-              .formatted(TlsFolder.KEY, certified.getAlgorithm(), TlsFolder.CERTIFICATE));
+          "the key in %s is not a valid %s key, as its certificate needs it"
+              .formatted(file, certified.getAlgorithm()));
     }
   }
 

@@ -12,7 +12,8 @@ public final class PemKeys {
   public static String asPkcs8(String certificate, String key) throws IOException {
     PublicKey certified =
         Pem.certificates(TlsFolder.CERTIFICATE, certificate).get(0).getPublicKey();
-    String body = Base64.getMimeEncoder().encodeToString(Pem.key(key, certified).getEncoded());
+    String body =
+        Base64.getMimeEncoder().encodeToString(Pem.key(TlsFolder.KEY, key, certified).getEncoded());
     return "-----BEGIN PRIVATE KEY-----\n" + body + "\n-----END PRIVATE KEY-----\n";
   }
 }

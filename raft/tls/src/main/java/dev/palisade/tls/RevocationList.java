@@ -23,23 +23,24 @@ record RevocationList(X509CRL list, boolean isVerified, @Nullable RevokedHolders
    * @param known the certificates of the folder
    * @throws IOException if one is malformed, or names a known CA that has not signed it
    */
-  static List<RevocationList> read(String text, List<X509Certificate> known) throws IOException {
+  static List<RevocationList> read(
+      TlsFiles files, TlsFiles.Contents contents, List<X509Certificate> known) throws IOException {
+    String file = files.nameOf(files.revoked());
     List<RevocationList> lists = new ArrayList<>();
-    for (X509CRL list : Pem.lists(text)) {
+    for (X509CRL list : Pem.lists(file, contents.of(files.revoked()))) {
       List<X509Certificate> named = namedBy(list, known);
       boolean isVerified = named.stream().anyMatch(each -> hasSigned(each, list));
       if (!isVerified && !named.isEmpty()) {
         throw new IOException(
             "the list of %s in %s is not signed by the CA of that name; add its CA to %s"
-                .formatted(
-                    list.getIssuerX500Principal(), TlsFolder.REVOKED, TlsFolder.AUTHORITIES));
+                .formatted(list.getIssuerX500Principal(), file, files.nameOf(files.authorities())));
       }
       try {
         lists.add(
             new RevocationList(
                 list, isVerified, isVerified ? RevokedHolders.of(list).orElse(null) : null));
       } catch (IllegalArgumentException e) {
-        throw new IOException(TlsFolder.REVOKED + " holds no valid list: " + e.getMessage(), e);
+        throw new IOException(file + " holds no valid list: " + e.getMessage(), e);
       }
     }
     return List.copyOf(lists);

@@ -16,43 +16,36 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate of this program and the CAs that it trusts, from a {@link TlsFolder}.
+ * The certificate of this program and the CAs that it trusts, from {@link TlsFiles}.
  *
- * <p>While it watches the folder, new connections use changed files within seconds; accepted ones
- * drain. Files that do not fit together change nothing and are logged. Thread-safe.
+ * <p>While it watches them, new connections use changed files within seconds; accepted ones drain.
+ * Files that do not fit together change nothing and are logged. Thread-safe.
  */
 public final class Tls implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("palisade.tls");
-
-  /** AES has instructions of its own on every server's processor; the shorter key is faster. */
-  private static final List<String> CIPHERS =
-      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
   private static final long LOOK_MILLIS = 1_000;
 
   /** How long it may take to replace the files of a folder. */
   private static final long REPLACING_MILLIS = 100;
 
-  /**
-   * A resumed session skips the check of the certificate, so nobody may resume one. A ticket of TLS
-   * 1.3 is valid for seven days at most (RFC 8446, 4.6.1), and a JDK that should make sessions last
-   * longer sends none. A shorter time does not help: the JDK leaves it to the client to obey it.
-   */
-  private static final int NO_TICKETS_SECONDS = 8 * 24 * 3_600;
-
-  private final Path folder;
+  private final TlsFiles files;
+  private final TlsRules rules;
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+  private final AdvancedTlsX509KeyManager diallingKeys = new AdvancedTlsX509KeyManager();
   private volatile Credentials current;
 
   /** What the certificate must be good for; null unless this program is a node. */
@@ -64,26 +57,32 @@ public final class Tls implements AutoCloseable {
   private final AcceptedConnections accepted;
 
   /** The contents in use. Only the watching thread changes it. */
-  private volatile TlsFolder.Contents used;
+  private volatile TlsFiles.Contents used;
 
   /** The contents that were last refused, so that they are logged once. As above. */
-  private volatile TlsFolder.@Nullable Contents refused;
+  private volatile TlsFiles.@Nullable Contents refused;
 
   /** The contents that were last seen, perhaps in the middle of a change. As above. */
-  private TlsFolder.@Nullable Contents seen;
+  private volatile TlsFiles.Reading seen;
+
+  /** The failures to read that were logged last. As above. */
+  private List<String> unreadable = List.of();
 
   private ExpiryNotes expiry = new ExpiryNotes();
   private @Nullable Thread watching;
   private volatile boolean isQuiet;
 
   private Tls(
-      Path folder,
-      TlsFolder.Contents contents,
+      TlsFiles files,
+      TlsRules rules,
+      TlsFiles.Contents contents,
       Credentials credentials,
       @Nullable NodeIdentity node) {
-    this.folder = folder;
+    this.files = files;
+    this.rules = rules;
     this.node = node;
     this.used = contents;
+    seen = new TlsFiles.Reading(contents, List.of());
     this.current = credentials;
     accepted = new AcceptedConnections(() -> current);
     use(credentials);
@@ -96,33 +95,36 @@ public final class Tls implements AutoCloseable {
    * @throws IOException if a file is missing, or they do not fit together; the message says why
    */
   public static Tls open(Path folder) throws IOException {
-    return openAs(folder, null);
+    return open(TlsFiles.ofFolder(folder), TlsRules.STRICT, null);
   }
 
   /**
-   * As {@link #open}, for a node: it takes changed files only if they serve it as well as those in
-   * use.
+   * Reads files.
    *
-   * @param host the name or address to which the cluster sends clients for this node
+   * @param node if given, changed files are taken only if they serve it as well as those in use
+   * @throws IOException if a file is missing, or they do not fit together; the message says why
    */
-  public static Tls openForNode(Path folder, CertificateName name, String host) throws IOException {
-    return openAs(folder, new NodeIdentity(name, host));
-  }
-
-  private static Tls openAs(Path folder, @Nullable NodeIdentity node) throws IOException {
-    TlsFolder.Contents contents = TlsFolder.read(folder);
+  public static Tls open(TlsFiles files, TlsRules rules, @Nullable NodeIdentity node)
+      throws IOException {
+    TlsFiles.Contents contents = files.read();
     while (true) {
       try {
-        return new Tls(folder, contents, Credentials.of(contents), node);
+        return new Tls(files, rules, contents, Credentials.of(files, contents), node);
       } catch (IOException e) {
         // Files are replaced one by one, so they may fit together a moment later.
-        TlsFolder.Contents later = readAfterAMoment(folder);
+        TlsFiles.Contents later = readAfterAMoment(files);
         if (later.equals(contents)) {
-          throw new IOException(folder + ": " + e.getMessage(), e);
+          throw files.folder() == null ? e : new IOException(files + ": " + e.getMessage(), e);
         }
         contents = later;
       }
     }
+  }
+
+  /** For a node that only encrypts: nobody can check its certificate, and it checks none. */
+  public static Tls selfSigned(X509Certificate certificate, PrivateKey key, TlsRules rules) {
+    Credentials own = Credentials.selfSigned(new CertifiedKey(key, List.of(certificate)));
+    return new Tls(TlsFiles.NONE, rules, new TlsFiles.Contents(Map.of()), own, null);
   }
 
   /**
@@ -130,28 +132,30 @@ public final class Tls implements AutoCloseable {
    * as long as it runs, and needs a token or a password.
    */
   public static Tls openForClient(Path folder) throws IOException {
-    if (!TlsFolder.isAnonymous(folder)) {
-      return open(folder);
-    }
-    TlsFolder.Contents contents = TlsFolder.readAuthorities(folder);
-    try {
-      return new Tls(folder, contents, Credentials.anonymous(contents), null);
-    } catch (IOException e) {
-      throw new IOException(folder + ": " + e.getMessage(), e);
-    }
+    return openForClient(TlsFiles.ofClientFolder(folder));
+  }
+
+  /** The same with any files. Those by path may be of a cluster that speaks only TLS 1.2. */
+  public static Tls openForClient(TlsFiles files) throws IOException {
+    return open(
+        files, files.folder() == null ? TlsRules.of(Protocols.BOTH) : TlsRules.STRICT, null);
+  }
+
+  private boolean isSelfSigned() {
+    return files.own() == null && !isAnonymous();
   }
 
   private boolean isAnonymous() {
-    return current.key() == null;
+    return current.keys().isEmpty();
   }
 
-  private static TlsFolder.Contents readAfterAMoment(Path folder) throws IOException {
+  private static TlsFiles.Contents readAfterAMoment(TlsFiles files) throws IOException {
     try {
       TimeUnit.MILLISECONDS.sleep(REPLACING_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return TlsFolder.read(folder);
+    return files.read();
   }
 
   /** Reads the files again whenever they change, until {@link #close}. */
@@ -172,13 +176,39 @@ public final class Tls implements AutoCloseable {
 
   /** For a node's port for peers: accepts the nodes of this cluster. */
   public SslContext acceptingNodes(long clusterId) {
-    return accepting(ClientAuth.REQUIRE, certificate -> requireNode(certificate, clusterId));
+    return switch (rules.peerIdentity()) {
+      case URI -> accepting(ClientAuth.REQUIRE, certificate -> requireNode(certificate, clusterId));
+      case HOST, CA -> accepting(ClientAuth.REQUIRE, rules.peers()::check);
+      case NONE -> accepting(ClientAuth.NONE, certificate -> {});
+    };
+  }
+
+  /** Whether the certificate of a peer has its id. */
+  public boolean namesPeersByUri() {
+    return rules.peerIdentity() == TlsRules.PeerIdentity.URI;
+  }
+
+  /** Whether the peer that has opened this session may be the member at this host. */
+  public boolean speaksFor(SSLSession session, String host) {
+    X509Certificate[] chain = Handshakes.chainOf(session);
+    return chain.length == 0
+        ? rules.peerIdentity() == TlsRules.PeerIdentity.NONE
+        : rules.speaksFor(chain[0], host, current);
+  }
+
+  /** For a connection to a peer, whatever its id: its certificate must have the dialled host. */
+  public SslContext toPeers() {
+    return connecting(() -> current, Trust.ServerNames.HOST, rules.peers()::check);
   }
 
   /** For a connection to a node of this cluster: accepts no other node in its place. */
   public SslContext toNode(long clusterId, int node) {
+    if (!namesPeersByUri()) {
+      return toPeers();
+    }
     CertificateName expected = CertificateName.ofNode(clusterId, node);
     return connecting(
+        () -> current,
         Trust.ServerNames.RULE,
         certificate -> {
           CertificateName found = requireNode(certificate, clusterId);
@@ -206,11 +236,7 @@ public final class Tls implements AutoCloseable {
    * must be one that the port for clients accepts.
    */
   public SslContext acceptingVisitors(long clusterId) {
-    return build(
-        SslContextBuilder.forServer(keys)
-            .sslProvider(SslProvider.JDK)
-            .clientAuth(ClientAuth.OPTIONAL),
-        new Trust(() -> current, Trust.ServerNames.RULE, ofCluster(clusterId)));
+    return rules.protocols().context(server(ClientAuth.OPTIONAL, ofCluster(clusterId)));
   }
 
   /** For reading a node's pages: accepts a server whose certificate has the dialled host name. */
@@ -218,17 +244,22 @@ public final class Tls implements AutoCloseable {
     Trust trust = new Trust(() -> current, Trust.ServerNames.HOST, certificate -> {});
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
-      KeyManager[] own = isAnonymous() ? new KeyManager[0] : new KeyManager[] {keys};
+      KeyManager[] own = isAnonymous() ? new KeyManager[0] : new KeyManager[] {diallingKeys};
       context.init(own, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw cannotSpeak(e);
+      throw Protocols.cannotSpeak(e);
     }
   }
 
   /** For a client's connections: accepts a server whose certificate has the dialled host name. */
   public SslContext toServers() {
-    return connecting(Trust.ServerNames.HOST, certificate -> {});
+    // The CAs of a node's clients need not be those of the nodes.
+    boolean trustsItself = node != null && files.folder() == null;
+    return connecting(
+        () -> trustsItself ? current.alsoTrustingItself() : current,
+        Trust.ServerNames.HOST,
+        certificate -> {});
   }
 
   /**
@@ -241,9 +272,7 @@ public final class Tls implements AutoCloseable {
 
   /** The subject of this program's certificate; empty if it has none. */
   public Optional<String> subject() {
-    return isAnonymous()
-        ? Optional.empty()
-        : Optional.of(current.own().getSubjectX500Principal().getName());
+    return isAnonymous() ? Optional.empty() : Optional.of(current.dialling().toString());
   }
 
   /** Why others refuse this program's certificate at this time; empty if they do not. */
@@ -256,6 +285,9 @@ public final class Tls implements AutoCloseable {
    * under another name than its host, and a node without peers need not prove anything to them.
    */
   public Optional<String> blockingProblem(Instant now, boolean hasPeers) {
+    if (!hasPeers && node != null && node.clientHost() == null) {
+      return Optional.empty();
+    }
     return flaws.stream()
         .filter(flaw -> flaw.preventsServing(hasPeers))
         .map(Flaw::text)
@@ -263,26 +295,20 @@ public final class Tls implements AutoCloseable {
         .or(() -> lapseOf(current, now));
   }
 
-  /** Whether the folder has changed, so that the next handshakes may end differently. Reads it. */
+  /**
+   * Whether the files have changed, so that the next handshakes may end differently. Reads them.
+   */
   public boolean hasUntriedFiles() {
-    try {
-      TlsFolder.Contents contents = read();
-      return !contents.equals(used) && !contents.equals(refused);
-    } catch (IOException missing) {
-      return false;
-    }
-  }
-
-  private TlsFolder.Contents read() throws IOException {
-    return isAnonymous() ? TlsFolder.readAuthorities(folder) : TlsFolder.read(folder);
+    TlsFiles.Contents contents = files.readAgain(seen.contents()).contents();
+    return !contents.equals(used) && !contents.equals(refused);
   }
 
   private List<Flaw> flawsOf(Credentials credentials) {
-    return node == null ? List.of() : node.flawsOf(credentials);
+    return node == null ? List.of() : node.flawsOf(credentials, rules);
   }
 
   private static Optional<String> lapseOf(Credentials credentials, Instant now) {
-    if (credentials.chain().isEmpty()) {
+    if (credentials.keys().isEmpty()) {
       return Optional.empty();
     }
     X509Certificate first = credentials.firstToExpire();
@@ -292,7 +318,7 @@ public final class Tls implements AutoCloseable {
               .formatted(first.getSubjectX500Principal(), first.getNotAfter().toInstant()));
     }
     try {
-      credentials.requireNotRevoked(credentials.chain().toArray(X509Certificate[]::new));
+      credentials.requireNotRevoked(credentials.chains().toArray(X509Certificate[]::new));
       return Optional.empty();
     } catch (CertificateException revoked) {
       return Optional.of(String.valueOf(revoked.getMessage()));
@@ -303,8 +329,9 @@ public final class Tls implements AutoCloseable {
     return accepted;
   }
 
-  private static Trust.Rule ofCluster(long clusterId) {
+  private Trust.Rule ofCluster(long clusterId) {
     return certificate -> {
+      rules.clients().check(certificate);
       Optional<CertificateName> name = CertificateName.of(certificate);
       if (name.isPresent() && name.get().clusterId() != clusterId) {
         throw new CertificateException(
@@ -313,8 +340,9 @@ public final class Tls implements AutoCloseable {
     };
   }
 
-  private static CertificateName requireNode(X509Certificate certificate, long clusterId)
+  private CertificateName requireNode(X509Certificate certificate, long clusterId)
       throws CertificateException {
+    rules.peers().check(certificate);
     CertificateName name =
         CertificateName.of(certificate)
             .orElseThrow(
@@ -327,42 +355,41 @@ public final class Tls implements AutoCloseable {
   }
 
   private SslContext accepting(ClientAuth certificate, Trust.Rule rule) {
-    return build(
-        GrpcSslContexts.configure(
-            SslContextBuilder.forServer(keys).clientAuth(certificate), SslProvider.JDK),
-        new Trust(() -> current, Trust.ServerNames.RULE, rule));
+    return rules
+        .protocols()
+        .context(GrpcSslContexts.configure(server(certificate, rule), SslProvider.JDK));
   }
 
-  private SslContext connecting(Trust.ServerNames names, Trust.Rule rule) {
-    SslContextBuilder client = SslContextBuilder.forClient();
-    return build(
-        GrpcSslContexts.configure(
-            isAnonymous() ? client : client.keyManager(keys), SslProvider.JDK),
-        new Trust(() -> current, names, rule));
-  }
-
-  private static SslContext build(SslContextBuilder builder, Trust trust) {
-    try {
-      return builder
-          .protocols("TLSv1.3")
-          .ciphers(CIPHERS)
-          .trustManager(trust)
-          .sessionTimeout(NO_TICKETS_SECONDS)
-          .build();
-    } catch (SSLException e) {
-      throw cannotSpeak(e);
+  /** Anybody can get a certificate from the system's CAs, so they never vouch for a caller. */
+  private SslContextBuilder server(ClientAuth certificate, Trust.Rule rule) {
+    if (files.authorities() == null && certificate == ClientAuth.REQUIRE) {
+      throw new IllegalStateException("certificates are required, but no CA is given");
     }
+    return SslContextBuilder.forServer(keys)
+        .sslProvider(SslProvider.JDK)
+        .clientAuth(files.authorities() == null ? ClientAuth.NONE : certificate)
+        .trustManager(new Trust(() -> current, Trust.ServerNames.RULE, rule));
   }
 
-  private static IllegalStateException cannotSpeak(Exception cause) {
-    return new IllegalStateException("this JDK cannot speak TLS 1.3: " + cause.getMessage(), cause);
+  private SslContext connecting(
+      Supplier<Credentials> trusted, Trust.ServerNames names, Trust.Rule rule) {
+    SslContextBuilder client =
+        SslContextBuilder.forClient()
+            .trustManager(
+                new Trust(trusted, isSelfSigned() ? Trust.ServerNames.UNCHECKED : names, rule));
+    return rules
+        .protocols()
+        .context(
+            GrpcSslContexts.configure(
+                isAnonymous() ? client : client.keyManager(diallingKeys), SslProvider.JDK));
   }
 
   private void use(Credentials credentials) {
     current = credentials; // Before the key: others may already have a new authority's certificate.
-    PrivateKey key = credentials.key();
-    if (key != null) {
-      keys.updateIdentityCredentials(credentials.chain().toArray(X509Certificate[]::new), key);
+    if (!isAnonymous()) {
+      keys.updateIdentityCredentials(credentials.own().shown(), credentials.own().key());
+      diallingKeys.updateIdentityCredentials(
+          credentials.dialling().shown(), credentials.dialling().key());
     }
   }
 
@@ -382,21 +409,25 @@ public final class Tls implements AutoCloseable {
     if (!isAnonymous() && expiry.isDue(current.firstToExpire(), now)) {
       warnOfExpiry(now);
     }
-    TlsFolder.Contents contents;
-    try {
-      contents = read();
-    } catch (IOException changing) {
-      seen = null; // They may be replaced one by one. If they stay away, the old ones still work.
-      return;
+    TlsFiles.Reading before = seen;
+    seen = files.readAgain(before.contents());
+    if (!seen.equals(before)) {
+      return; // They may be replaced one by one.
     }
-    boolean isSettled = contents.equals(seen);
-    seen = contents;
-    if (!isSettled || contents.equals(used)) {
-      return;
+    for (String failure : seen.failures()) {
+      if (!unreadable.contains(failure)) {
+        tell(Level.WARNING, "continuing with what a file for TLS held before: {0}", failure);
+      }
     }
+    unreadable = seen.failures();
+    if (!seen.contents().equals(used)) {
+      change(seen.contents(), now);
+    }
+  }
+
+  private void change(TlsFiles.Contents contents, Instant now) {
     try {
-      Credentials changed =
-          isAnonymous() ? Credentials.anonymous(contents) : Credentials.of(contents);
+      Credentials changed = Credentials.of(files, contents);
       List<Flaw> changedFlaws = flawsOf(changed);
       requireNoWorse(changed, changedFlaws, now);
       use(changed);
@@ -405,7 +436,7 @@ public final class Tls implements AutoCloseable {
       refused = null;
       accepted.drain();
       expiry = new ExpiryNotes();
-      tell(Level.INFO, "using the changed certificates in {0}", folder);
+      tell(Level.INFO, "using the changed certificates in {0}", files);
     } catch (IOException e) {
       // The next look tries them again: a certificate may only become valid in a moment.
       if (contents.equals(refused)) {
@@ -416,7 +447,7 @@ public final class Tls implements AutoCloseable {
       tell(
           Level.WARNING,
           "continuing with the earlier certificates; those in {0} are unusable: {1}",
-          folder,
+          files,
           String.valueOf(e.getMessage()));
     }
   }
@@ -439,9 +470,9 @@ public final class Tls implements AutoCloseable {
   }
 
   /** A revocation counts even if the files that came with it are unusable. */
-  private void takeRevocations(TlsFolder.Contents contents) {
+  private void takeRevocations(TlsFiles.Contents contents) {
     try {
-      Credentials stricter = current.alsoRefusing(contents.revoked());
+      Credentials stricter = current.alsoRefusing(files, contents);
       if (!stricter.revoked().equals(current.revoked())) {
         current = stricter;
         accepted.drain();

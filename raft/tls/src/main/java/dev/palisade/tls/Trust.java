@@ -35,7 +35,9 @@ final class Trust extends X509ExtendedTrustManager {
     /** By the host name that was dialled, as browsers do it. */
     HOST,
     /** By the rule alone. */
-    RULE
+    RULE,
+    /** Not at all, between nodes that have signed their own certificates. */
+    UNCHECKED
   }
 
   /** One of the checks of the JDK. */
@@ -88,6 +90,9 @@ final class Trust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
+    if (serverNames == ServerNames.UNCHECKED) {
+      return;
+    }
     if (serverNames == ServerNames.RULE) {
       checkServerTrusted(chain, type);
       return;

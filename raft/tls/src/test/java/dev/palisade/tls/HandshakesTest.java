@@ -24,7 +24,7 @@ class HandshakesTest {
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
     certificates.create(7);
     try (Tls tls = Tls.open(certificates.issueNode(1, List.of("127.0.0.1")))) {
-      Handshakes handshakes = new Handshakes(tls);
+      Handshakes handshakes = new Handshakes(tls, true);
       List<EmbeddedChannel> strangers = new ArrayList<>();
       while (handshakes.makeRoom(0) && strangers.size() < 1_000) {
         strangers.add(fromPort(1 + strangers.size()));

@@ -100,7 +100,10 @@ class NodeIdentityTest {
   }
 
   private Tls open(String host) throws IOException {
-    return Tls.openForNode(folder, CertificateName.ofNode(7, 1), host);
+    return Tls.open(
+        TlsFiles.ofFolder(folder),
+        TlsRules.STRICT,
+        new NodeIdentity(CertificateName.ofNode(7, 1), host, host));
   }
 
   private static void look(Tls tls) {

@@ -91,7 +91,7 @@ class OtherAuthoritiesTest {
     assertThat(connects(folder("app clients", "root"), node)).isTrue();
     assertRevoked(folder("near nodes", "root"), node);
 
-    byte[] der = Pem.lists(list("clients", "app")).get(0).getEncoded();
+    byte[] der = Pem.lists("test", list("clients", "app")).get(0).getEncoded();
     Files.write(node.resolve(TlsFolder.REVOKED), der);
     assertRevoked(folder("app clients", "root"), node);
   }

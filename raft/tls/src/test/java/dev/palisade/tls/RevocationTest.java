@@ -46,7 +46,7 @@ class RevocationTest {
 
     for (X509Certificate each : List.of(first, second, third)) {
       assertRevoked(each);
-      assertThat(Pem.lists(Files.readString(node.resolve(TlsFolder.REVOKED))))
+      assertThat(Pem.lists("test", Files.readString(node.resolve(TlsFolder.REVOKED))))
           .as("for programs that know only serial numbers")
           .anyMatch(list -> list.isRevoked(each));
     }
@@ -119,11 +119,12 @@ class RevocationTest {
   }
 
   private static X509Certificate certificateIn(Path holder) throws IOException {
-    return Pem.certificates("test", TlsFolder.read(holder).certificate()).get(0);
+    return Pem.certificates("test", Files.readString(holder.resolve(TlsFolder.CERTIFICATE))).get(0);
   }
 
   private void assertRevoked(X509Certificate certificate) throws IOException {
-    Credentials ofNode = Credentials.of(TlsFolder.read(node));
+    TlsFiles files = TlsFiles.ofFolder(node);
+    Credentials ofNode = Credentials.of(files, files.read());
     assertThatThrownBy(() -> ofNode.requireNotRevoked(new X509Certificate[] {certificate}))
         .hasMessageContaining("was revoked");
   }

@@ -1,15 +1,13 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.admin.HealthCheck;
-import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.tls.CertificateName;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.tls.Tls;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,37 +19,26 @@ import org.slf4j.LoggerFactory;
 final class CertificateWatch {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
-  private final Tls tls;
+  private final NodeTls tls;
   private final BooleanSupplier hasPeers;
   private final Consumer<HealthCheck> checked;
   private @Nullable HealthCheck logged;
 
-  CertificateWatch(Tls tls, BooleanSupplier hasPeers, Consumer<HealthCheck> checked) {
+  CertificateWatch(NodeTls tls, BooleanSupplier hasPeers, Consumer<HealthCheck> checked) {
     this.tls = tls;
     this.hasPeers = hasPeers;
     this.checked = checked;
   }
 
-  /** The certificates of this node; null if it works without TLS. */
-  static @Nullable Tls open(ServerConfig config) throws IOException {
-    Optional<Path> folder = config.security().tls();
-    return folder.isEmpty()
-        ? null
-        : Tls.openForNode(
-            folder.get(),
-            CertificateName.ofNode(config.clusterId(), config.self().value()),
-            config.own().clients().getHostString());
-  }
-
   void look() {
     Instant now = Instant.now();
-    Optional<String> blocking = tls.blockingProblem(now, hasPeers.getAsBoolean());
-    Optional<String> problem = blocking.or(() -> tls.problem(now));
+    Optional<String> blocking = first(each -> each.blockingProblem(now, hasPeers.getAsBoolean()));
+    Optional<String> problem = blocking.or(() -> first(each -> each.problem(now)));
     HealthCheck check =
         new HealthCheck(
             "certificate",
             blocking.isEmpty(),
-            problem.orElseGet(() -> "is valid until " + tls.expiresAt()));
+            problem.orElseGet(() -> "is valid until " + tls.expiresAt().orElseThrow()));
     checked.accept(check);
     if (check.equals(logged)) {
       return;
@@ -62,5 +49,15 @@ final class CertificateWatch {
     } else if (problem.isPresent()) {
       LOG.warn("some callers would refuse this node's certificate: {}", problem.get());
     }
+  }
+
+  private Optional<String> first(Function<Tls, Optional<String>> problem) {
+    return Optional.ofNullable(tls.clients())
+        .flatMap(problem)
+        .or(
+            () ->
+                Optional.ofNullable(tls.peers())
+                    .flatMap(problem)
+                    .map(text -> "for peers, " + text));
   }
 }

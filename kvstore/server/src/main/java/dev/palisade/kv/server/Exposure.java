@@ -30,10 +30,10 @@ final class Exposure {
   static void check(ServerConfig config) {
     ServerConfig.Listen listen = config.listen();
     List<InetSocketAddress> plain = new ArrayList<>();
-    if (config.security().tls().isEmpty()) {
+    if (!config.security().hasPeerTls()) {
       plain.addAll(listen.peers());
     }
-    if (config.security().tls().isEmpty()) {
+    if (!config.security().hasClientTls()) {
       Stream.of(listen.clients(), listen.admin()).flatMap(Stream::ofNullable).forEach(plain::add);
     }
     listen.etcdUrls().stream()

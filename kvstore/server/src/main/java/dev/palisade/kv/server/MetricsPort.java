@@ -6,6 +6,7 @@ import dev.palisade.kv.admin.HttpListener;
 import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.etcd.gateway.Page;
 import dev.palisade.kv.etcd.gateway.Probes;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -37,7 +38,7 @@ public final class MetricsPort implements AutoCloseable {
     this.scrapes = scrapes;
     List<PortUrl> urls = config.listen().metrics();
     needsCertificate = config.security().clients() == SecurityConfig.Clients.CERTIFICATE;
-    tls = urls.stream().anyMatch(PortUrl::hasTls) ? CertificateWatch.open(config) : null;
+    tls = urls.stream().anyMatch(PortUrl::hasTls) ? NodeTls.forClients(config) : null;
     try {
       for (PortUrl url : urls) {
         listeners.add(

@@ -7,6 +7,7 @@ import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.console.Console;
 import dev.palisade.kv.console.ConsoleAccess;
 import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.observe.ConsoleKeys;
@@ -45,7 +46,7 @@ final class OperatorPort implements AutoCloseable {
 
   private OperatorPort(ServerConfig config, ConsoleKeys keys) throws IOException {
     InetSocketAddress listen = config.listen().admin();
-    tls = CertificateWatch.open(config);
+    tls = NodeTls.forClients(config);
     Set<String> hosts = new TreeSet<>(Set.of("localhost"));
     if (listen != null) {
       hosts.add(listen.getHostString());

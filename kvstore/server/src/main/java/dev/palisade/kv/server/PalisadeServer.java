@@ -14,6 +14,7 @@ import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeConfigs;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdPort;
@@ -92,7 +93,7 @@ public final class PalisadeServer implements AutoCloseable {
   private static final long CURRENT_ENTRIES = 100;
 
   private final ServerConfig config;
-  private final @Nullable Tls tls;
+  private final NodeTls tls;
   private final Tracing tracing;
   private final Halt halt;
   private final Leadership leadership;
@@ -132,7 +133,7 @@ public final class PalisadeServer implements AutoCloseable {
       throws IOException {
     this.config = config;
     this.halt = halt;
-    tls = CertificateWatch.open(config);
+    tls = NodeTls.open(config);
     backup = config.backup() == null ? null : new ContinuousBackup(config, config.backup());
     leadership =
         new Leadership(
@@ -147,7 +148,7 @@ public final class PalisadeServer implements AutoCloseable {
     state = new RestorableStateMachine(storage, config.memory().stateSizes());
     node =
         RaftNode.start(
-            NodeConfigs.of(config, new PeerSecurity(tls, config.clusterId())),
+            NodeConfigs.of(config, new PeerSecurity(tls.peers(), config.clusterId())),
             new RaftNode.Parts<>(
                 state,
                 nodeStorage.snapshots(),
@@ -166,7 +167,7 @@ public final class PalisadeServer implements AutoCloseable {
     canary = new Canary(edge, clients, events.canaries());
     evictions =
         new EvictionHook(
-            node, config.failures(), leadership, () -> state.machine().revision(), tls);
+            node, config.failures(), leadership, () -> state.machine().revision(), tls.clients());
     ClientCapacity capacity = ClientCapacity.of(edge.limits());
     ClientConnections accepted = new ClientConnections(capacity, connections);
     figures =
@@ -185,7 +186,7 @@ public final class PalisadeServer implements AutoCloseable {
     port =
         new ClientPort(
             config.listen().clients(),
-            ClientSecurity.of(tls, config),
+            ClientSecurity.of(tls.clients(), config),
             eventLoops,
             accepted,
             new ClientPort.Served(
@@ -219,7 +220,9 @@ public final class PalisadeServer implements AutoCloseable {
                 url ->
                     new EtcdPort.Listener(
                         url.address(),
-                        url.hasTls() ? ClientSecurity.of(tls, config) : ClientSecurity.NONE))
+                        url.hasTls()
+                            ? ClientSecurity.of(tls.clients(), config)
+                            : ClientSecurity.NONE))
             .toList(),
         port,
         config.listen().clients() == null
@@ -394,7 +397,7 @@ public final class PalisadeServer implements AutoCloseable {
 
   /** The last moment at which this node's certificate is valid; empty without TLS. */
   Optional<Instant> certificateExpiresAt() {
-    return Optional.ofNullable(tls).map(Tls::expiresAt);
+    return tls.expiresAt();
   }
 
   /** Tells clients where the admin port of this node is, host:port. */
@@ -478,17 +481,15 @@ public final class PalisadeServer implements AutoCloseable {
     passwords.close();
     EventLoops.end(eventLoops);
     audit.close();
-    if (tls != null) {
-      tls.close();
-    }
+    tls.all().forEach(Tls::close);
     if (longReads.hasEnded()) {
       edge.close();
     }
   }
 
   private void serve(Diagnostics diagnostics) throws IOException {
-    if (tls != null) {
-      tls.watch();
+    if (!tls.all().isEmpty()) {
+      tls.all().forEach(Tls::watch);
       CertificateWatch certificate =
           new CertificateWatch(
               tls,

@@ -3,8 +3,12 @@ package dev.palisade.kv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.admin.HealthCheck;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.tls.CertificateName;
+import dev.palisade.tls.NodeIdentity;
 import dev.palisade.tls.Tls;
+import dev.palisade.tls.TlsFiles;
+import dev.palisade.tls.TlsRules;
 import dev.palisade.tls.issue.CertificateFolder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,8 +53,12 @@ class CertificateWatchTest {
 
   private static HealthCheck check(Path folder, int members) throws IOException {
     List<HealthCheck> checks = new ArrayList<>();
-    try (Tls tls = Tls.openForNode(folder, CertificateName.ofNode(7, 1), HOST)) {
-      new CertificateWatch(tls, () -> members > 1, checks::add).look();
+    try (Tls tls =
+        Tls.open(
+            TlsFiles.ofFolder(folder),
+            TlsRules.STRICT,
+            new NodeIdentity(CertificateName.ofNode(7, 1), HOST, HOST))) {
+      new CertificateWatch(new NodeTls(tls, tls), () -> members > 1, checks::add).look();
     }
     return checks.getFirst();
   }

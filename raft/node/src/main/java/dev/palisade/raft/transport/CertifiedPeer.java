@@ -1,6 +1,8 @@
 package dev.palisade.raft.transport;
 
 import dev.palisade.proto.raft.Hello;
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.NodeId;
 import dev.palisade.tls.CertificateName;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -9,28 +11,40 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which node the certificate of a connection names, so that a member cannot speak for
- * another one. Without TLS, a node can claim to be any other.
+ * Compares the greeting of a call with the certificate of its connection, so that a member cannot
+ * speak for another one. Without TLS, a node can claim to be any other.
  */
 final class CertifiedPeer implements ServerInterceptor {
   private static final int NOBODY = 0;
 
   /** Missing on connections without TLS. */
-  private static final Context.Key<Integer> NODE = Context.key("certified-node");
+  private static final Context.Key<Function<Hello, @Nullable String>> CHECK =
+      Context.key("certified-peer");
+
+  private final PeerSecurity security;
+  private final Function<NodeId, @Nullable InetSocketAddress> members;
+
+  /**
+   * @param members the address of a member; null for other nodes
+   */
+  CertifiedPeer(PeerSecurity security, Function<NodeId, @Nullable InetSocketAddress> members) {
+    this.security = security;
+    this.members = members;
+  }
 
   /** What is wrong with the greeting of the current call; null if its certificate fits. */
   static @Nullable String defectOf(Hello hello) {
-    Integer certified = NODE.get();
-    return certified == null || certified == hello.getFrom()
-        ? null
-        : "the certificate of n%d cannot speak for n%d".formatted(certified, hello.getFrom());
+    Function<Hello, @Nullable String> check = CHECK.get();
+    return check == null ? null : check.apply(hello);
   }
 
   @Override
@@ -40,7 +54,35 @@ final class CertifiedPeer implements ServerInterceptor {
     return session == null
         ? next.startCall(call, headers)
         : Contexts.interceptCall(
-            Context.current().withValue(NODE, nodeOf(session)), call, headers, next);
+            Context.current().withValue(CHECK, hello -> compare(session, hello)),
+            call,
+            headers,
+            next);
+  }
+
+  private @Nullable String compare(SSLSession session, Hello hello) {
+    if (security.namesPeersByUri()) {
+      int certified = nodeOf(session);
+      return certified == hello.getFrom()
+          ? null
+          : "the certificate of n%d cannot speak for n%d".formatted(certified, hello.getFrom());
+    }
+    String host = hostOf(hello);
+    return security.speaksFor(session, host)
+        ? null
+        : "a certificate without the host '%s' cannot speak for n%d"
+            .formatted(host, hello.getFrom());
+  }
+
+  /** The leader may be a member that this node does not know yet. Answers go where it says. */
+  private String hostOf(Hello hello) {
+    InetSocketAddress known = members.apply(new NodeId(hello.getFrom()));
+    if (known != null) {
+      return known.getHostString();
+    }
+    return Endpoint.defectOf(hello.getAddress()) == null
+        ? Endpoint.parse(hello.getAddress()).host()
+        : "";
   }
 
   private static int nodeOf(SSLSession session) {

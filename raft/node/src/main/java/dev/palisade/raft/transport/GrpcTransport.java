@@ -248,7 +248,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return ServerInterceptors.intercept(
         ServerInterceptors.useInputStreamMessages(service.bindService()),
         new PeerGuard(),
-        new CertifiedPeer());
+        new CertifiedPeer(channels.security(), node -> isWanted(node) ? addressOf(node) : null));
   }
 
   private void received(NodeId from, long bytes) {

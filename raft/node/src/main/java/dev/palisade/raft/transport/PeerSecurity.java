@@ -5,6 +5,7 @@ import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Whether nodes prove to each other who they are: by certificates on both sides, or not at all. */
@@ -30,9 +31,23 @@ public final class PeerSecurity {
         : builder.sslContext(tls.toNode(clusterId, node.value()));
   }
 
+  /** For a connection to a peer whose id is unknown: its certificate must have the dialled host. */
+  public NettyChannelBuilder dialling(NettyChannelBuilder builder) {
+    return tls == null ? builder.usePlaintext() : builder.sslContext(tls.toPeers());
+  }
+
+  /** Whether the peer that has opened this session may be the member at this host. */
+  public boolean speaksFor(@Nullable SSLSession session, String host) {
+    return tls == null || (session != null && tls.speaksFor(session, host));
+  }
+
+  boolean namesPeersByUri() {
+    return tls != null && tls.namesPeersByUri();
+  }
+
   /** For the port for peers; {@link CertifiedPeer} compares each call with its certificate. */
   public void listening(NettyServerBuilder builder) {
-    Handshakes handshakes = tls == null ? null : new Handshakes(tls);
+    Handshakes handshakes = tls == null ? null : new Handshakes(tls, false);
     PeerConnections connections =
         new PeerConnections(PeerConnections.MOST, PeerConnections.MOST_PARTIAL_BYTES, handshakes);
     builder.channelFactory(connections::listen).addStreamTracerFactory(connections);

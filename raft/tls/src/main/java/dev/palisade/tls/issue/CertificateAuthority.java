@@ -86,6 +86,15 @@ public final class CertificateAuthority {
     return new CertificateAuthority(certificate, pair.getPrivate());
   }
 
+  /** A new key with a certificate that no CA has signed, and that names nobody. */
+  public static Issued selfSigned(Validity validity) throws GeneralSecurityException {
+    KeyPair pair = newKey();
+    X500Principal name = new X500Principal("O=Palisade");
+    List<byte[]> extensions = List.of(critical("2.5.29.19", Der.sequence()));
+    ToSign parts = new ToSign(name, name, validity, pair.getPublic(), extensions);
+    return new Issued(sign(parts, BigInteger.ZERO, pair.getPrivate()), pair.getPrivate());
+  }
+
   /** A new key with a certificate for it. */
   public Issued issue(Subject subject, Validity validity) throws GeneralSecurityException {
     return issue(subject, validity, BigInteger.ZERO);

@@ -255,6 +255,76 @@ public enum ConfigKey {
       "true",
       "false also accepts clients that have no certificate, if roles are enforced and each call has"
           + " a token or a password; true or false"),
+  CERT_FILE(
+      "cert-file",
+      "",
+      "certificate that this node shows to clients, in place of that in tls; empty for none"),
+  KEY_FILE("key-file", "", "key of cert-file"),
+  TRUSTED_CA_FILE(
+      "trusted-ca-file",
+      "",
+      "with cert-file, the CAs of the clients; empty to ask no client for a certificate"),
+  CLIENT_CRL_FILE("client-crl-file", "", "revocation lists of trusted-ca-file; empty for none"),
+  CLIENT_CERT_FILE(
+      "client-cert-file",
+      "",
+      "certificate that this node shows as a client of other nodes, as for the console; empty to use cert-file"),
+  CLIENT_KEY_FILE("client-key-file", "", "key of client-cert-file"),
+  CLIENT_CERT_ALLOWED_HOSTNAME(
+      "client-cert-allowed-hostname",
+      "",
+      "hosts, separated by commas, of which a client's certificate must have one; empty for any"),
+  AUTO_TLS(
+      "auto-tls",
+      "false",
+      "true shows clients a self-signed certificate if neither tls nor cert-file is set; true or false"),
+  ALLOW_ANONYMOUS_CLIENTS(
+      "allow-anonymous-clients",
+      "false",
+      "true, with require-client-certificate=false, serves clients with neither a certificate nor a login until roles are enforced; true or false"),
+  COMMON_NAME_IS_USER(
+      "common-name-is-user",
+      "false",
+      "true takes the common name of a client's certificate as the name of its principal; true or false"),
+  PEER_CERT_FILE(
+      "peer-cert-file",
+      "",
+      "certificate that this node shows to peers, in place of that in tls; empty for none"),
+  PEER_KEY_FILE("peer-key-file", "", "key of peer-cert-file"),
+  PEER_TRUSTED_CA_FILE(
+      "peer-trusted-ca-file",
+      "",
+      "with peer-cert-file, the CAs of the peers; empty for the system's, with peer-identity=none"),
+  PEER_CRL_FILE("peer-crl-file", "", "revocation lists of peer-trusted-ca-file; empty for none"),
+  PEER_CLIENT_CERT_FILE(
+      "peer-client-cert-file",
+      "",
+      "certificate that this node shows when it dials a peer; empty to use peer-cert-file"),
+  PEER_CLIENT_KEY_FILE("peer-client-key-file", "", "key of peer-client-cert-file"),
+  PEER_CERT_ALLOWED_CN(
+      "peer-cert-allowed-cn",
+      "",
+      "common names, separated by commas, of which a peer's certificate must have one; empty for any"),
+  PEER_CERT_ALLOWED_HOSTNAME(
+      "peer-cert-allowed-hostname",
+      "",
+      "hosts, separated by commas, of which a peer's certificate must have one; empty for any"),
+  PEER_AUTO_TLS(
+      "peer-auto-tls",
+      "false",
+      "true shows peers a self-signed certificate, and checks none of theirs, if neither tls nor peer-cert-file is set; true or false"),
+  PEER_IDENTITY(
+      "peer-identity",
+      "uri",
+      "what a peer that connects must show: a certificate with its member's URI, one with its member's host, any of the CA, or nothing; uri, host, ca or none"),
+  TLS_MIN_VERSION(
+      "tls-min-version", "TLS1.3", "oldest version of TLS on all ports; TLS1.2 or TLS1.3"),
+  TLS_MAX_VERSION(
+      "tls-max-version", "TLS1.3", "newest version of TLS on all ports; TLS1.2 or TLS1.3"),
+  CIPHER_SUITES(
+      "cipher-suites",
+      "",
+      "cipher suites of TLS 1.2 as Go names them, separated by commas; empty for all with ECDHE and either AES-GCM or ChaCha20"),
   INSECURE(
       "insecure",
       "false",

@@ -38,7 +38,9 @@ record GivenPaths(String home) {
     if (key == ConfigKey.FENCE_COMMAND) {
       return command(given);
     }
-    if (key == ConfigKey.BACKUP_TO || key == ConfigKey.BACKUP_KEY_FILE) {
+    if (key == ConfigKey.BACKUP_TO
+        || key == ConfigKey.BACKUP_KEY_FILE
+        || GivenSecurity.isFile(key)) {
       return new Given(expanded(given.value().strip()), given.source());
     }
     return isFolder(key.key()) ? new Given(folder(key, given), given.source()) : given;

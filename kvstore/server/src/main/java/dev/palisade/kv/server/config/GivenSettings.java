@@ -24,7 +24,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -80,17 +79,14 @@ record GivenSettings(Map<ConfigKey, Given> given) {
           "is not one of the members " + members.stream().map(MemberEndpoints::id).toList());
     }
     MemoryPlan memory = MemoryPlan.of(process, chosenBudgets());
+    SecurityConfig security = new GivenSecurity(this).config(audit());
     return new ServerConfig(
         self,
         number(ConfigKey.CLUSTER_ID, 1, Long.MAX_VALUE),
         path(ConfigKey.DATA),
         members,
-        new ListenSettings(this, own, tls().isPresent()).read(),
-        new SecurityConfig(
-            tls(),
-            isTrue(ConfigKey.INSECURE),
-            SecurityConfig.Clients.of(isTrue(ConfigKey.REQUIRE_CLIENT_CERTIFICATE)),
-            audit()),
+        new ListenSettings(this, own, security.hasClientTls()).read(),
+        security,
         bcryptCost(),
         savesEtcdFiles(),
         joins(members),
@@ -216,12 +212,7 @@ record GivenSettings(Map<ConfigKey, Given> given) {
     }
   }
 
-  private Optional<Path> tls() {
-    String folder = get(ConfigKey.TLS).value().trim();
-    return folder.isEmpty() ? Optional.empty() : Optional.of(path(ConfigKey.TLS));
-  }
-
-  private Path path(ConfigKey key) {
+  Path path(ConfigKey key) {
     try {
       return Path.of(get(key).value().trim());
     } catch (InvalidPathException e) {

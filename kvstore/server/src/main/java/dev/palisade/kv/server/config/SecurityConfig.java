@@ -1,24 +1,39 @@
 package dev.palisade.kv.server.config;
 
-import java.nio.file.Path;
+import dev.palisade.tls.TlsFiles;
+import dev.palisade.tls.TlsRules;
 import java.util.Optional;
 
 /**
  * Who may connect to a node.
  *
- * @param tls the folder with this node's certificate; empty for no TLS
+ * @param clientTls the files for clients and operators; {@link TlsFiles#NONE} for a self-signed
+ *     certificate; empty for no TLS
+ * @param peerTls the same for peers
  * @param isOpen whether other machines may connect if there is no TLS
  */
 public record SecurityConfig(
-    Optional<Path> tls, boolean isOpen, Clients clients, ServerConfig.Audit audit) {
+    Optional<TlsFiles> clientTls,
+    Optional<TlsFiles> peerTls,
+    TlsRules rules,
+    boolean isOpen,
+    Clients clients,
+    boolean isCommonNameUser,
+    ServerConfig.Audit audit) {
   /** What a client must show if there is TLS. */
   public enum Clients {
     CERTIFICATE,
     /** A token or a password is enough, while roles are enforced. */
-    CERTIFICATE_OR_LOGIN;
+    CERTIFICATE_OR_LOGIN,
+    /** No more than without TLS. */
+    NOTHING
+  }
 
-    static Clients of(boolean isCertificateRequired) {
-      return isCertificateRequired ? CERTIFICATE : CERTIFICATE_OR_LOGIN;
-    }
+  public boolean hasClientTls() {
+    return clientTls.isPresent();
+  }
+
+  public boolean hasPeerTls() {
+    return peerTls.isPresent();
   }
 }

@@ -214,6 +214,13 @@ public record ServerConfig(
                 "data (%s) is empty, so the node keeps its data in the current folder; write the full path"
                     .formatted(value.source()));
           }
+          if (key == ConfigKey.CIPHER_SUITES) {
+            for (String weak : GivenSecurity.weakSuites(value.value())) {
+              all.add(
+                  "cipher-suites (%s) has %s, which is weak and is not used"
+                      .formatted(value.source(), weak));
+            }
+          }
           for (String warning : value.warnings()) {
             all.add("%s (%s) %s".formatted(key.key(), value.source(), warning));
           }

@@ -60,6 +60,6 @@ public record EtcdServices(
   }
 
   private static String schemeOf(ServerConfig config) {
-    return config.security().tls().isPresent() ? "https" : "http";
+    return config.security().hasClientTls() ? "https" : "http";
   }
 }

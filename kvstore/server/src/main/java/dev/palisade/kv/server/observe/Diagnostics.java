@@ -20,7 +20,7 @@ public record Diagnostics(
     return new Diagnostics(
         events,
         new RecentFigures(),
-        new ConsoleKeys(config.security().tls().isPresent()),
+        new ConsoleKeys(config.security().hasClientTls()),
         new DebugReport(config.shown(), events, flight));
   }
 }

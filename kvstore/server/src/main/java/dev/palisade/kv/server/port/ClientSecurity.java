@@ -35,9 +35,10 @@ public final class ClientSecurity {
             ? null
             : switch (clients) {
               case CERTIFICATE -> tls.acceptingClients(clusterId);
-              case CERTIFICATE_OR_LOGIN -> tls.acceptingAnonymousClients(clusterId);
+              case CERTIFICATE_OR_LOGIN, NOTHING -> tls.acceptingAnonymousClients(clusterId);
             };
-    handshakes = tls == null ? null : new Handshakes(tls);
+    handshakes =
+        tls == null ? null : new Handshakes(tls, clients != SecurityConfig.Clients.NOTHING);
   }
 
   public static ClientSecurity of(@Nullable Tls tls, ServerConfig config) {

@@ -3,6 +3,7 @@ package dev.palisade.kv.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ class SettingsFileTest {
             "; old\n! older \\\ndata=/srv/p\ndata=\"/srv/p\"")) {
       assertThat(load(line).data()).as(line).hasToString("/srv/p");
     }
-    assertThat(load("data=d\ntls= # none").security().tls()).isEmpty();
+    assertThat(load("data=d\ntls= # none").security().clientTls().map(TlsFiles::folder)).isEmpty();
   }
 
   @Test
@@ -51,7 +52,7 @@ class SettingsFileTest {
   void aTildeIsTheHomeFolderInEverySource() throws IOException {
     ServerConfig config = load("data=\"~/d\"\ntls=~/t\nfence-command=~/off ~/x");
     assertThat(config.data()).isEqualTo(home.resolve("d"));
-    assertThat(config.security().tls()).contains(home.resolve("t"));
+    assertThat(config.security().clientTls().map(TlsFiles::folder)).contains(home.resolve("t"));
     assertThat(config.shown()).contains("fence-command=" + home.resolve("off") + " ");
     assertThat(load(Map.of("data", "~/f"), FIRST.getBytes(StandardCharsets.UTF_8)).data())
         .isEqualTo(home.resolve("f"));

@@ -1,0 +1,36 @@
+package dev.palisade.tls;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The CAs of a program that names none: the machine's bundle, as etcd reads it, or else the JDK's.
+ */
+final class SystemAuthorities {
+  private SystemAuthorities() {}
+
+  static List<X509Certificate> all() throws IOException, GeneralSecurityException {
+    Optional<Path> bundle =
+        Stream.of(
+                System.getenv("SSL_CERT_FILE"),
+                "/etc/ssl/certs/ca-certificates.crt",
+                "/etc/pki/tls/certs/ca-bundle.crt",
+                "/etc/ssl/ca-bundle.pem")
+            .filter(Objects::nonNull)
+            .map(Path::of)
+            .filter(Files::isRegularFile)
+            .findFirst();
+    return bundle.isEmpty()
+        ? List.of(Credentials.trusting(null).getAcceptedIssuers())
+        : Pem.certificates(
+            bundle.get().toString(), Files.readString(bundle.get(), StandardCharsets.ISO_8859_1));
+  }
+}
