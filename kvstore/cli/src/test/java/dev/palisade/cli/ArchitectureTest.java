@@ -47,6 +47,8 @@ class ArchitectureTest {
   static final String SHIP = "dev.palisade.kv.backup.ship";
   static final String REHEARSAL = "dev.palisade.kv.backup.rehearsal";
   private static final String ETCD = "dev.palisade.kv.etcd..";
+  private static final String BBOLT = "dev.palisade.kv.bbolt";
+  private static final String ETCD_DATA = "dev.palisade.kv.etcddata";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
@@ -214,6 +216,12 @@ class ArchitectureTest {
           "kv",
           "call");
 
+  @ArchTest static final ArchRule bboltImportsNothing = room(BBOLT);
+
+  @ArchTest
+  static final ArchRule etcdsDataImportsBboltAndTheState =
+      room(ETCD_DATA, BBOLT, RAFT, ACCESS, STATE, ROCKS, ETCD, PROTO_ETCD);
+
   @ArchTest
   static final ArchRule backupFilesImportTheStore = room(BACKUP_FILE, ROCKS, STATE, RAFT, REPLICA);
 
@@ -260,6 +268,8 @@ class ArchitectureTest {
           CONSOLE,
           FLIGHT,
           TRACE,
+          BBOLT,
+          ETCD_DATA,
           PROTO_FORWARD,
           ETCD,
           PROTO_ETCD);

@@ -5,24 +5,21 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.output.Json;
-import dev.palisade.client.Hlc;
-import dev.palisade.kv.backup.file.BackupHeader;
+import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.file.BackupWriter;
+import dev.palisade.kv.etcddata.EtcdDatabase;
+import dev.palisade.kv.etcddata.EtcdImport;
 import dev.palisade.kv.rocks.RocksState;
-import dev.palisade.kv.rocks.SnapshotManifest;
-import dev.palisade.kv.state.ForeignState;
-import dev.palisade.kv.state.command.RequestLimits;
-import dev.palisade.kv.state.keys.StoredKeys;
-import dev.palisade.kv.state.store.Store;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,17 +28,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Turns one revision of an etcd into a backup. */
+/** Turns the snapshot of a running etcd into a backup. */
 final class EtcdMove {
-  private static final int CHUNK_BYTES = 1 << 20;
+  private static final long PROGRESS_BYTES = 64 << 20;
 
   @Parameters(paramLabel = "FILE", description = "Where to save the backup.")
   private String name = "";
 
-  @Option(names = "--dry-run", description = "Only count, and list what exceeds the limits.")
+  @Option(
+      names = "--dry-run",
+      description = "Convert the data and list what exceeds the limits, but save nothing.")
   private boolean isDry;
 
   @Mixin private EtcdOptions etcd = new EtcdOptions();
+
+  private long shownBytes;
 
   void run(GlobalOptions options, @Nullable BackupKey key) throws IOException {
     Path file = options.environment().path(name);
@@ -50,45 +51,32 @@ final class EtcdMove {
     }
     try (EtcdSource source = etcd.connect(options.environment())) {
       etcd.logIn(source, options.environment());
-      KeyCensus census;
-      EtcdRevision newest;
-      long later;
-      try (Scratch scratch = new Scratch(Objects.requireNonNull(file.getParent()));
-          RocksState state = RocksState.open(scratch.resolve("state"))) {
-        newest = new EtcdRevision(source);
-        options.progress("reading %,d keys …".formatted(newest.keys()));
-        census = read(newest, state.store(), options);
-        later = source.count().getHeader().getRevision() - newest.number();
-        if (isDry) {
-          warnOfDestination(file, census.bytes(), options);
-        } else {
-          save(state, file, key);
+      try (Scratch scratch = new Scratch(Objects.requireNonNull(file.getParent()))) {
+        // After this linearizable read, the member has every acknowledged write.
+        RangeResponse before = source.count();
+        options.progress("reading %,d keys …".formatted(before.getCount()));
+        Path snapshot = scratch.resolve("snapshot.db");
+        source.save(snapshot, bytes -> showProgress(bytes, options));
+        Path folder = scratch.resolve("state");
+        convert(snapshot, StateBuilder.in(folder), options);
+        Files.delete(snapshot);
+        try (RocksState state = RocksState.open(folder)) {
+          KeyCensus census = KeyCensus.of(state.store());
+          requireEqual(census, before);
+          long later = source.count().getHeader().getRevision() - census.revision();
+          if (!isDry) {
+            BackupWriter.save(state, file, key);
+          }
+          show(census, later, file, options);
         }
       }
-      long revision = newest.number();
-      String hash = census.sha256();
-      options.show(
-          () ->
-              Json.object()
-                  .put("file", isDry ? null : file.toString())
-                  .put("revision", revision)
-                  .put("keys", census.keys())
-                  .put("leases", census.leases().size())
-                  .put("sha256", hash)
-                  .put("later_revisions", later),
-          () ->
-              "%s revision %d, %,d keys, %,d leases, SHA-256 %s%n"
-                  .formatted(
-                      isDry ? "everything fits:" : "saved " + file + ", equal to etcd's",
-                      revision,
-                      census.keys(),
-                      census.leases().size(),
-                      hash));
-      if (later > 0 && !isDry) {
-        options.note(
-            "warning: etcd has made %,d revisions since; for the move itself, stop its clients first"
-                .formatted(later));
-      }
+    } catch (EtcdImport.ExcessException e) {
+      e.excesses().forEach(options::note);
+      throw new CommandFailed(
+          ExitCode.ERROR,
+          "limits exceeded: %,d; change or delete these in etcd; nothing was saved"
+              .formatted(e.excesses().size()),
+          Optional.of(Json.object().put("excesses", e.excesses())));
     } catch (StatusRuntimeException e) {
       String cause = e.getCause() == null ? "" : ": " + Reasons.of(e.getCause());
       throw new CommandFailed(
@@ -97,86 +85,63 @@ final class EtcdMove {
     }
   }
 
-  private static void requireWithinLimits(List<String> excesses, GlobalOptions options) {
-    if (!excesses.isEmpty()) {
-      excesses.forEach(options::note);
-      throw new CommandFailed(
-          ExitCode.ERROR,
-          "limits exceeded: %,d; change or delete these in etcd; nothing was saved"
-              .formatted(excesses.size()),
-          Optional.of(Json.object().put("excesses", excesses)));
-    }
-  }
-
-  private KeyCensus read(EtcdRevision revision, Store store, GlobalOptions options)
+  private static void convert(Path snapshot, StateBuilder state, GlobalOptions options)
       throws IOException {
-    // A minute ago, so that a wrong clock of this machine is not ahead of the new cluster's.
-    long hlc = Hlc.startOf(Instant.now().minusSeconds(60)).bits();
-    ForeignState copy = isDry ? null : new ForeignState(store, revision.number(), hlc);
-    KeyCensus census = revision.read(copy, options::warn);
-    requireWithinLimits(census.excesses(), options);
-    if (census.largestPairBytes() > RequestLimits.ORIGINAL.valueBytes()) {
-      options.warn(
-          "the largest key and its value have %,d bytes; to write it again, give the nodes etcd's max-request-bytes"
-              .formatted(census.largestPairBytes()));
+    Continuation continuation = Continuation.SAME_EPOCH;
+    if (EtcdDatabase.recognizes(snapshot)) {
+      try (EtcdDatabase database = EtcdDatabase.open(snapshot)) {
+        new EtcdImport(database, options::progress, options::warn).fill(state);
+        continuation = database.continuation();
+      }
+    } else {
+      // The etcd port of 'palisade server' sends a backup.
+      try (BackupFile backup = BackupFile.open(snapshot)) {
+        backup.into(state);
+      }
     }
-    if (copy != null) {
-      copy.finish();
-      store.flush();
-      requireEqual(store, revision.keys(), census.sha256());
+    if (continuation != Continuation.SAME_EPOCH) {
+      options.warn("this data was in Palisade before; restore it without --keep-revisions");
     }
-    return census;
+    state.finish(Membership.ofVoters(List.of(new NodeId(1))), continuation);
   }
 
-  private static void warnOfDestination(Path file, long bytes, GlobalOptions options) {
-    if (Files.exists(file)) {
+  private static void requireEqual(KeyCensus copy, RangeResponse before) throws IOException {
+    long revision = before.getHeader().getRevision();
+    if (copy.revision() < revision
+        || (copy.revision() == revision && copy.keys() != before.getCount())) {
+      throw new IOException(
+          "the snapshot has %,d keys at revision %d, but etcd counted %,d at revision %d; nothing was saved; name one member directly, or another one"
+              .formatted(copy.keys(), copy.revision(), before.getCount(), revision));
+    }
+  }
+
+  private void showProgress(long bytes, GlobalOptions options) {
+    if (bytes - shownBytes >= PROGRESS_BYTES) {
+      shownBytes = bytes;
+      options.progress((bytes >> 20) + " MiB …");
+    }
+  }
+
+  private void show(KeyCensus census, long later, Path file, GlobalOptions options) {
+    if (isDry && Files.exists(file)) {
       options.warn(file + " already exists; the move needs another name");
     }
-    Path folder = Objects.requireNonNull(file.getParent());
-    long free = folder.toFile().getUsableSpace();
-    if (free < 2 * bytes) {
-      options.warn(
-          "the move needs about %,d bytes in %s, which has %,d free; choose another folder"
-              .formatted(2 * bytes, folder, free));
+    options.show(
+        () ->
+            census.json().put("file", isDry ? null : file.toString()).put("later_revisions", later),
+        () ->
+            (isDry ? "everything fits: " : "saved " + file + ", equal to etcd's ") + census.text());
+    if (later > 0 && !isDry) {
+      options.note(
+          "warning: etcd has made %,d revisions since; for the move itself, stop its clients first"
+              .formatted(later));
     }
   }
 
   private static String adviceFor(StatusRuntimeException refusal) {
-    String message = String.valueOf(refusal.getMessage());
-    if (message.contains("compacted")) {
-      return "; stop the programs that write to etcd or compact it, and run the command again";
-    }
-    return message.matches(".*(user name|permission denied).*")
-        ? "; give --user-file for a user that may read all keys"
+    return String.valueOf(refusal.getMessage())
+            .matches(".*(user name|user not found|permission denied).*")
+        ? "; give --user-file for a user with the role root, since only that role may read the users and roles"
         : "";
-  }
-
-  private static void requireEqual(Store store, long keys, String hash) throws IOException {
-    KeyCensus copied = new KeyCensus();
-    try (StoredKeys stored = new StoredKeys(store, new byte[0])) {
-      stored.forEachRemaining(copied::add);
-    }
-    String found = copied.sha256();
-    if (copied.keys() != keys || !found.equals(hash)) {
-      throw new IOException(
-          "the copy has %,d keys with SHA-256 %s, but etcd had %,d with %s; nothing was saved"
-              .formatted(copied.keys(), found, keys, hash));
-    }
-  }
-
-  private static void save(RocksState state, Path file, @Nullable BackupKey key)
-      throws IOException {
-    String reference = state.take(Membership.ofVoters(List.of(new NodeId(1)))).reference();
-    SnapshotManifest manifest = SnapshotManifest.decode(state.manifest(reference).orElseThrow());
-    try (BackupWriter writer =
-        BackupWriter.begin(
-            file, new BackupHeader(0, 0, System.currentTimeMillis(), manifest), key)) {
-      for (Part part : manifest.parts()) {
-        for (long at = 0; at < part.bytes(); at += CHUNK_BYTES) {
-          writer.write(state.read(reference, part.name(), at, CHUNK_BYTES).orElseThrow());
-        }
-      }
-      writer.finish();
-    }
   }
 }

@@ -1,36 +1,40 @@
 package dev.palisade.cli.backup;
 
-import dev.palisade.kv.state.command.Limits;
-import dev.palisade.kv.state.command.Outcome.KeyValue;
-import dev.palisade.kv.state.command.RequestLimits;
+import com.google.protobuf.ByteString;
 import dev.palisade.proto.etcd.AuthGrpc;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.proto.etcd.KVGrpc;
-import dev.palisade.proto.etcd.LeaseGrpc;
-import dev.palisade.proto.etcd.LeaseLeasesRequest;
-import dev.palisade.proto.etcd.LeaseStatus;
-import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
+import dev.palisade.proto.etcd.MaintenanceGrpc;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
+import dev.palisade.proto.etcd.SnapshotRequest;
+import dev.palisade.proto.etcd.SnapshotResponse;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.util.List;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a running etcd. Calls throw gRPC's exceptions. Not thread-safe. */
 final class EtcdSource implements AutoCloseable {
   private static final long CALL_SECONDS = 60;
-  private static final int MOST_PAGE_BYTES =
-      EtcdPages.MOST_KEYS * (RequestLimits.ORIGINAL.valueBytes() + 2 * Limits.KEY_BYTES);
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
   private static final int MOST_LOGINS_OF_A_CALL = 3;
 
   private final ManagedChannel connection;
@@ -38,7 +42,7 @@ final class EtcdSource implements AutoCloseable {
   private @Nullable AuthenticateRequest login;
 
   EtcdSource(ManagedChannelBuilder<?> builder) {
-    connection = builder.maxInboundMessageSize(MOST_PAGE_BYTES).build();
+    connection = builder.build();
     channel = connection;
   }
 
@@ -51,56 +55,46 @@ final class EtcdSource implements AutoCloseable {
   /** The newest revision, and the number of its keys. */
   RangeResponse count() {
     return range(
-        RangeRequest.newBuilder()
-            .setKey(EtcdPages.ZERO)
-            .setRangeEnd(EtcdPages.ZERO)
-            .setCountOnly(true)
-            .build());
+        RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setCountOnly(true).build());
   }
 
-  /** Passes on all keys of a revision, ascending. */
-  void scan(long revision, Consumer<KeyValue> each) {
-    EtcdPages pages = new EtcdPages(revision);
-    for (boolean more = true; more; ) {
-      RangeResponse page = next(pages);
-      for (var pair : page.getKvsList()) {
-        each.accept(
-            new KeyValue(
-                pair.getKey().toByteArray(),
-                pair.getValue().toByteArray(),
-                pair.getCreateRevision(),
-                pair.getModRevision(),
-                pair.getVersion(),
-                0,
-                pair.getLease()));
-      }
-      more = pages.advance(page);
+  /** Writes the member's snapshot file, and reports how many bytes it has so far. */
+  void save(Path file, LongConsumer progress) throws IOException {
+    try {
+      var _ = call(() -> receive(file, progress));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
-  List<Long> leases() {
-    return call(() -> leaseCalls().leaseLeases(LeaseLeasesRequest.getDefaultInstance()))
-        .getLeasesList()
-        .stream()
-        .map(LeaseStatus::getID)
-        .toList();
-  }
-
-  /** With which it was granted; 0 once it has ended. */
-  long ttlMillis(long lease) {
-    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-    return 1_000 * call(() -> leaseCalls().leaseTimeToLive(request)).getGrantedTTL();
-  }
-
-  private RangeResponse next(EtcdPages pages) {
-    while (true) {
-      try {
-        return range(pages.request());
-      } catch (StatusRuntimeException e) {
-        if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || !pages.shorten()) {
-          throw e;
-        }
+  /** The whole may take any time, but no piece may. */
+  private long receive(Path file, LongConsumer progress) {
+    var pieces =
+        ClientCalls.blockingV2ServerStreamingCall(
+            channel,
+            MaintenanceGrpc.getSnapshotMethod(),
+            CallOptions.DEFAULT,
+            SnapshotRequest.getDefaultInstance());
+    long bytes = 0;
+    try (OutputStream output = Files.newOutputStream(file)) {
+      for (SnapshotResponse piece;
+          (piece = pieces.read(CALL_SECONDS, TimeUnit.SECONDS)) != null; ) {
+        piece.getBlob().writeTo(output);
+        bytes += piece.getBlob().size();
+        progress.accept(bytes);
       }
+      return bytes;
+    } catch (StatusException e) {
+      throw e.getStatus().asRuntimeException();
+    } catch (TimeoutException e) {
+      throw Status.DEADLINE_EXCEEDED
+          .withDescription("it sent nothing for " + CALL_SECONDS + " s")
+          .asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withCause(e).asRuntimeException();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -110,10 +104,6 @@ final class EtcdSource implements AutoCloseable {
             KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .range(request));
-  }
-
-  private LeaseGrpc.LeaseBlockingStub leaseCalls() {
-    return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
   }
 
   private <T> T call(Supplier<T> read) {

@@ -2,98 +2,60 @@ package dev.palisade.cli.backup;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import dev.palisade.kv.state.command.Bounds;
-import dev.palisade.kv.state.command.Keys;
-import dev.palisade.kv.state.command.Limits;
+import dev.palisade.cli.output.Json;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import dev.palisade.kv.state.keys.StoredKeys;
+import dev.palisade.kv.state.store.Store;
 
-/** Counts and hashes keys, and finds what exceeds the limits. Not thread-safe. */
-final class KeyCensus {
-
-  private final Hasher hasher = Hashing.sha256().newHasher();
-  private final Set<Long> leases = new TreeSet<>();
-  private final List<String> tooLarge = new ArrayList<>();
-  private long keys;
-  private long bytes;
-  private int largestPairBytes;
-  private @Nullable String sha256;
-
-  void add(KeyValue pair) {
-    keys++;
-    largestPairBytes = Math.max(largestPairBytes, pair.key().length + pair.value().length);
-    bytes += pair.key().length + pair.value().length;
-    hasher
-        .putInt(pair.key().length)
-        .putBytes(pair.key())
-        .putInt(pair.value().length)
-        .putBytes(pair.value());
-    hasher
-        .putLong(pair.createRevision())
-        .putLong(pair.modRevision())
-        .putLong(pair.version())
-        .putLong(pair.lease());
-    if (pair.key().length > Limits.KEY_BYTES || pair.value().length > Limits.LARGEST_VALUE_BYTES) {
-      tooLarge.add(
-          "key %s has %,d bytes and a value of %,d; the limits are %,d and %,d"
-              .formatted(
-                  Keys.show(pair.key()),
-                  pair.key().length,
-                  pair.value().length,
-                  Limits.KEY_BYTES,
-                  Limits.LARGEST_VALUE_BYTES));
+/**
+ * What a converted state holds.
+ *
+ * @param sha256 of all keys with their values and numbers
+ */
+record KeyCensus(
+    long revision, long keys, int leases, int users, boolean isProtected, String sha256) {
+  static KeyCensus of(Store store) {
+    Hasher hasher = Hashing.sha256().newHasher();
+    long keys = 0;
+    try (StoredKeys stored = new StoredKeys(store, new byte[0])) {
+      for (; stored.hasNext(); keys++) {
+        KeyValue pair = stored.next();
+        hasher.putInt(pair.key().length).putBytes(pair.key());
+        hasher.putInt(pair.value().length).putBytes(pair.value());
+        hasher.putLong(pair.createRevision()).putLong(pair.modRevision());
+        hasher.putLong(pair.version()).putLong(pair.lease());
+      }
     }
-    if (pair.lease() != 0) {
-      leases.add(pair.lease());
-    }
+    KvStateMachine state = KvStateMachine.withSmallCaches(store);
+    Policy policy = state.policy();
+    return new KeyCensus(
+        state.revision(),
+        keys,
+        state.ownership().leases().count(),
+        policy.principals().size(),
+        policy.isEnforced(),
+        hasher.hash().toString());
   }
 
-  /** Returns whether the lease is new. */
-  boolean addLease(long id) {
-    return leases.add(id);
+  Json json() {
+    return Json.object()
+        .put("revision", revision)
+        .put("keys", keys)
+        .put("leases", leases)
+        .put("sha256", sha256)
+        .put("users", users)
+        .put("auth_enabled", isProtected);
   }
 
-  /** Whether there are no {@link #excesses} so far. */
-  boolean fits() {
-    return tooLarge.isEmpty() && leases.size() <= Bounds.STANDARD.leases();
-  }
-
-  long bytes() {
-    return bytes;
-  }
-
-  int largestPairBytes() {
-    return largestPairBytes;
-  }
-
-  long keys() {
-    return keys;
-  }
-
-  Set<Long> leases() {
-    return leases;
-  }
-
-  /** Of all keys with their values and numbers. No key may follow. */
-  String sha256() {
-    if (sha256 == null) {
-      sha256 = hasher.hash().toString();
-    }
-    return sha256;
-  }
-
-  List<String> excesses() {
-    List<String> all = new ArrayList<>(tooLarge);
-
-    if (leases.size() > Bounds.STANDARD.leases()) {
-      all.add(
-          "there are %,d leases; the limit is %,d"
-              .formatted(leases.size(), Bounds.STANDARD.leases()));
-    }
-    return all;
+  /** One line, and another if there are users. */
+  String text() {
+    return "revision %d, %,d keys, %,d leases, SHA-256 %s%n"
+            .formatted(revision, keys, leases, sha256)
+        + (users == 0
+            ? ""
+            : "with %,d users and their roles; authentication is %s%n"
+                .formatted(users, isProtected ? "enabled" : "disabled"));
   }
 }

@@ -1,7 +1,11 @@
 package dev.palisade.kv.state;
 
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.state.auth.Access;
 import dev.palisade.kv.state.command.Bounds;
-import dev.palisade.kv.state.command.Outcome.KeyValue;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.keys.ForeignHistory;
+import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.Version;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lease.Leases;
@@ -14,84 +18,136 @@ import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /**
- * Writes the keys and leases of another system into an empty store. Each key keeps its revisions,
- * its version and its lease; the state has no history before its revision. Not thread-safe.
+ * Writes the data of another system into an empty store: keys with their history, leases, and
+ * users. The result depends only on the arguments. A method throws {@link IllegalArgumentException}
+ * for data that no state can have. Not thread-safe.
  */
 public final class ForeignState {
-  private static final int BATCH_BYTES = 1 << 20;
+  private static final int PAGE_KEYS = 1_000;
   private static final long TERM = 1;
+
+  /** As a timestamp, it is in the year 1974. */
+  private static final long HIGHEST_REVISION = 1L << 53;
+
+  /**
+   * What is unusual about the newest versions.
+   *
+   * @param missingLeases that keys name, but that were not added; they got the longest time
+   */
+  public record Findings(List<Long> missingLeases, long largestPairBytes) {}
 
   private final Store store;
   private final AppliedPosition position = new AppliedPosition();
   private final StateHash hash = new StateHash(0, 0);
   private final Leases leases = new Leases(hash, Bounds.STANDARD.leases(), new MembershipRow(hash));
-  private final LeasedKeys leased;
+
+  private final ForeignHistory history;
   private Batch batch = new Batch();
 
   /**
-   * @param hlc the timestamp of the state, and of every key
+   * @param oldestRevision the first that stays readable; 1 for the whole history
    */
-  public ForeignState(Store empty, long revision, long hlc) {
+  public ForeignState(Store empty, long oldestRevision, long revision) {
+    require(
+        revision <= HIGHEST_REVISION, "its revision " + revision + " exceeds " + HIGHEST_REVISION);
     store = empty;
-    leased = new LeasedKeys(store, hash, leases);
+    history = new ForeignHistory(store, hash, oldestRevision);
     position.appliedIndex = 1;
     position.appliedTerm = TERM;
-    position.lastHlc = hlc;
     position.revision = revision;
-    if (revision > 1) {
-      position.compactedRevision = revision;
-      position.sweptRevision = revision;
-      position.compactedHlc = hlc;
+    if (oldestRevision > 1) {
+      position.compactedRevision = oldestRevision;
+      position.sweptRevision = oldestRevision;
+      position.compactedHlc = ForeignHistory.hlcOf(oldestRevision);
     }
   }
 
-  /** Adds a lease, before its keys. */
+  /** Adds a lease, once. */
   public void lease(long id, long ttlMillis) {
     leases.grant(id, ttlMillis, TERM, "");
   }
 
-  /** Adds a key, once. */
-  public void key(KeyValue pair) {
-    Version version =
-        new Version(
-            pair.key(),
-            null,
-            pair.value().length,
-            pair.modRevision(),
-            0,
-            pair.createRevision(),
-            pair.version(),
-            position.lastHlc,
-            pair.lease(),
-            Version.Digest.NONE);
-    byte[] historyKey = Layout.historyKey(pair.key(), pair.modRevision(), 0);
-    byte[] row = version.historyRow(pair.value(), 0);
-    batch.put(historyKey, row);
-    hash.add(Layout.HISTORY, historyKey, row);
-    Version.Digest digest = new Version.Digest(hash.lastElement1(), hash.lastElement2());
-    batch.put(Layout.key(Layout.LATEST, pair.key()), version.head(digest).latestRow());
-    leased.moved(batch, pair.key(), 0, pair.lease());
-    if (batch.bytes() >= BATCH_BYTES) {
-      store.write(batch);
-      batch = new Batch();
-    }
+  /** See {@link ForeignHistory#add}. */
+  public void add(Version change) {
+    history.add(change);
+  }
+
+  /** Sets the roles and principals, once. */
+  public void access(Policy policy) {
+    new Access(hash, () -> true, () -> 0).inherit(policy, batch);
   }
 
   /** Writes the rest; the caller flushes the store. */
-  public void finish() {
+  public Findings finish() {
+    history.finish(position.revision);
+    position.lastHlc = ForeignHistory.hlcOf(position.revision);
+    Findings findings = countNewestVersions();
     leases.write(batch);
     byte[] imported = new byte[Long.BYTES];
     BigEndian.putLong(imported, 0, position.compactedRevision);
     batch.put(Layout.IMPORTED_KEY, imported);
-    // Its long values, its leases and a small jump of its revisions need this level.
-    new MembershipRow(hash).inherit(FeatureLevel.ANY_SIZE, batch);
+    new MembershipRow(hash).inherit(FeatureLevel.IN_PLACE, batch);
     batch.put(Layout.POSITION_KEY, position.row(hash));
-    store.write(batch);
+    writeOut();
+    return findings;
   }
 
-  /** The revision with which such a state began; 0 for any other state. */
+  /** Only these are attached: the leases of older versions may have ended. */
+  private Findings countNewestVersions() {
+    LeasedKeys leased = new LeasedKeys(store, hash, leases);
+    List<Long> missing = new ArrayList<>();
+    long largest = 0;
+    for (List<Version> page = newestAfter(new byte[0]);
+        !page.isEmpty();
+        page = newestAfter(page.getLast().key())) {
+      for (Version newest : page) {
+        if (newest.lease() != 0 && leases.find(newest.lease()) == null) {
+          require(
+              leases.count() < Bounds.STANDARD.leases(),
+              "its keys name more than "
+                  + Bounds.STANDARD.leases()
+                  + " leases; delete some in etcd");
+          lease(newest.lease(), Limits.LONGEST_LEASE_MILLIS);
+          missing.add(newest.lease());
+        }
+        leased.moved(batch, newest.key(), 0, newest.lease());
+        largest = Math.max(largest, Quota.bytesOf(newest));
+      }
+      writeOut();
+    }
+    return new Findings(missing, largest);
+  }
+
+  /** One page, because an open cursor would hold the memory that writes wait for. */
+  private List<Version> newestAfter(byte[] key) {
+    List<Version> page = new ArrayList<>();
+    byte[] from = Layout.key(Layout.LATEST, Arrays.copyOf(key, key.length + 1));
+    try (Store.Cursor rows =
+        store.scan(from, Layout.endOf(Layout.LATEST), Store.Direction.ASCENDING)) {
+      for (; rows.valid() && page.size() < PAGE_KEYS; rows.next()) {
+        page.add(Version.ofLatestRow(Layout.rest(rows.key()), rows.value()));
+      }
+    }
+    return page;
+  }
+
+  private void writeOut() {
+    store.write(batch);
+    batch = new Batch();
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  /** The compacted revision with which such a state began; 0 for any other state. */
   static long revisionOf(Store store) {
     byte[] row = store.get(Layout.IMPORTED_KEY);
     if (row == null) {

@@ -1,8 +1,11 @@
 package dev.palisade.kv.backup.file;
 
 import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.raft.Invariant;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * temporary name, so a file with the final name is always complete. Not thread-safe.
  */
 public final class BackupWriter implements AutoCloseable {
+  private static final int CHUNK_BYTES = 1 << 20;
+
   private final Path target;
   private final Path draft;
   private final SnapshotManifest manifest;
@@ -123,6 +129,21 @@ public final class BackupWriter implements AutoCloseable {
     channel.close();
     if (!finished) {
       DurableFiles.delete(draft);
+    }
+  }
+
+  /** Saves a state that belongs to no cluster. */
+  public static void save(RocksState state, Path file, @Nullable BackupKey key) throws IOException {
+    String reference = state.take(Membership.ofVoters(List.of(new NodeId(1)))).reference();
+    SnapshotManifest manifest = SnapshotManifest.decode(state.manifest(reference).orElseThrow());
+    try (BackupWriter writer =
+        begin(file, new BackupHeader(0, 0, System.currentTimeMillis(), manifest), key)) {
+      for (Part part : manifest.parts()) {
+        for (long at = 0; at < part.bytes(); at += CHUNK_BYTES) {
+          writer.write(state.read(reference, part.name(), at, CHUNK_BYTES).orElseThrow());
+        }
+      }
+      writer.finish();
     }
   }
 }

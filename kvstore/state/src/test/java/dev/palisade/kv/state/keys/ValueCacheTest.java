@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.ForeignState;
-import dev.palisade.kv.state.command.Outcome.KeyValue;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.StateHash;
@@ -71,9 +70,22 @@ class ValueCacheTest {
   @Test
   void importedKeysOfOneRevisionKeepTheirOwnValues() {
     MemoryStore store = new MemoryStore();
-    ForeignState imported = new ForeignState(store, 7, 1);
+    ForeignState imported = new ForeignState(store, 7, 7);
     List<String> keys = List.of("a", "b", "ab");
-    keys.forEach(key -> imported.key(new KeyValue(bytes(key), bytes("b" + key), 7, 7, 1, 0, 0)));
+    keys.forEach(
+        key ->
+            imported.add(
+                new Version(
+                    bytes(key),
+                    bytes("b" + key),
+                    1 + key.length(),
+                    7,
+                    0,
+                    7,
+                    1,
+                    7,
+                    0,
+                    Version.Digest.NONE)));
     imported.finish();
     StateHash hash = new StateHash(0, 0);
     Keyspace keyspace =

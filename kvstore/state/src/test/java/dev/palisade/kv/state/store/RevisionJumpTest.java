@@ -113,7 +113,7 @@ class RevisionJumpTest {
   @Test
   void aStateFromEtcdMakesASmallJump() {
     TestMachine state = new TestMachine();
-    new ForeignState(state.store, 81_201, (NOW - HOUR) << 16).finish();
+    new ForeignState(state.store, 81_201, 81_201).finish();
     state.reopen();
 
     assertThat(restore(state, Continuation.NEW_EPOCH, NOW)).isEqualTo(4_253_111_627_776L);
