@@ -19,6 +19,7 @@ import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.backup.file.BackupHeader;
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.file.BackupWriter;
+import dev.palisade.kv.backup.recovery.FinalState;
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.StateSummary;
@@ -195,6 +196,51 @@ public final class SnapshotCommand implements Runnable {
                     "no leader among "
                         + String.join(",", options.endpoints())
                         + "; use --from HOST:PORT to save the state of one node"));
+  }
+
+  @Command(
+      name = "to-etcd",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Write a snapshot file that etcd restores.",
+        "",
+        "It has the keys, their history, leases, users and roles of the running cluster, or of --data or --backup. The command lists what cannot go along. To lose no write, stop all nodes and use --data. It works on a copy of the state next to FILE."
+      })
+  int toEtcd(@Mixin ToEtcd export, @Mixin KeyFile keyFile) throws IOException {
+    export.run(
+        options,
+        keyFile.read(options),
+        file -> {
+          try (PalisadeClient client = Connection.open(options);
+              SnapshotReader snapshot = client.nodes().saveSnapshot(leader(client), false)) {
+            write(snapshot, file, null);
+          }
+        });
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "position",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Print how far the log of a stopped node goes, for 'snapshot to-etcd --positions'.",
+        "",
+        "The result is NODE:INDEX@TERM:CHECKSUM. The command works on a copy of the log in $TMPDIR."
+      })
+  int position(
+      @Option(
+              names = "--data",
+              required = true,
+              paramLabel = "FOLDER",
+              description = "The node's folder.")
+          String data)
+      throws IOException {
+    try (Scratch scratch = new Scratch(options)) {
+      String position =
+          new FinalState(options.environment().path(data), scratch.resolve("log")).position();
+      options.show(() -> Json.object().put("position", position), () -> position + "\n");
+    }
+    return ExitCode.OK;
   }
 
   @Command(

@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * opens that state again. It contains the reason, for people. A quarantine moves it away together
  * with the state.
  */
-final class Condemned {
+public final class Condemned {
   static final String NAME = "CONDEMNED";
 
   private Condemned() {}
@@ -34,7 +34,7 @@ final class Condemned {
    *
    * @throws StateDamagedException with the reason, if it is
    */
-  static void check(Path folder) throws IOException {
+  public static void check(Path folder) throws IOException {
     Path file = folder.resolve(NAME);
     if (Files.exists(file)) {
       String reason = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();

@@ -127,12 +127,18 @@ public final class EtcdDatabase implements AutoCloseable {
     return number(EtcdSchema.AUTH, EtcdSchema.AUTH_REVISION);
   }
 
-  /**
-   * Only etcd's own data goes on at its revision. If Palisade wrote it, that cluster or another
-   * restore may have issued any of the next tokens, even if etcd has run on the data since.
-   */
+  /** Only etcd's own data goes on at its revision. */
   public Continuation continuation() throws IOException {
-    return file.has(EtcdSchema.PALISADE) ? Continuation.NEW_EPOCH : Continuation.SAME_EPOCH;
+    return palisadeBucket() == null ? Continuation.SAME_EPOCH : Continuation.NEW_EPOCH;
+  }
+
+  /** See {@link PalisadeBucket#in}. */
+  public @Nullable PalisadeBucket palisadeBucket() throws IOException {
+    try {
+      return PalisadeBucket.in(file);
+    } catch (IOException e) {
+      throw named(e);
+    }
   }
 
   public EtcdUsers users() throws IOException {

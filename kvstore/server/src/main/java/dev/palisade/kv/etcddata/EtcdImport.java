@@ -76,6 +76,25 @@ public final class EtcdImport {
 
   /** Fills a store, and flushes it. After an exception, the caller must discard the store. */
   public StateSummary fill(Store empty) throws IOException {
+    begin(empty);
+    return finish(empty);
+  }
+
+  /**
+   * The last step of {@link #fill}: adds the {@link PalisadeBucket}, whose rules etcd's writes need
+   * not keep.
+   */
+  public StateSummary finish(Store store) throws IOException {
+    if (database.palisadeBucket() instanceof PalisadeBucket bucket) {
+      bucket.restoreInto(store);
+      warnings.accept(bucket.notice());
+    }
+    store.flush();
+    return StateSummary.of(store);
+  }
+
+  /** The first step of {@link #fill}, after which the caller may apply the rest of etcd's log. */
+  public void begin(Store empty) throws IOException {
     HistorySurvey survey = new HistorySurvey(database.compactedRevision());
     database.forEachChange(
         change -> {
@@ -105,8 +124,6 @@ public final class EtcdImport {
     } catch (IllegalArgumentException e) {
       throw database.named(e);
     }
-    empty.flush();
-    return StateSummary.of(empty);
   }
 
   private void convert(Version change, HistorySurvey survey, ForeignState state) {
@@ -156,6 +173,9 @@ public final class EtcdImport {
   }
 
   private Optional<Policy> policy(List<String> excesses) throws IOException {
+    if (database.palisadeBucket() instanceof PalisadeBucket bucket && bucket.hasUsers()) {
+      return Optional.empty();
+    }
     EtcdUsers users = database.users();
     try {
       return Optional.of(users.toPolicy());

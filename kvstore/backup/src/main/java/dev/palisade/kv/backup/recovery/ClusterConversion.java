@@ -1,7 +1,6 @@
 package dev.palisade.kv.backup.recovery;
 
 import dev.palisade.kv.rocks.DurableFiles;
-import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StoredFormat;
 import dev.palisade.kv.state.Format2State;
@@ -12,9 +11,7 @@ import dev.palisade.kv.state.store.StateFormatException;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.log.format.MembershipCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -163,11 +160,7 @@ public final class ClusterConversion {
 
   /** The configuration after the whole log. */
   private Membership membership(Voter candidate, StateSummary state) {
-    ByteBuffer logged = state.membership();
-    Optional<Membership> stored =
-        logged != null
-            ? Optional.of(MembershipCodec.decode(logged))
-            : LastMembership.in(candidate.node().data().resolve("state"));
+    Optional<Membership> stored = candidate.node().membership(state);
     if (given == null) {
       return stored.orElseThrow(
           () ->

@@ -1,6 +1,7 @@
 package dev.palisade.kv.backup.recovery;
 
 import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StateInspection;
@@ -10,16 +11,19 @@ import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryIds;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.log.LogInspection;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
 import dev.palisade.raft.log.format.LogIdentity;
+import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.runtime.FileDisk;
 import dev.palisade.raft.runtime.ReadOnlyDisk;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -29,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +137,14 @@ final class StoppedNode implements Closeable {
    */
   Rebuilt rebuild(StateBuilder state, FolderDraft draft) throws IOException {
     return withLog(draft, wal -> rebuild(state, wal));
+  }
+
+  /** The configuration in the result of {@link #rebuild}, or else that of the newest snapshot. */
+  Optional<Membership> membership(StateSummary rebuilt) {
+    ByteBuffer logged = rebuilt.membership();
+    return logged != null
+        ? Optional.of(MembershipCodec.decode(logged))
+        : LastMembership.in(data.resolve("state"));
   }
 
   /** Opening a log repairs its end, so this opens a copy. */

@@ -44,7 +44,9 @@ public record EtcdServices(
         new EtcdMaintenance.Storage(
             storage::diskBytes,
             config.maxStateBytes(),
-            caller -> snapshots.save(caller, new EtcdBackup(), false));
+            config.savesEtcdFiles()
+                ? caller -> snapshots.save(caller, EtcdFileStream::encode)
+                : caller -> snapshots.save(caller, new EtcdBackup(), false));
     List<BindableService> services =
         List.of(
             new EtcdKv(node),

@@ -3,10 +3,11 @@ package dev.palisade.kv.server.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.LowPriority;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.store.StateStorage;
-import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.SaveSnapshotHeader;
 import dev.palisade.raft.replica.spi.SnapshotStore;
@@ -14,8 +15,10 @@ import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -34,7 +37,7 @@ final class SaveStream<R> {
   private static final long LEAST_BYTES_A_SECOND = 128 << 10;
 
   private final ServerCallStreamObserver<R> observer;
-  private final SnapshotFormat<R> format;
+
   private final ClientLoop clients;
   private final long patienceMillis;
   private final Runnable ended;
@@ -58,12 +61,11 @@ final class SaveStream<R> {
    */
   SaveStream(
       ServerCallStreamObserver<R> observer,
-      SnapshotFormat<R> format,
       ClientLoop clients,
       long patienceMillis,
       Runnable ended) {
     this.observer = observer;
-    this.format = format;
+
     this.clients = clients;
     this.patienceMillis = patienceMillis;
     patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
@@ -78,29 +80,73 @@ final class SaveStream<R> {
     clients.run(() -> observer.onError(ErrorStatus.of(error)));
   }
 
-  void start(Source source, StateStorage.Pin pin) {
+  /** Sends the files of a snapshot, and then closes the pin. */
+  void start(Source source, SnapshotFormat<R> format, StateStorage.Pin pin) {
     Thread.ofVirtual()
         .name("save-" + source.reference())
-        .start(
-            () -> {
-              try (pin) {
-                send(source);
-                clients.run(observer::onCompleted);
-              } catch (IOException | StoreException e) {
-                LOG.warn("snapshot {} was not saved: {}", source.reference(), e.getMessage());
-                clients.run(
-                    () ->
-                        observer.onError(
-                            Status.ABORTED.withDescription(e.getMessage()).asRuntimeException()));
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              } finally {
-                ended.run();
-              }
-            });
+        .start(() -> run(source.reference(), () -> send(source, format), pin::close));
   }
 
-  private void send(Source source) throws IOException, InterruptedException {
+  /** Sends what the encoder makes of a snapshot of the store, and then closes that. */
+  void start(Store snapshot, StateEncoder<R> encoder) {
+    Thread.ofPlatform()
+        .daemon()
+        .name("save-state")
+        .start(
+            LowPriority.of(
+                () -> run("for etcd", () -> encode(snapshot, encoder), snapshot::close)));
+  }
+
+  @FunctionalInterface
+  private interface Sending {
+    void run() throws IOException;
+  }
+
+  private void run(String name, Sending sending, Runnable release) {
+    try {
+      try {
+        sending.run();
+      } finally {
+        // First, so that the client may save again as soon as its call has ended.
+        release.run();
+        ended.run();
+      }
+      clients.run(observer::onCompleted);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("snapshot {} was not saved: {}", name, e.getMessage());
+      clients.run(
+          () ->
+              observer.onError(
+                  Status.ABORTED.withDescription(e.getMessage()).asRuntimeException()));
+    }
+  }
+
+  private void encode(Store snapshot, StateEncoder<R> encoder) throws IOException {
+    encoder.encode(
+        snapshot,
+        this::requireClient,
+        (message, bytes) -> {
+          snapshot.idle();
+          next(message, bytes);
+        });
+  }
+
+  private void requireClient() {
+    if (observer.isCancelled()) {
+      throw new CancellationException("the client closed the call");
+    }
+  }
+
+  private boolean awaitRoom() throws InterruptedIOException {
+    try {
+      return ready.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("this node stops");
+    }
+  }
+
+  private void send(Source source, SnapshotFormat<R> format) throws IOException {
     String reference = source.reference();
     List<Part> parts =
         source
@@ -140,17 +186,15 @@ final class SaveStream<R> {
     return new IOException("the snapshot is gone; save it again");
   }
 
-  private void next(R response, int bytes) throws IOException, InterruptedException {
+  private void next(R response, int bytes) throws IOException {
     long began = System.nanoTime();
-    if (!ready.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
+    if (!awaitRoom()) {
       throw new IOException(
           "the client reads too slowly: it is %d ms late at %d KiB/s"
               .formatted(patienceMillis, LEAST_BYTES_A_SECOND >> 10));
     }
     patienceNanos -= System.nanoTime() - began;
-    if (observer.isCancelled()) {
-      throw new IOException("the client closed the call");
-    }
+    requireClient();
     clients.run(
         () -> {
           observer.onNext(response);

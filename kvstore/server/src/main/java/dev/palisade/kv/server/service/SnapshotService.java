@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Takes snapshots of this node's state and sends them to operators. */
 public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
@@ -96,6 +97,22 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
 
   /** Sends a snapshot in the messages of any API. */
   public <R> void save(StreamObserver<R> observer, SnapshotFormat<R> format, boolean mayBeStale) {
+    begin(
+        observer,
+        mayBeStale,
+        stream -> replica.snapshotter().takeNow(snapshot -> give(snapshot, format, stream)));
+  }
+
+  /** Sends the state with everything that was acknowledged, as an encoder writes it. */
+  public <R> void save(StreamObserver<R> observer, StateEncoder<R> encoder) {
+    begin(observer, false, stream -> stream.start(state.storage().store().snapshot(), encoder));
+  }
+
+  /**
+   * @param start runs on the applying thread, unless the state may be stale
+   */
+  private <R> void begin(
+      StreamObserver<R> observer, boolean mayBeStale, Consumer<SaveStream<R>> start) {
     String network = ClientConnection.current().network();
     if (!beginSave(network)) {
       observer.onError(
@@ -105,17 +122,16 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
                       .formatted(MOST_SAVES))));
       return;
     }
-    SaveStream<?> stream =
+    SaveStream<R> stream =
         new SaveStream<>(
             (ServerCallStreamObserver<R>) observer,
-            format,
             clients,
             PATIENCE_MILLIS,
             () -> endSave(network));
     if (mayBeStale) {
-      takeFor(stream);
+      start.accept(stream);
     } else {
-      replica.read(new Barrier(stream));
+      replica.read(new Barrier(stream, () -> start.accept(stream)));
     }
   }
 
@@ -140,26 +156,26 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
     }
   }
 
-  private void takeFor(SaveStream<?> stream) {
-    replica.snapshotter().takeNow(snapshot -> give(snapshot, stream));
-  }
-
   /**
    * This runs on the turn that took the snapshot, so that it is pinned before it can be deleted.
    */
-  private void give(Snapshot snapshot, SaveStream<?> stream) {
+  private <R> void give(Snapshot snapshot, SnapshotFormat<R> format, SaveStream<R> stream) {
     StateStorage.Pin pin = state.storage().pin(snapshot.reference());
     SnapshotStore snapshots = state.snapshots();
     stream.start(
-        new SaveStream.Source(config, snapshot.reference(), state.storage(), snapshots), pin);
+        new SaveStream.Source(config, snapshot.reference(), state.storage(), snapshots),
+        format,
+        pin);
   }
 
   /** When this read is ready, everything acknowledged before it is applied here. */
   private final class Barrier implements PendingRead {
     private final SaveStream<?> stream;
+    private final Runnable start;
     private final long deadlineNanos = System.nanoTime() + READ_TIMEOUT_NANOS;
 
-    Barrier(SaveStream<?> stream) {
+    Barrier(SaveStream<?> stream, Runnable start) {
+      this.start = start;
       this.stream = stream;
     }
 
@@ -175,7 +191,7 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
 
     @Override
     public void ready() {
-      takeFor(stream);
+      start.run();
     }
 
     @Override

@@ -41,12 +41,12 @@ class SaveStreamTest {
   @Test
   void aClientThatReadsNothingIsGivenUpAndTheSnapshotMayBeDeletedAgain() throws Exception {
     ClientLoop clients = new ClientLoop(ImmediateEventExecutor.INSTANCE, error::complete);
-    SaveStream<?> stream =
-        new SaveStream<>(
-            new SilentClient(), SnapshotFormat.NATIVE, clients, 20, () -> ended.complete(null));
+    SaveStream<SaveSnapshotResponse> stream =
+        new SaveStream<>(new SilentClient(), clients, 20, () -> ended.complete(null));
     ServerConfig config = ServerConfig.load(CONFIG, Map.of(), Optional.empty());
     stream.start(
         new SaveStream.Source(config, "5-1", new OneSnapshot(), new OnePart()),
+        SnapshotFormat.NATIVE,
         () -> isPinned.set(false));
 
     Status status = Status.fromThrowable(error.get(10, TimeUnit.SECONDS));
@@ -61,12 +61,12 @@ class SaveStreamTest {
   @Test
   void aClientThatReadsAlmostNothingIsGivenUpToo() throws Exception {
     ClientLoop clients = new ClientLoop(ImmediateEventExecutor.INSTANCE, error::complete);
-    SaveStream<?> stream =
-        new SaveStream<>(
-            new SlowClient(), SnapshotFormat.NATIVE, clients, 200, () -> ended.complete(null));
+    SaveStream<SaveSnapshotResponse> stream =
+        new SaveStream<>(new SlowClient(), clients, 200, () -> ended.complete(null));
     ServerConfig config = ServerConfig.load(CONFIG, Map.of(), Optional.empty());
     stream.start(
         new SaveStream.Source(config, "5-1", new OneSnapshot(), new OnePart()),
+        SnapshotFormat.NATIVE,
         () -> isPinned.set(false));
 
     assertThat(Status.fromThrowable(error.get(30, TimeUnit.SECONDS)).getDescription())

@@ -1,5 +1,6 @@
 package dev.palisade.kv.state.keys;
 
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.RangeQuery.Order;
 import dev.palisade.kv.state.command.RangeQuery.Sorting;
@@ -8,6 +9,7 @@ import dev.palisade.kv.state.store.Scratch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -29,6 +31,7 @@ final class ExternalSort {
   private static final int BUFFER_BYTES = 2_048;
 
   private final RangeQuery query;
+  private final Comparator<Version> order;
   private final long runBytes;
   private final Supplier<Scratch> scratch;
   private final Function<Version, byte[]> values;
@@ -52,7 +55,32 @@ final class ExternalSort {
       long runBytes,
       Supplier<Scratch> scratch,
       Function<Version, byte[]> values) {
+    this(
+        query,
+        (one, other) -> RangeCursor.compare(query.sorting(), one, other),
+        runBytes,
+        scratch,
+        values);
+  }
+
+  /** Sorts all versions in an order that ignores their values. */
+  ExternalSort(Comparator<Version> order, long runBytes, Supplier<Scratch> scratch) {
+    this(
+        RangeQuery.of(new Command.KeyRange(new byte[0], null)),
+        order,
+        runBytes,
+        scratch,
+        _ -> Version.NO_VALUE);
+  }
+
+  private ExternalSort(
+      RangeQuery query,
+      Comparator<Version> order,
+      long runBytes,
+      Supplier<Scratch> scratch,
+      Function<Version, byte[]> values) {
     this.query = query;
+    this.order = order;
     this.runBytes = runBytes;
     this.scratch = scratch;
     this.values = values;
@@ -126,10 +154,10 @@ final class ExternalSort {
     if (isByValue()) {
       int common = Math.min(prefixOf(one).length, prefixOf(other).length);
       if (Arrays.equals(prefixOf(one), 0, common, prefixOf(other), 0, common)) {
-        return RangeCursor.compare(query.sorting(), loaded(one), loaded(other));
+        return order.compare(loaded(one), loaded(other));
       }
     }
-    return RangeCursor.compare(query.sorting(), one, other);
+    return order.compare(one, other);
   }
 
   private Version loaded(Version version) {

@@ -2,7 +2,9 @@ package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.RowDamage;
+import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,21 @@ public record Quota(
   /** The same after the keys that it counts have grown by this many bytes. */
   Quota grown(long bytes) {
     return new Quota(prefix, limitBytes, usedBytes + bytes, countedBefore);
+  }
+
+  /** The row of this quota with the usage of the keys in a store. */
+  public static byte[] recounted(byte[] prefix, byte[] row, Store store) {
+    long used = 0;
+    try (Store.Cursor keys =
+        store.scan(
+            Layout.key(Layout.LATEST, prefix),
+            Layout.endOf(Layout.LATEST),
+            Store.Direction.ASCENDING)) {
+      for (; keys.valid() && Keys.isPrefix(prefix, Layout.rest(keys.key())); keys.next()) {
+        used += bytesOf(Version.ofLatestRow(Layout.rest(keys.key()), keys.value()));
+      }
+    }
+    return new Quota(prefix, ofRow(prefix, row).limitBytes, used, null).row();
   }
 
   byte[] row() {

@@ -79,6 +79,16 @@ public final class Lease {
     return new LeaseView(id, ttlMillis, remainingMillis, renewals, term, keys, placeCount());
   }
 
+  /** The row of this lease with the time to live and the owner of another one. */
+  public byte[] rowGrantedAs(Lease other) {
+    Lease both = new Lease(id, other.ttlMillis, term);
+    both.owner = other.owner;
+    both.renewals = renewals;
+    both.keys = keys;
+    both.keyBytes = keyBytes;
+    return both.row();
+  }
+
   byte[] row() {
     byte[] name = owner.getBytes(StandardCharsets.UTF_8);
     byte[] row = new byte[NUMBERS_BYTES + name.length];
@@ -97,7 +107,7 @@ public final class Lease {
    *
    * @throws StateDamagedException if it is malformed
    */
-  static Lease ofRow(long id, byte[] row) {
+  public static Lease ofRow(long id, byte[] row) {
     if (row.length < NUMBERS_BYTES) {
       RowDamage.requireLength("lease " + id, row, NUMBERS_BYTES);
     }
