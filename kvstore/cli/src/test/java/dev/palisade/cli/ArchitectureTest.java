@@ -140,6 +140,7 @@ class ArchitectureTest {
   static final ArchRule theRoomsOfTheServerAreLayers =
       layers(
           "dev.palisade.kv.server",
+          "bootstrap",
           "etcd",
           "service",
           "observe",

@@ -37,6 +37,11 @@ public record Roster(SortedMap<NodeId, Long> folders) {
     folders = Collections.unmodifiableSortedMap(new TreeMap<>(folders));
   }
 
+  /** The id of a new folder: neither of the two reserved ones. */
+  public static long folderId(long random) {
+    return random | 2;
+  }
+
   /** Whether this node has run. */
   public boolean has(NodeId node) {
     return folders.containsKey(node);

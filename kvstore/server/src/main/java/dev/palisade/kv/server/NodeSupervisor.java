@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.StoredFormat;
+import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.LogTail;
@@ -216,7 +217,12 @@ public final class NodeSupervisor {
   }
 
   private NodeFailedException refusal(IdHasRunException e) {
-    return new NodeFailedException("cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
+    String why =
+        config.identity() == null
+            ? e.getMessage()
+            : "this member started on an empty folder, but %s knows that it has run before. %s"
+                .formatted(e.witness(), InitialCluster.AFTER_REFUSAL);
+    return new NodeFailedException("cannot use %s: %s".formatted(config.data(), why), e);
   }
 
   /** Restarts the node; a failure ends it. */

@@ -157,6 +157,7 @@ public final class PalisadeServer implements AutoCloseable {
                 this::halted));
     audit = config.security().audit().open(config.data()); // Not before: a start may fail.
     passwords = new Passwords(this::policy, clients::run, config.bcryptCost());
+    node.answerNewcomers(config.charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);

@@ -126,6 +126,22 @@ public final class LogInspection {
     return new Report(segments, missing);
   }
 
+  /** Whose log this is, by the first intact header; null if there is none. */
+  public static @Nullable LogIdentity identityOf(Disk disk) throws IOException {
+    for (String name : disk.list()) {
+      long number = Segment.numberOf(name);
+      if (number > 0) {
+        try (DiskFile file = disk.open(name)) {
+          SegmentHeader header = SegmentScan.header(file, number);
+          if (header != null) {
+            return header.identity();
+          }
+        }
+      }
+    }
+    return null;
+  }
+
   /** Names each missing segment, or the first and the last if one has a strange number. */
   private static void addMissing(List<String> missing, long first, long last) {
     if (last - first >= MOST_NAMED) {

@@ -39,6 +39,11 @@ public final class LoggedMembership {
     return Optional.ofNullable(memberships.found.lastEntry()).map(last -> last.getValue());
   }
 
+  /** Reads only the separate record, which a snapshot of another node may have outdated. */
+  public static Optional<Membership> recorded(Disk disk) throws IOException {
+    return Optional.ofNullable(MembersFile.open(disk).latest()).map(MembershipEntry::membership);
+  }
+
   private void take(LogInspection.Content content) {
     switch (content) {
       case LogInspection.Content.Stored(var entry) -> take(entry);

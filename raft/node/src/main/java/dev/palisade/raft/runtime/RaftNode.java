@@ -15,8 +15,11 @@ import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.LogIdentity;
+import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.ReplicaParts;
+import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.PeerState;
 import dev.palisade.raft.replica.health.HealthMonitor;
 import dev.palisade.raft.replica.health.HeldTransport;
 import dev.palisade.raft.replica.roster.RosterKeeper;
@@ -29,16 +32,17 @@ import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.replica.spi.TracedEntry;
 import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.raft.transport.Announcements;
+import dev.palisade.raft.transport.BootstrapService;
 import dev.palisade.raft.transport.CallLinks;
 import dev.palisade.raft.transport.GrpcTransport;
 import dev.palisade.raft.transport.PeerFigures;
 import dev.palisade.raft.transport.PeerListener;
 import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,6 +129,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private final ActorThread monitorThread;
   private final HealthMonitor monitor;
   private final RosterKeeper roster;
+  private final BootstrapService newcomers = new BootstrapService(true);
   private final Server server;
 
   private boolean closed;
@@ -229,6 +236,26 @@ public final class RaftNode<R> implements AutoCloseable {
   /** The calls that this loop reads in one pass wake the replica once. */
   public void gatherCallsOf(EventExecutor clients) {
     replicaSignal.gatherOn(clients);
+  }
+
+  /**
+   * Describes this node to peers that have no ids yet.
+   *
+   * @param applied the payload of the last configuration that was applied, if any; any thread calls
+   *     it
+   */
+  public void answerNewcomers(@Nullable Charter charter, Supplier<byte @Nullable []> applied) {
+    newcomers.describeAs(
+        () -> {
+          byte[] payload = applied.get();
+          Membership members =
+              payload == null ? config.initial() : MembershipCodec.decode(ByteBuffer.wrap(payload));
+          return new PeerState.Running(
+              config.clusterId(),
+              charter,
+              members,
+              List.copyOf(roster.roster().folders().keySet()));
+        });
   }
 
   /** What this node tells its peers about itself, and what they have told it. */
@@ -355,14 +382,9 @@ public final class RaftNode<R> implements AutoCloseable {
   }
 
   private Server buildServer() {
-    List<InetSocketAddress> own =
-        config.listen().stream()
-            .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
-            .toList();
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(own.getFirst());
-    own.stream().skip(1).forEach(builder::addListenAddress);
-    config.security().listening(builder);
-    return builder
+    return config
+        .security()
+        .listeningOn(config.listen())
         .bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
         .directExecutor()
@@ -370,6 +392,7 @@ public final class RaftNode<R> implements AutoCloseable {
         .maxInboundMessageSize(GrpcTransport.MAX_FRAME_BYTES)
         .maxConcurrentCallsPerConnection(MOST_CALLS_OF_A_CONNECTION)
         .addService(transport.service(new Inbound()))
+        .addService(newcomers.guarded())
         .build();
   }
 

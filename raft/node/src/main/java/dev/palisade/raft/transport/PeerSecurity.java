@@ -5,6 +5,8 @@ import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import java.net.InetSocketAddress;
+import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -55,5 +57,18 @@ public final class PeerSecurity {
       handshakes.limit(builder);
       builder.sslContext(tls.acceptingNodes(clusterId));
     }
+  }
+
+  /** A server that is {@link #listening} on all these addresses. */
+  public NettyServerBuilder listeningOn(List<InetSocketAddress> addresses) {
+    List<InetSocketAddress> resolved =
+        addresses.stream()
+            .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
+            .distinct()
+            .toList();
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(resolved.getFirst());
+    resolved.stream().skip(1).forEach(builder::addListenAddress);
+    listening(builder);
+    return builder;
   }
 }

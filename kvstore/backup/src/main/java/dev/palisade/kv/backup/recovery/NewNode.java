@@ -65,15 +65,23 @@ public record NewNode(
    */
   EntryId finish(StateBuilder state, long leastTerm, FolderDraft draft) throws IOException {
     EntryId applied = state.finish(membership, continuation).lastIncluded();
-    LogIdentity identity = new LogIdentity(clusterId, self);
-    try (FileDisk disk = FileDisk.open(draft.path().resolve("log"));
+    beginLog(
+        draft.path().resolve("log"),
+        new LogIdentity(clusterId, self),
+        Math.max(leastTerm, applied.term()),
+        applied);
+    draft.finish();
+    return applied;
+  }
+
+  /** Creates a log in this term that starts after this entry. */
+  public static void beginLog(Path folder, LogIdentity identity, long term, EntryId applied)
+      throws IOException {
+    try (FileDisk disk = FileDisk.open(folder);
         Wal wal = Wal.open(disk, WalOptions.ofDefaults(identity, RANDOM.nextLong()))) {
-      long term = Math.max(leastTerm, applied.term());
       wal.stage(1, new HardState(term, null), EntryBatch.none(1));
       wal.reset(applied);
     }
-    draft.finish();
-    return applied;
   }
 
   /**

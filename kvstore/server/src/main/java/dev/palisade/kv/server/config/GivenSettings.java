@@ -107,7 +107,8 @@ record GivenSettings(Map<ConfigKey, Given> given) {
         backup(),
         new Logs(format(), level()),
         ShownSettings.of(key -> inForce(key, memory)),
-        warnings);
+        warnings,
+        null);
   }
 
   private Map<Budget, Long> chosenBudgets() {

@@ -12,6 +12,8 @@ import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig.Timeouts;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
+import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param backup null for no continuous backup
  * @param shown all settings as lines {@code key=value}, without secrets
  * @param warnings about settings that are accepted, but may not say what their author means
+ * @param identity what a bootstrap has found; null if the settings give ids and members
  */
 public record ServerConfig(
     NodeId self,
@@ -62,7 +65,8 @@ public record ServerConfig(
     @Nullable BackupSettings backup,
     Logs logs,
     String shown,
-    List<String> warnings) {
+    List<String> warnings,
+    @Nullable Identity identity) {
 
   /**
    * The addresses of this machine on which a node listens.
@@ -193,11 +197,49 @@ public record ServerConfig(
    * The membership in force until the log has another one; a node that joins is not a member of it.
    */
   public Membership initialMembership() {
+    if (identity != null) {
+      return identity.initial();
+    }
     List<NodeId> voters =
         members.stream().map(MemberEndpoints::id).filter(id -> !joins || !id.equals(self)).toList();
     Map<NodeId, MemberAddress> addresses = new TreeMap<>();
     members.forEach(member -> addresses.put(member.id(), member.address()));
     return Membership.ofVoters(voters).withAddresses(addresses);
+  }
+
+  /** These settings for a node whose bootstrap has ended. */
+  public ServerConfig with(Identity found) {
+    return new ServerConfig(
+        self,
+        clusterId,
+        data,
+        members,
+        listen,
+        security,
+        bcryptCost,
+        savesEtcdFiles,
+        joins,
+        timeouts,
+        failures,
+        memory,
+        edge,
+        watchProgressMillis,
+        segmentBytes,
+        whenLogIsEmpty,
+        snapshots,
+        compareEveryNanos,
+        traces,
+        maxStateBytes,
+        backup,
+        logs,
+        shown,
+        warnings,
+        found);
+  }
+
+  /** How the cluster began; null unless a bootstrap founded it. */
+  public @Nullable Charter charter() {
+    return identity == null ? null : identity.charter();
   }
 
   /** This node among the members. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The payload of the last entry that changed the membership, as it is in the log. */
 public final class MembershipRow {
   private final StateHash hash;
-  private byte @Nullable [] payload;
+  private volatile byte @Nullable [] payload;
   private volatile int featureLevel = FeatureLevel.OLDEST;
 
   /** The level that the state had in the cluster that it was restored from; 0 for none. */
@@ -31,7 +31,7 @@ public final class MembershipRow {
     set(store.get(Layout.MEMBERSHIP_KEY));
   }
 
-  /** Null if there was none. */
+  /** Null if there was none. Any thread. */
   public byte @Nullable [] payload() {
     return payload;
   }

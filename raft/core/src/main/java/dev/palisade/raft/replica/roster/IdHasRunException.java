@@ -9,6 +9,8 @@ import dev.palisade.raft.NodeId;
 public final class IdHasRunException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
+  private final int witness;
+
   IdHasRunException(NodeId self, NodeId witness) {
     super(
         ("node %d started on an empty folder, but node %d knows that it has run before; without"
@@ -17,5 +19,11 @@ public final class IdHasRunException extends IllegalStateException {
                 + " Otherwise replace it: start a node with a new id, an empty folder and"
                 + " --join=true, and run 'palisade member replace %d NEW_ID=PEERS,CLIENTS'")
             .formatted(self.value(), witness.value(), self.value()));
+    this.witness = witness.value();
+  }
+
+  /** The peer that knows it. */
+  public NodeId witness() {
+    return new NodeId(witness);
   }
 }

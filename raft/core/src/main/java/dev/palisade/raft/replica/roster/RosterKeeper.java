@@ -105,7 +105,7 @@ public final class RosterKeeper {
     if (refusedBy != null && (startedEmpty || roster.has(self))) {
       throw new IdHasRunException(self, refusedBy); // Keeps K4.
     }
-    long drawn = random | 2; // Neither of the two reserved ids.
+    long drawn = Roster.folderId(random);
     folder = roster.folders().getOrDefault(self, startedEmpty ? drawn : Roster.OLDER_FOLDER);
     nextSendNanos = ports.time().monotonicNanos();
     if (startedEmpty) {

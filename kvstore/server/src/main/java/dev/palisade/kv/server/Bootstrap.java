@@ -1,0 +1,82 @@
+package dev.palisade.kv.server;
+
+import dev.palisade.kv.server.bootstrap.BootstrapException;
+import dev.palisade.kv.server.bootstrap.Founder;
+import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.bootstrap.NodeFolder;
+import dev.palisade.kv.server.config.ConfigKey;
+import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Identity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the ids and the members of a node that is started like a member of etcd. A folder with a
+ * node has them. An empty node founds a cluster with its peers, or joins theirs.
+ */
+public final class Bootstrap {
+  private Bootstrap() {}
+
+  /** The settings with placeholders for the ids and the members. */
+  public static ServerConfig provisional(Function<Map<String, String>, ServerConfig> settings) {
+    MemberProfile nobody =
+        new MemberProfile("", List.of("http://localhost:2380"), List.of("http://localhost:2379"));
+    return settings.apply(ids(1, new NodeId(1), MemberAddress.of(nobody)));
+  }
+
+  /**
+   * Waits until the node can start.
+   *
+   * @param walDir where etcd kept its log; null for within the data folder
+   * @param settings adds all other settings to the ids and the members
+   * @return the settings with which to start it
+   * @throws NodeFailedException if it must not start; the message says what to do
+   * @throws IllegalArgumentException if a flag is invalid
+   */
+  public static ServerConfig run(
+      InitialCluster initial,
+      @Nullable Path walDir,
+      Function<Map<String, String>, ServerConfig> settings)
+      throws IOException, InterruptedException {
+    ServerConfig config = provisional(settings);
+    try (NodeFolder folder = new NodeFolder(config.data())) {
+      folder.tidy();
+      if (!folder.hasNode()) {
+        try (var _ = MetricsPort.open(config);
+            Founder founder = new Founder(folder, initial, config, false)) {
+          founder.beginEmpty();
+        }
+      }
+      Identity identity = folder.identity();
+      MemberAddress known =
+          folder.members().orElse(identity.initial()).addresses().get(identity.self());
+      MemberAddress own =
+          initial.ownAt(known == null ? initial.advertisedPeerUrls() : peerUrlsOf(known, config));
+      return settings.apply(ids(identity.clusterId(), identity.self(), own)).with(identity);
+    } catch (BootstrapException e) {
+      throw new NodeFailedException(
+          "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
+    }
+  }
+
+  private static List<String> peerUrlsOf(MemberAddress member, ServerConfig config) {
+    String scheme = config.security().peerTls().isPresent() ? "https://" : "http://";
+    return member.profile() == null ? List.of(scheme + member.peer()) : member.profile().peerUrls();
+  }
+
+  private static Map<String, String> ids(long clusterId, NodeId self, MemberAddress own) {
+    return Map.of(
+        ConfigKey.CLUSTER_ID.key(), Long.toString(clusterId),
+        ConfigKey.NODE_ID.key(), Integer.toString(self.value()),
+        ConfigKey.MEMBERS.key(), MemberEndpoints.format(List.of(new MemberEndpoints(self, own))),
+        ConfigKey.JOIN.key(), "false");
+  }
+}

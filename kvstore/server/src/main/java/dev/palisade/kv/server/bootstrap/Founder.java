@@ -1,0 +1,236 @@
+package dev.palisade.kv.server.bootstrap;
+
+import dev.palisade.kv.backup.recovery.NewNode;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.server.config.NodeTls;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.raft.EntryId;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.Decision;
+import dev.palisade.raft.replica.bootstrap.Identity;
+import dev.palisade.raft.replica.bootstrap.Newcomer;
+import dev.palisade.raft.replica.bootstrap.PeerState;
+import dev.palisade.raft.runtime.EventLoops;
+import dev.palisade.raft.transport.BootstrapPort;
+import dev.palisade.raft.transport.PeerSecurity;
+import dev.palisade.tls.Tls;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a folder that of a member: drives a {@link Newcomer} over the port for peers, and records
+ * its result. One thread founds or joins, once.
+ */
+public final class Founder implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final long ASK_MILLIS = 100;
+  private static final long RETRY_MILLIS = 500;
+  private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final int MOST_WAITING = 256;
+
+  private final NodeFolder folder;
+  private final InitialCluster initial;
+  private final @Nullable Tls tls;
+  private final EventLoopGroup eventLoops;
+  private final BootstrapPort port;
+  private final BlockingQueue<Consumer<Newcomer>> inputs = new ArrayBlockingQueue<>(MOST_WAITING);
+  private final Map<String, Long> warnedAtNanos = new HashMap<>();
+
+  /**
+   * Opens the port for peers.
+   *
+   * @param config with any ids
+   * @param hasData whether {@link #found} will follow, and not {@link #beginEmpty}
+   */
+  public Founder(NodeFolder folder, InitialCluster initial, ServerConfig config, boolean hasData)
+      throws IOException {
+    this.folder = folder;
+    this.initial = initial;
+    String own = initial.ownAt(initial.advertisedPeerUrls()).peer();
+    tls = NodeTls.forBootstrap(config.security());
+    eventLoops = EventLoops.single("peers-0");
+    try {
+      port =
+          new BootstrapPort(
+              config.listen().peers(), own, hasData, new PeerSecurity(tls, 0), eventLoops);
+    } catch (IOException | RuntimeException e) {
+      EventLoops.end(eventLoops);
+      throw e;
+    }
+    if (tls != null) {
+      tls.watch();
+    }
+  }
+
+  public BootstrapPort port() {
+    return port;
+  }
+
+  /** The version of the etcd whose port for peers is at this {@code HOST:PORT}, if one answers. */
+  public Optional<String> etcdVersionAt(String peer) {
+    return EtcdProbe.versionAt(peer, tls);
+  }
+
+  /**
+   * Founds or joins the cluster of the flags, without data. It waits for as long as that takes.
+   *
+   * @throws BootstrapException if the peers refuse this node
+   */
+  public void beginEmpty() throws IOException, InterruptedException {
+    NodeId self = initial.self();
+    Membership members = initial.members();
+    LOG.info(
+        "the data folder is empty; {} the cluster {}",
+        initial.isExisting() ? "joining" : "founding",
+        initial.initialCluster());
+    folder.install(
+        await(
+            initial.isExisting()
+                ? Newcomer.joining(
+                    Objects.requireNonNull(members.addresses().get(self)),
+                    members.addresses().values())
+                : founder(new Charter(members, initial.token(), ""), self, false)));
+  }
+
+  /**
+   * Founds a cluster with a state, or enters the one that the other founders have begun. After a
+   * kill, call it again with the same members and fingerprint.
+   *
+   * @param fingerprint equal exactly for equal states, and not empty; users see it
+   * @param needsAll whether to wait for all members, and not only for a majority
+   * @throws BootstrapException if the peers refuse this node
+   */
+  public void found(
+      Membership members,
+      NodeId self,
+      String fingerprint,
+      boolean needsAll,
+      NewNode.Source source,
+      Continuation continuation)
+      throws IOException, InterruptedException {
+    Charter charter = new Charter(members, "", fingerprint);
+    Invariant.check(charter.hasData(), "a state has a fingerprint");
+    StateBuilder state = folder.draftState();
+    source.fill(state);
+    EntryId applied = state.finish(members, continuation).lastIncluded();
+    LOG.info("founding a cluster with the data '{}'", fingerprint);
+    folder.install(await(founder(charter, self, needsAll)), applied, RANDOM.nextLong());
+  }
+
+  /** Afterwards the port is free. */
+  @Override
+  public void close() {
+    port.close();
+    EventLoops.end(eventLoops);
+    if (tls != null) {
+      tls.close();
+    }
+  }
+
+  private Newcomer founder(Charter charter, NodeId self, boolean needsAll) throws IOException {
+    return Newcomer.founding(folder.vote(charter, self), needsAll, RANDOM.nextLong(), folder::save);
+  }
+
+  private Identity await(Newcomer newcomer) throws IOException, InterruptedException {
+    port.onCall(peer -> inputs.offer(it -> it.calledBy(peer, System.nanoTime())));
+    Map<String, Thread> askers = new TreeMap<>();
+    long beganNanos = System.nanoTime();
+    try {
+      while (true) {
+        newcomer
+            .peers()
+            .forEach(
+                peer ->
+                    askers.computeIfAbsent(
+                        peer, _ -> Thread.ofVirtual().start(() -> keepAsking(peer))));
+        long now = System.nanoTime();
+        Decision decision = newcomer.decide(now);
+        port.describeAs(newcomer.state());
+        if (decision instanceof Decision.Start || now - beganNanos > Newcomer.PATIENCE_NANOS) {
+          warnOf(newcomer.obstacles(), now);
+        }
+        switch (decision) {
+          case Decision.Start(var identity) -> {
+            return identity;
+          }
+          case Decision.Refuse(var why) ->
+              throw new BootstrapException(why + ". " + InitialCluster.AFTER_REFUSAL);
+          case Decision.Wait() -> takeInputs(newcomer);
+        }
+      }
+    } catch (UncheckedIOException e) {
+      throw new IOException("cannot save this founder's vote: " + e.getMessage(), e);
+    } finally {
+      askers.values().forEach(Thread::interrupt);
+      for (Thread asker : askers.values()) {
+        asker.join();
+      }
+    }
+  }
+
+  private void takeInputs(Newcomer newcomer) throws InterruptedException {
+    Consumer<Newcomer> first = inputs.poll(ASK_MILLIS, TimeUnit.MILLISECONDS);
+    if (first != null) {
+      List<Consumer<Newcomer>> all = new ArrayList<>(List.of(first));
+      inputs.drainTo(all);
+      all.forEach(input -> input.accept(newcomer));
+    }
+  }
+
+  private void keepAsking(String peer) {
+    try {
+      while (true) {
+        PeerState state = ask(peer);
+        inputs.put(newcomer -> newcomer.answered(peer, state));
+        boolean hasFailed = state instanceof PeerState.Silent || state instanceof PeerState.Foreign;
+        Thread.sleep(hasFailed ? RETRY_MILLIS : ASK_MILLIS);
+      }
+    } catch (InterruptedException decided) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private PeerState ask(String peer) {
+    try {
+      return port.ask(peer);
+    } catch (IOException e) {
+      Optional<String> etcd =
+          e.getCause() instanceof ConnectException ? Optional.empty() : etcdVersionAt(peer);
+      return etcd.isPresent()
+          ? new PeerState.Foreign("etcd " + etcd.get())
+          : new PeerState.Silent(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void warnOf(List<String> obstacles, long nowNanos) {
+    warnedAtNanos.values().removeIf(at -> nowNanos - at > REPEAT_WARNING_NANOS);
+    for (String obstacle : obstacles) {
+      if (warnedAtNanos.size() < MOST_WAITING
+          && warnedAtNanos.putIfAbsent(obstacle, nowNanos) == null) {
+        LOG.warn("cannot form a cluster with a peer yet: {}", obstacle);
+      }
+    }
+  }
+}

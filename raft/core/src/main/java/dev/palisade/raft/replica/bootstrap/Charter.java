@@ -1,0 +1,37 @@
+package dev.palisade.raft.replica.bootstrap;
+
+import dev.palisade.raft.Membership;
+import java.util.List;
+
+/**
+ * What the founders of a cluster must have in common.
+ *
+ * @param members the first configuration, with all addresses
+ * @param fingerprint of the first state; empty for an empty one
+ */
+public record Charter(Membership members, String token, String fingerprint) {
+  public boolean hasData() {
+    return !fingerprint.isEmpty();
+  }
+
+  /** How a peer's charter differs from this one, as the words that follow its address. */
+  String differenceOf(Charter other) {
+    if (!fingerprint.equals(other.fingerprint)) {
+      return "began with %s, but this node with %s".formatted(other.data(), data());
+    }
+    return members.equals(other.members)
+        ? "has another initial-cluster-token"
+        : "began with the members %s, but this node with %s".formatted(other.names(), names());
+  }
+
+  private String data() {
+    return hasData() ? "the data '" + fingerprint + "'" : "no data";
+  }
+
+  private List<String> names() {
+    return members.addresses().values().stream()
+        .map(
+            each -> each.profile() == null ? each.peer() : String.join(" ", each.profile().texts()))
+        .toList();
+  }
+}

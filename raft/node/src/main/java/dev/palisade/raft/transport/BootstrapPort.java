@@ -1,0 +1,269 @@
+package dev.palisade.raft.transport;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.proto.raft.BootstrapGrpc;
+import dev.palisade.proto.raft.BootstrapRequest;
+import dev.palisade.proto.raft.ExchangeReply;
+import dev.palisade.proto.raft.NodeDescription;
+import dev.palisade.proto.raft.PeerFrame;
+import dev.palisade.proto.raft.PeerGrpc;
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.replica.bootstrap.PeerState;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The port for peers and the connections to them, while this node has no ids. Addresses are {@code
+ * HOST:PORT}. Thread-safe.
+ */
+public final class BootstrapPort implements AutoCloseable {
+  private static final int MOST_MESSAGE_BYTES = 2 << 20;
+  private static final int MOST_CALLS_OF_A_CONNECTION = 4;
+  private static final int CONNECT_MILLIS = 1_000;
+  private static final long DESCRIBE_SECONDS = 5;
+  private static final long EXCHANGE_SECONDS = 10;
+
+  /** Of the current call; missing without TLS. */
+  private static final Context.Key<SSLSession> SESSION = Context.key("tls-session");
+
+  private final String own;
+  private final PeerSecurity security;
+  private final EventLoopGroup eventLoops;
+  private final Service service;
+  private final Server server;
+
+  /** An exchange may read files. */
+  private final ExecutorService handlers =
+      Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().name("bootstrap").factory());
+
+  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private volatile @Nullable UnaryOperator<byte[]> exchange;
+  private volatile Consumer<String> callers = _ -> {};
+
+  /**
+   * Starts to listen.
+   *
+   * @param own where peers reach this node
+   * @param hasData whether this node will bring data into its cluster
+   * @param eventLoops the caller ends them, after this port
+   */
+  public BootstrapPort(
+      List<InetSocketAddress> listen,
+      String own,
+      boolean hasData,
+      PeerSecurity security,
+      EventLoopGroup eventLoops)
+      throws IOException {
+    this.own = own;
+    this.security = security;
+    this.eventLoops = eventLoops;
+    service = new Service(hasData);
+    server =
+        security
+            .listeningOn(listen)
+            .bossEventLoopGroup(eventLoops)
+            .workerEventLoopGroup(eventLoops)
+            .executor(handlers)
+            .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+            .maxConcurrentCallsPerConnection(MOST_CALLS_OF_A_CONNECTION)
+            .intercept(new SessionOfCall())
+            .addService(service.guarded())
+            .addService(BootstrapService.guarded(new Greetings()))
+            .build()
+            .start();
+  }
+
+  /** Sets what peers learn when they {@link #ask}. */
+  public void describeAs(PeerState state) {
+    service.describeAs(() -> state);
+  }
+
+  /** The listener gets the address of each node that calls this one; it must not block. */
+  public void onCall(Consumer<String> listener) {
+    callers = listener;
+  }
+
+  /** Answers each {@link #call} of a peer from now on. */
+  public void serve(UnaryOperator<byte[]> handler) {
+    exchange = handler;
+  }
+
+  /** Asks a peer for its state, and waits some seconds at most. */
+  public PeerState ask(String peer) throws IOException {
+    return send(
+        peer, DESCRIBE_SECONDS, stub -> BootstrapCodec.decode(stub.describe(request().build())));
+  }
+
+  /** Calls the handler of a peer, and waits some seconds at most. Each side may send 2 MiB. */
+  public byte[] call(String peer, byte[] payload) throws IOException {
+    BootstrapRequest request = request().setPayload(ByteString.copyFrom(payload)).build();
+    return send(peer, EXCHANGE_SECONDS, stub -> stub.exchange(request).getPayload().toByteArray());
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    try {
+      server.awaitTermination(EXCHANGE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    handlers.shutdown();
+  }
+
+  private BootstrapRequest.Builder request() {
+    return BootstrapRequest.newBuilder().setAddress(own);
+  }
+
+  private <T> T send(
+      String peer, long seconds, Function<BootstrapGrpc.BootstrapBlockingStub, T> call)
+      throws IOException {
+    try {
+      return call.apply(
+          BootstrapGrpc.newBlockingStub(channels.computeIfAbsent(peer, this::dial))
+              .withDeadlineAfter(seconds, TimeUnit.SECONDS));
+    } catch (StatusRuntimeException | IllegalArgumentException e) {
+      // The next call gets a new connection at once; gRPC would wait longer after each failure.
+      ManagedChannel failed = channels.remove(peer);
+      if (failed != null) {
+        failed.shutdown();
+      }
+      boolean isLate = Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED;
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw new IOException(
+          isLate
+              ? "timed out after " + seconds + " s"
+              : Objects.toString(cause.getMessage(), cause.toString()),
+          cause);
+    }
+  }
+
+  private ManagedChannel dial(String peer) {
+    Endpoint endpoint = Endpoint.parse(peer);
+    return security
+        .dialling(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
+        .eventLoopGroup(eventLoops)
+        .channelType(NioSocketChannel.class)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+        .disableRetry()
+        .build();
+  }
+
+  /**
+   * Notes the caller if its certificate covers the address that it claims, and says whether it
+   * does.
+   */
+  private boolean noteCaller(String address) {
+    boolean isCertified =
+        Endpoint.defectOf(address) == null
+            && security.speaksFor(SESSION.get(), Endpoint.parse(address).host());
+    if (isCertified) {
+      callers.accept(address);
+    }
+    return isCertified;
+  }
+
+  private static final class SessionOfCall implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+      return Contexts.interceptCall(
+          Context.current().withValue(SESSION, session), call, headers, next);
+    }
+  }
+
+  private final class Service extends BootstrapService {
+    Service(boolean hasData) {
+      super(hasData);
+    }
+
+    @Override
+    public void describe(BootstrapRequest request, StreamObserver<NodeDescription> reply) {
+      noteCaller(request.getAddress());
+      super.describe(request, reply);
+    }
+
+    @Override
+    public void exchange(BootstrapRequest request, StreamObserver<ExchangeReply> reply) {
+      UnaryOperator<byte[]> handler = exchange;
+      if (!noteCaller(request.getAddress())) {
+        reply.onError(
+            Status.PERMISSION_DENIED
+                .withDescription("the caller's certificate does not cover the host of its peer URL")
+                .asRuntimeException());
+      } else if (handler == null) {
+        super.exchange(request, reply);
+      } else {
+        byte[] answer = handler.apply(request.getPayload().toByteArray());
+        reply.onNext(ExchangeReply.newBuilder().setPayload(ByteString.copyFrom(answer)).build());
+        reply.onCompleted();
+      }
+    }
+  }
+
+  /** Turns the links of running nodes away, but learns from their greetings who they are. */
+  private final class Greetings extends PeerGrpc.PeerImplBase {
+    @Override
+    public StreamObserver<PeerFrame> replicate(StreamObserver<PeerFrame> answers) {
+      return heartbeat(answers);
+    }
+
+    @Override
+    public StreamObserver<PeerFrame> heartbeat(StreamObserver<PeerFrame> answers) {
+      return new StreamObserver<>() {
+        private boolean isClosed;
+
+        @Override
+        public void onNext(PeerFrame frame) {
+          noteCaller(frame.getHello().getAddress());
+          onCompleted();
+        }
+
+        @Override
+        public void onError(Throwable error) {
+          isClosed = true;
+        }
+
+        @Override
+        public void onCompleted() {
+          if (!isClosed) {
+            isClosed = true;
+            answers.onError(
+                Status.UNAVAILABLE.withDescription("this node has no id yet").asRuntimeException());
+          }
+        }
+      };
+    }
+  }
+}
