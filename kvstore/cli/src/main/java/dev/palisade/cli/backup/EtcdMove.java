@@ -6,13 +6,17 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.backup.file.BackupFile;
+import dev.palisade.kv.backup.file.BackupHeader;
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.file.BackupWriter;
 import dev.palisade.kv.etcddata.EtcdDatabase;
 import dev.palisade.kv.etcddata.EtcdImport;
 import dev.palisade.kv.rocks.RocksState;
+import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.RevisionJump;
+import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -85,13 +89,23 @@ final class EtcdMove {
     }
   }
 
+  /** Whether a move has saved this unpacked backup from data that was in Palisade before. */
+  static boolean needsJump(BackupHeader header, StateBuilder unpacked) {
+    if (header.clusterId() != 0) {
+      return false;
+    }
+    try (Store view = RocksStore.view(unpacked.database())) {
+      return RevisionJump.pendingIn(view) != null;
+    }
+  }
+
   private static void convert(Path snapshot, StateBuilder state, GlobalOptions options)
       throws IOException {
-    Continuation continuation = Continuation.SAME_EPOCH;
+    boolean needsJump = false;
     if (EtcdDatabase.recognizes(snapshot)) {
-      try (EtcdDatabase database = EtcdDatabase.open(snapshot)) {
-        new EtcdImport(database, options::progress, options::warn).fill(state);
-        continuation = database.continuation();
+      try (EtcdFile file = new EtcdFile(snapshot, options)) {
+        file.fill(state);
+        needsJump = file.needsJump();
       }
     } else {
       // The etcd port of 'palisade server' sends a backup.
@@ -99,10 +113,12 @@ final class EtcdMove {
         backup.into(state);
       }
     }
-    if (continuation != Continuation.SAME_EPOCH) {
+    if (needsJump) {
       options.warn("this data was in Palisade before; restore it without --keep-revisions");
     }
-    state.finish(Membership.ofVoters(List.of(new NodeId(1))), continuation);
+    state.finish(
+        Membership.ofVoters(List.of(new NodeId(1))),
+        needsJump ? Continuation.NEW_EPOCH : Continuation.SAME_EPOCH);
   }
 
   private static void requireEqual(KeyCensus copy, RangeResponse before) throws IOException {

@@ -46,6 +46,23 @@ final class KeepRevisions {
     };
   }
 
+  /** The same for a file in etcd's format; etcd's own data goes on at its revision by default. */
+  Continuation continuationOfEtcd(boolean needsJump) {
+    if (needsJump) {
+      requireJump();
+    }
+    return jump == null && !needsJump ? Continuation.SAME_EPOCH : continuation();
+  }
+
+  /** For data that has left Palisade in etcd's format, which holds no live tokens. */
+  void requireJump() {
+    if (kept) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "this data was in Palisade before, and --keep-revisions could issue its tokens again; leave that option out");
+    }
+  }
+
   boolean isKept() {
     return kept;
   }

@@ -52,6 +52,10 @@ public final class KeyFile {
     }
   }
 
+  boolean isGiven() {
+    return name != null || command != null;
+  }
+
   private static BackupKey keyOf(List<String> lines, String source) throws IOException {
     byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
     return BackupKey.read(new ByteArrayInputStream(text), source);

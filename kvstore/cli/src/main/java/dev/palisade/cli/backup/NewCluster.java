@@ -81,6 +81,10 @@ final class NewCluster {
     }
   }
 
+  NewCluster with(Continuation other) {
+    return new NewCluster(clusterId, self.value(), membersText, other);
+  }
+
   int size() {
     return membership.voters().size();
   }

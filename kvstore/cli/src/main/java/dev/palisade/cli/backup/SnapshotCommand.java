@@ -23,6 +23,7 @@ import dev.palisade.kv.backup.recovery.FinalState;
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.Continuation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -262,11 +263,9 @@ public final class SnapshotCommand implements Runnable {
       name = "from-etcd",
       mixinStandardHelpOptions = true,
       description = {
-        "Save the keys and leases of a running etcd as a backup.",
+        "Save the data of a running etcd as a backup.",
         "",
-        "It reads one revision, and keeps each key's revisions, version and lease. It first lists"
-            + " what exceeds Palisade's limits, and finally compares the number and a hash of the keys"
-            + " with etcd's. Users, roles and older revisions are not copied."
+        "It converts etcd's snapshot: keys with their history and revisions, leases, users and roles. It lists what exceeds Palisade's limits. If authentication is enabled, it needs a user with the role root."
       })
   int fromEtcd(@Mixin EtcdMove move, @Mixin KeyFile keyFile) throws IOException {
     move.run(options, keyFile.read(options));
@@ -281,7 +280,9 @@ public final class SnapshotCommand implements Runnable {
         "",
         "With --deep it also unpacks the state next to the file and recomputes its hash from every"
             + " row. It then shows the content hash, which excludes the members: a node has the"
-            + " same one after 'snapshot restore'. Exits with 1 if anything is damaged."
+            + " same one after 'snapshot restore'. Exits with 1 if anything is damaged.",
+        "",
+        "It converts a snapshot file of etcd in $TMPDIR, and lists what exceeds the limits."
       })
   int verify(
       @Parameters(
@@ -298,6 +299,13 @@ public final class SnapshotCommand implements Runnable {
       return ExitCode.OK;
     }
     Path file = options.environment().path(name);
+    if (EtcdFile.isOne(file, keyFile)) {
+      try (EtcdFile etcd = new EtcdFile(file, options)) {
+        EtcdFile.Report report = etcd.verify(deep);
+        options.show(report::json, report::text);
+      }
+      return ExitCode.OK;
+    }
     try (BackupFile backup = BackupFile.open(file, keyFile.read(options))) {
       List<String> defects = backup.verify();
       if (!defects.isEmpty()) {
@@ -340,7 +348,9 @@ public final class SnapshotCommand implements Runnable {
             + " --members, before you start any of them. The new cluster has the keys and the"
             + " history of the backup. It refuses tokens and sessions of the old cluster, and its"
             + " revisions and fencing tokens start above all that the old one can have issued"
-            + " since. The folder must be empty or not exist."
+            + " since. The folder must be empty or not exist.",
+        "",
+        "FILE may be a snapshot file of etcd 3.4 to 3.6. Data that was never in Palisade goes on at its revision, unless you give --revision-jump."
       })
   int restore(
       @Parameters(
@@ -381,7 +391,8 @@ public final class SnapshotCommand implements Runnable {
     Restored restored =
         NamedArchive.isOne(options, name)
             ? fromArchive(name, keyFile, past, cluster.node(), folder)
-            : fromFile(name, keyFile, past, cluster.node(), folder);
+            : fromFile(fileOf(name, past), keyFile, revisions, cluster, folder);
+    boolean keepsRevisions = NewNode.jumpOf(folder) == null;
     StateSummary state = restored.state();
     warnOfClock(state.lastHlc());
     String fate = cluster.fate(folder);
@@ -394,7 +405,7 @@ public final class SnapshotCommand implements Runnable {
                 .put("folder", folder.toString())
                 .put("new_cluster_id", clusterId)
                 .put("node", nodeId)
-                .put("keeps_revisions", revisions.isKept()),
+                .put("keeps_revisions", keepsRevisions),
         () ->
             "restored revision %d (content hash %s) into %s%n"
                     .formatted(state.revision(), state.contentHash(), folder)
@@ -407,18 +418,47 @@ public final class SnapshotCommand implements Runnable {
 
   private record Restored(StateSummary state, Json source) {}
 
-  private Restored fromFile(
-      String name, KeyFile keyFile, PastOptions past, NewNode node, Path folder)
-      throws IOException {
+  private Path fileOf(String name, PastOptions past) {
     if (past.point().isPresent()) {
       throw new CommandFailed(
           ExitCode.USAGE,
           "--at-time and --at-revision need an archive, and " + name + " is no folder or bucket");
     }
-    try (BackupFile backup =
-        BackupFile.open(options.environment().path(name), keyFile.read(options))) {
-      requireAnotherId(backup.header().clusterId(), node);
-      return new Restored(node.restore(backup, folder), json(backup.header()));
+    return options.environment().path(name);
+  }
+
+  private Restored fromFile(
+      Path file, KeyFile keyFile, KeepRevisions revisions, NewCluster cluster, Path folder)
+      throws IOException {
+    if (EtcdFile.isOne(file, keyFile)) {
+      return fromEtcdFile(file, revisions, cluster, folder);
+    }
+    try (BackupFile backup = BackupFile.open(file, keyFile.read(options))) {
+      requireAnotherId(backup.header().clusterId(), cluster.node());
+      NewNode.Source source =
+          empty -> {
+            StateSummary found = backup.into(empty);
+            if (EtcdMove.needsJump(backup.header(), empty)) {
+              revisions.requireJump();
+            }
+            return found;
+          };
+      return new Restored(cluster.node().restoreFrom(source, folder), json(backup.header()));
+    }
+  }
+
+  private Restored fromEtcdFile(Path file, KeepRevisions revisions, NewCluster cluster, Path folder)
+      throws IOException {
+    try (EtcdFile etcd = new EtcdFile(file, options)) {
+      Continuation continuation = revisions.continuationOfEtcd(etcd.needsJump());
+      StateSummary state = cluster.with(continuation).node().restoreFrom(etcd::fill, folder);
+      if (continuation == Continuation.SAME_EPOCH && !revisions.isKept()) {
+        options.warn(
+            "if etcd or an earlier restore has gone beyond revision %d, revisions and tokens will repeat; then restore with --revision-jump small"
+                .formatted(state.revision()));
+      }
+      return new Restored(
+          state, Json.object().put("format", "etcd").put("revision", state.revision()));
     }
   }
 

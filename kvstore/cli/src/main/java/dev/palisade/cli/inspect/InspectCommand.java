@@ -1,11 +1,13 @@
 package dev.palisade.cli.inspect;
 
+import dev.palisade.cli.backup.EtcdFile;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.backup.file.BackupReport;
+import dev.palisade.kv.etcddata.EtcdDatabase;
 import dev.palisade.kv.rocks.StateInspection;
 import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
 import dev.palisade.kv.rocks.StoredFormat;
@@ -109,12 +111,20 @@ public final class InspectCommand implements Runnable {
   int snapshot(
       @Parameters(
               paramLabel = "PATH",
-              description = "A backup, a snapshot's folder, or a node's folder.")
+              description =
+                  "A backup, a snapshot file of etcd, a snapshot's folder, or a node's folder.")
           String name)
       throws IOException {
     Path given = options.environment().path(name);
     if (!Files.exists(given)) {
       throw new CommandFailed(ExitCode.USAGE, "there is no file or folder " + given);
+    }
+    if (EtcdDatabase.recognizes(given)) {
+      try (EtcdFile file = new EtcdFile(given, options)) {
+        EtcdFile.Report report = file.verify(false);
+        show(Json.object().put("snapshots", List.of(report.json())), report.text());
+      }
+      return ExitCode.OK;
     }
     List<BackupReport> reports = BackupReport.allAt(given);
     show(

@@ -32,7 +32,7 @@ public final class ForeignState {
   private static final long TERM = 1;
 
   /** As a timestamp, it is in the year 1974. */
-  private static final long HIGHEST_REVISION = 1L << 53;
+  static final long HIGHEST_REVISION = 1L << 53;
 
   /**
    * What is unusual about the newest versions.

@@ -230,7 +230,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return position.compactedRevision;
   }
 
-  /** The revision at which this state was copied from etcd; 0 if it was not. Thread-safe. */
+  /** The compacted revision with which this state came from etcd, or 0. Thread-safe. */
   public long importedRevision() {
     return importedRevision;
   }
@@ -337,6 +337,18 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** Where the newest terms began, the oldest first; empty below feature level 6. Any thread. */
   public List<TermStart> termStarts() {
     return termStarts.all();
+  }
+
+  /**
+   * Whether this time precedes the move from etcd, and the history still has etcd's revisions,
+   * which have no times. Called by the applying thread.
+   */
+  public boolean isBeforeMove(long hlc) {
+    return position.compactedHlc <= ForeignState.HIGHEST_REVISION
+        && store.get(Layout.IMPORTED_KEY) != null
+        && !termStarts.all().isEmpty()
+        && termStarts.all().stream()
+            .noneMatch(start -> start.hlc() > ForeignState.HIGHEST_REVISION && start.hlc() <= hlc);
   }
 
   /** The periods whose timestamps do not tell the time; none below feature level 6. */

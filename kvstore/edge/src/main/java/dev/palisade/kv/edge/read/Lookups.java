@@ -97,6 +97,10 @@ public final class Lookups {
     HybridClock clock = calls.routing().replica().clock();
     long aheadMillis = Math.max(0, Hlc.millis(state.lastHlc()) - clock.wallMillis());
     String why = state.clockFaults().covering(hlc).map(ClockFault::refusal).orElse(null);
+    if (state.isBeforeMove(hlc)) {
+      why =
+          "the state at this time is unknown, because the data was in etcd, which keeps no times; name a revision";
+    }
     if (why == null && !state.clockFaults().isOngoing() && clock.isFarAhead(state.lastHlc())) {
       // The log does not say since when: not yet, or not at this feature level.
       why =

@@ -43,7 +43,7 @@ public record EtcdNode(
   /**
    * The compacted revision as etcd counts it. Its clients may watch from that revision, so it is
    * the first whose changes the store has kept; 0 before the first compaction. A state that was
-   * copied from etcd counts as compacted at the revision of the copy.
+   * copied from etcd keeps the number that it had there.
    */
   public long compactedRevision() {
     long compacted = state.get().compactedRevision();

@@ -29,7 +29,7 @@ import java.util.List;
  *
  * @param guards the tokens that every operation carries
  * @param compactedRevision as etcd counts it
- * @param importedRevision at which the state was copied from etcd, or 0
+ * @param importedRevision the compacted revision with which the state came from etcd, or 0
  */
 record KvOperations(List<Guard> guards, long compactedRevision, long importedRevision) {
   Operation.Builder range(RangeRequest request) {

@@ -1,0 +1,84 @@
+package dev.palisade.cli.backup;
+
+import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.output.Json;
+import dev.palisade.kv.etcddata.EtcdDatabase;
+import dev.palisade.kv.etcddata.EtcdImport;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.Store;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A file in etcd's format, as the commands for backups take it. */
+public final class EtcdFile implements AutoCloseable {
+  private final Path file;
+  private final EtcdDatabase database;
+  private final GlobalOptions options;
+
+  public EtcdFile(Path file, GlobalOptions options) throws IOException {
+    this.file = file;
+    this.options = options;
+    database = EtcdDatabase.open(file);
+    if (!database.hasChecksum()) {
+      options.warn(
+          file
+              + " has no checksum, so damage within values goes unnoticed; if it is a member's database, the newest writes may be only in that member's log; prefer 'etcdctl snapshot save'");
+    }
+    if (database.hasDamagedMetaPage()) {
+      options.warn(
+          "one of the two meta pages of "
+              + file
+              + " is damaged, so the newest writes may be missing");
+    }
+  }
+
+  /** A key says that the user expects an encrypted backup, which no other file may stand in for. */
+  static boolean isOne(Path file, KeyFile keyFile) throws IOException {
+    return !keyFile.isGiven() && EtcdDatabase.recognizes(file);
+  }
+
+  /** The result of {@link #verify}. */
+  public record Report(Json json, String text) {}
+
+  /**
+   * Converts it in a temporary folder, since only that shows whether a restore would succeed.
+   *
+   * @param isDeep also recomputes the hash of the result
+   */
+  public Report verify(boolean isDeep) throws IOException {
+    try (Scratch scratch = new Scratch(options)) {
+      StateBuilder state = StateBuilder.in(scratch.resolve("state"));
+      String hash = fill(state).contentHash();
+      if (isDeep) {
+        state.checkRows();
+      }
+      try (Store store = state.open()) {
+        KeyCensus census = KeyCensus.of(store);
+        return new Report(
+            census
+                .json()
+                .put("file", file.toString())
+                .put("format", "etcd")
+                .put("content_hash", hash),
+            "verified: %s, in etcd's format: content hash %s, %s"
+                .formatted(file, hash, census.text()));
+      }
+    }
+  }
+
+  /** Whether Palisade may have issued tokens from this data. */
+  boolean needsJump() throws IOException {
+    return database.continuation() != Continuation.SAME_EPOCH;
+  }
+
+  StateSummary fill(StateBuilder empty) throws IOException {
+    return new EtcdImport(database, options::progress, options::warn).fill(empty);
+  }
+
+  @Override
+  public void close() throws IOException {
+    database.close();
+  }
+}
