@@ -61,10 +61,19 @@ final class StatusCommand implements Callable<Integer> {
   private static Table table(List<NodeView> views) {
     Table table =
         new Table(
-            "NODE", "ENDPOINT", "ROLE", "TERM", "COMMIT", "APPLIED", "LAG", "REVISION", "HLC");
+            "NODE",
+            "ENDPOINT",
+            "ROLE",
+            "TERM",
+            "COMMIT",
+            "APPLIED",
+            "LAG",
+            "REVISION",
+            "HLC",
+            "NAME");
     for (NodeView view : views) {
       if (view.status().isEmpty()) {
-        table.row("-", view.endpoint(), view.problem(), "-", "-", "-", "-", "-", "-");
+        table.row("-", view.endpoint(), view.problem(), "-", "-", "-", "-", "-", "-", "");
         continue;
       }
       NodeStatus status = view.status().get();
@@ -77,9 +86,10 @@ final class StatusCommand implements Callable<Integer> {
           status.appliedIndex(),
           lag(views, status),
           status.revision(),
-          HlcText.show(status.hlc().bits()));
+          HlcText.show(status.hlc().bits()),
+          status.nameOf(status.node()).orElse(""));
     }
-    return table;
+    return table.withoutEmptyLastColumn();
   }
 
   private static Json json(
@@ -111,6 +121,7 @@ final class StatusCommand implements Callable<Integer> {
           .put("feature_level", status.featureLevel())
           .put("supported_feature_level", status.supportedFeatureLevel())
           .put("uptime_millis", status.uptime().toMillis());
+      status.nameOf(status.node()).ifPresent(name -> node.put("name", name));
     }
     return Json.object()
         .put("healthy", problem.isEmpty())

@@ -29,6 +29,17 @@ public final class MembershipChange {
   }
 
   /**
+   * Adds a learner as etcd's tools do. The leader chooses its id, and the node publishes its name
+   * and client URLs when it runs. This change takes no other parts, and needs feature level 8.
+   *
+   * @param peerUrl for example {@code https://10.0.0.4:2380}
+   */
+  public static MembershipChange addByUrl(String peerUrl) {
+    return new MembershipChange(
+        NONE.request.toBuilder().setByUrl(Member.newBuilder().addPeerUrls(peerUrl)).build());
+  }
+
+  /**
    * Also adds this node as a learner.
    *
    * @param node an id that no node of this cluster has ever had

@@ -171,6 +171,15 @@ public final class NodeStatus {
     return members(response.getMembersList());
   }
 
+  /** The name of a member; empty unless it has URLs as in etcd, and has run. */
+  public Optional<String> nameOf(int node) {
+    return response.getMembersList().stream()
+        .filter(member -> member.getNode() == node)
+        .map(dev.palisade.proto.kv.Member::getName)
+        .filter(name -> !name.isEmpty())
+        .findFirst();
+  }
+
   static List<Member> members(List<dev.palisade.proto.kv.Member> members) {
     return members.stream()
         .map(

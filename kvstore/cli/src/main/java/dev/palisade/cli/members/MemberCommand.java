@@ -77,7 +77,8 @@ public final class MemberCommand implements Runnable {
   int add(
       @Parameters(
               paramLabel = "ID=PEER,CLIENT",
-              description = "An id that was never used, and HOST:PORT for peers and for clients.")
+              description =
+                  "An id that was never used, and HOST:PORT for peers and for clients. For a node of 'palisade etcd', only its peer URL; start it afterwards.")
           String node)
       throws InterruptedException {
     return change(adding(node));
@@ -152,16 +153,25 @@ public final class MemberCommand implements Runnable {
       })
   int replace(
       @Parameters(paramLabel = "OLD", description = "Id of the member that leaves.") int old,
-      @Parameters(paramLabel = "ID=PEER,CLIENT", description = "The new node.") String node,
+      @Parameters(paramLabel = "ID=PEER,CLIENT", description = "The new node, as for 'member add'.")
+          String node,
       @Mixin Force force)
       throws InterruptedException {
     MembershipChange add = adding(node);
-    int id = id(node);
+
     try (Members members = open()) {
       members.requireMember(positive(old));
       Steps steps = new Steps();
-      if (members.leader().members().stream().noneMatch(each -> isLearner(each, node))) {
-        members.change(add);
+      List<NodeStatus.Member> all = members.leader().members();
+      boolean isNew = all.stream().noneMatch(each -> isLearner(each, node));
+      if (isNew) {
+        all = members.change(add);
+      }
+      int id =
+          isUrl(node)
+              ? all.stream().filter(each -> isLearner(each, node)).findFirst().orElseThrow().node()
+              : id(node);
+      if (isNew) {
         steps.took("node " + id + " was added as a learner");
       }
       MembershipChange swap = force.apply(MembershipChange.none().promote(id).remove(old));
@@ -216,14 +226,14 @@ public final class MemberCommand implements Runnable {
           member.node(),
           member.voter() ? "yes" : "learner",
           member.peerEndpoint(),
-          member.clientEndpoint());
+          clientsOf(member));
     }
     options.show(() -> Json.object().put("members", json), table::toString);
     return ExitCode.OK;
   }
 
   private static Table table(NodeStatus leader) {
-    Table table = new Table("NODE", "VOTES", "ROLE", "BEHIND", "PEERS", "CLIENTS");
+    Table table = new Table("NODE", "VOTES", "ROLE", "BEHIND", "PEERS", "CLIENTS", "NAME");
     for (NodeStatus.Member member : leader.members()) {
       boolean leads = member.node() == leader.node();
       table.row(
@@ -232,9 +242,15 @@ public final class MemberCommand implements Runnable {
           leads ? "leader" : "follower",
           leads ? "-" : behind(leader, member.node()),
           member.peerEndpoint(),
-          member.clientEndpoint());
+          clientsOf(member),
+          leader.nameOf(member.node()).orElse(""));
     }
-    return table;
+    return table.withoutEmptyLastColumn();
+  }
+
+  /** A member that was added by its peer URL has no address for clients until it runs. */
+  private static String clientsOf(NodeStatus.Member member) {
+    return member.clientEndpoint().isEmpty() ? "-" : member.clientEndpoint();
   }
 
   private static String behind(NodeStatus leader, int node) {
@@ -251,7 +267,11 @@ public final class MemberCommand implements Runnable {
 
   private static Json json(NodeStatus leader) {
     List<Json> members = new ArrayList<>();
-    leader.members().forEach(member -> members.add(json(member)));
+    for (NodeStatus.Member member : leader.members()) {
+      Json json = json(member);
+      leader.nameOf(member.node()).ifPresent(name -> json.put("name", name));
+      members.add(json);
+    }
     return Json.object()
         .put("leader", leader.node())
         .put("term", leader.term())
@@ -270,11 +290,21 @@ public final class MemberCommand implements Runnable {
 
   /** Whether this member is a learner with the id and the addresses that the user gave. */
   private static boolean isLearner(NodeStatus.Member member, String node) {
+    if (isUrl(node)) {
+      return !member.voter() && node.endsWith("://" + member.peerEndpoint());
+    }
     return !member.voter()
         && node.equals(member.node() + "=" + member.peerEndpoint() + "," + member.clientEndpoint());
   }
 
+  private static boolean isUrl(String node) {
+    return node.startsWith("http://") || node.startsWith("https://");
+  }
+
   private static MembershipChange adding(String node) {
+    if (isUrl(node)) {
+      return MembershipChange.addByUrl(node);
+    }
     String[] endpoints = node.substring(node.indexOf('=') + 1).split(",", -1);
     if (endpoints.length != 2) {
       throw notOfTheForm(node);

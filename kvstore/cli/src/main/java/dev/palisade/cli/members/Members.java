@@ -15,8 +15,10 @@ import dev.palisade.client.UnknownOutcomeException;
 import dev.palisade.raft.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,6 +39,9 @@ public final class Members implements AutoCloseable {
   private final PalisadeClient client;
   private final Set<String> endpoints;
   private final Duration timeout;
+
+  /** Where each node has answered. Named members may all advertise the same address. */
+  private final Map<Integer, String> reachedAt = new HashMap<>();
 
   /** Uses the user's endpoints, timeout, identity and login. */
   public Members(GlobalOptions options) {
@@ -95,6 +100,7 @@ public final class Members implements AutoCloseable {
     for (String endpoint : List.copyOf(endpoints)) {
       try {
         NodeStatus status = client.nodes().status(endpoint);
+        reachedAt.put(status.node(), endpoint);
         status.members().stream()
             .map(NodeStatus.Member::clientEndpoint)
             .filter(text -> !text.isEmpty())
@@ -296,10 +302,10 @@ public final class Members implements AutoCloseable {
         .orElse("the leader does not know node " + node + " yet …");
   }
 
-  private static String endpointOf(NodeStatus leader) {
+  private String endpointOf(NodeStatus leader) {
     return leader.members().stream()
         .filter(member -> member.node() == leader.node())
-        .map(NodeStatus.Member::clientEndpoint)
+        .map(member -> reachedAt.getOrDefault(member.node(), member.clientEndpoint()))
         .findFirst()
         .orElseThrow(
             () ->

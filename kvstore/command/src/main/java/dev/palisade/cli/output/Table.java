@@ -38,6 +38,14 @@ public final class Table {
     return this;
   }
 
+  /** Drops the last column if it is empty in all rows so far. */
+  public Table withoutEmptyLastColumn() {
+    if (rows.stream().skip(1).allMatch(row -> row.getLast().isEmpty())) {
+      rows.replaceAll(row -> row.subList(0, row.size() - 1));
+    }
+    return this;
+  }
+
   /**
    * Cuts long cells, so that a row fits a line of a terminal: the longest columns of words first,
    * never below {@value #LEAST_WIDTH} characters, each cut marked by an ellipsis. Numbers stay.

@@ -122,6 +122,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final Canary canary;
   private final @Nullable ContinuousBackup backup;
   private final EvictionHook evictions;
+  private final MemberUpkeep members;
   private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
   private final CompletableFuture<Damage> damaged = new CompletableFuture<>();
   private final CompletableFuture<IdHasRunException> refused = new CompletableFuture<>();
@@ -160,6 +161,7 @@ public final class PalisadeServer implements AutoCloseable {
     node.answerNewcomers(config.charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
+    members = new MemberUpkeep(config, node);
     PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
     edge = openEdge(new CallEvents(observers), peers);
     Rehearsals.removeScratch(config.data()); // The log is locked, so no other process uses it.
@@ -198,7 +200,7 @@ public final class PalisadeServer implements AutoCloseable {
     etcdNode =
         new EtcdNode(
             config.clusterId(),
-            config.self().value(),
+            members::memberId,
             edge,
             state::machine,
             leadership,
@@ -416,6 +418,11 @@ public final class PalisadeServer implements AutoCloseable {
     scrapes = source;
   }
 
+  /** Whether this node has applied its own name and client URLs, if it has any. */
+  public boolean isPublished() {
+    return members.isPublishedIn(state.machine());
+  }
+
   /** The replica, for observers. */
   public RaftNode<Outcome> node() {
     return node;
@@ -508,6 +515,7 @@ public final class PalisadeServer implements AutoCloseable {
     }
     timer.start(edge, connections, leadership, port);
     evictions.start();
+    timer.every(MemberUpkeep.EVERY_MILLIS, members::look);
     timer.every(
         HEALTH_MILLIS,
         () -> {
@@ -562,7 +570,8 @@ public final class PalisadeServer implements AutoCloseable {
 
   private void drain() throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS);
-    while (edge.inFlight() > 0 && System.nanoTime() - deadline < 0) {
+    // The answer to its own removal may still have to pass through this node.
+    while ((edge.inFlight() > 0 || removed.isDone()) && System.nanoTime() - deadline < 0) {
       TimeUnit.MILLISECONDS.sleep(DRAIN_POLL_MILLIS);
     }
   }

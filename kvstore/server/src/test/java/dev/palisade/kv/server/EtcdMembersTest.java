@@ -15,6 +15,7 @@ import dev.palisade.proto.etcd.MemberAddRequest;
 import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.etcd.MemberPromoteRequest;
 import dev.palisade.proto.etcd.MemberRemoveRequest;
+import dev.palisade.proto.etcd.MemberUpdateRequest;
 import dev.palisade.proto.etcd.MoveLeaderRequest;
 import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.StatusRequest;
@@ -94,7 +95,15 @@ class EtcdMembersTest {
     assertThatThrownBy(() -> members.memberPromote(promotionOf((1L << 32) + 1)))
         .hasMessageEndingWith("etcdserver: member not found");
     assertThatThrownBy(() -> members.memberAdd(MemberAddRequest.getDefaultInstance()))
-        .hasMessageContaining("palisade member add");
+        .hasMessage("INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
+    assertThatThrownBy(
+            () ->
+                members.memberUpdate(
+                    MemberUpdateRequest.newBuilder()
+                        .setID(1)
+                        .addPeerURLs("http://127.0.0.1:1")
+                        .build()))
+        .hasMessageContaining("palisade member replace");
     assertThatThrownBy(() -> node.moveLeader(MoveLeaderRequest.getDefaultInstance()))
         .hasMessageEndingWith("etcdserver: bad leader transferee");
     assertThat(node.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList()).isEmpty();

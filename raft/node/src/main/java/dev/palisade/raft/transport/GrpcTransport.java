@@ -87,6 +87,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** The nodes with links. Guarded by this. */
   private Set<NodeId> wanted;
 
+  /** Their addresses, as of the last {@link #reach}. Guarded by this. */
+  private Map<NodeId, InetSocketAddress> logged = Map.of();
+
   /** Guarded by this. */
   private boolean isConnecting;
 
@@ -137,9 +140,29 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    */
   public synchronized void reach(Map<NodeId, InetSocketAddress> addresses) {
     wanted = new TreeSet<>(addresses.keySet());
-    if (!isClosed) {
-      addresses.forEach(this::open);
+    logged = Map.copyOf(addresses);
+    followMoves();
+  }
+
+  private synchronized void followMoves() {
+    logged.forEach((node, address) -> open(node, addressToDial(node, address)));
+  }
+
+  /**
+   * A named member can get another address. It moves there only later, and a node that lags can
+   * learn of it only over a link that works. So such a link stays, and one that is down alternates
+   * between the address in the log and the one that the member announces.
+   */
+  private InetSocketAddress addressToDial(NodeId node, InetSocketAddress inLog) {
+    PeerLinks links = peers.get(node);
+    InetSocketAddress announced = announcements.locationOf(node);
+    if (links == null || announced == null) {
+      return inLog;
     }
+    if (links.heartbeat().downNanos() < SILENCE_NANOS) {
+      return links.address();
+    }
+    return links.address().equals(inLog) ? announced : inLog;
   }
 
   /** Opens links to this address unless they exist, and closes those to an earlier address. */
@@ -402,6 +425,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
           checkCalls(node, peer, now);
         });
     forgetStrangers(now);
+    followMoves();
   }
 
   private static void reset(NodeId node, PeerLinks peer, long silentMillis) {

@@ -268,6 +268,11 @@ final class PeerLink {
     stream.cancel(reason);
   }
 
+  /** For how long there has been no stream with a greeting; 0 while there is one. */
+  synchronized long downNanos() {
+    return open == null ? Math.max(1, System.nanoTime() - changedNanos) : 0;
+  }
+
   /** Explains why a peer is silent: how long the link has been up or down, and why it is down. */
   synchronized String state() {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - changedNanos);

@@ -10,17 +10,19 @@ import dev.palisade.proto.kv.Result;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * The node on which the services run.
  *
+ * @param memberId under which clients see it
  * @param state the current state machine, which a snapshot may replace
  * @param clients the thread that serves clients; all calls and their answers run on it
  */
 public record EtcdNode(
     long clusterId,
-    int self,
+    LongSupplier memberId,
     Edge edge,
     Supplier<KvStateMachine> state,
     Leadership leadership,
@@ -29,7 +31,7 @@ public record EtcdNode(
   public ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()
         .setClusterId(clusterId)
-        .setMemberId(self)
+        .setMemberId(memberId.getAsLong())
         .setRevision(revision)
         .setRaftTerm(leadership.term())
         .build();

@@ -26,6 +26,7 @@ import dev.palisade.proto.etcd.StatusRequest;
 import dev.palisade.proto.etcd.StatusResponse;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.Status;
@@ -65,6 +66,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     long applied = replica.applier().appliedIndex();
     var raft = replica.status();
     NodeId leader = raft.leader();
+    Membership members = replica.membership();
     long bytes = storage.bytes().getAsLong();
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
@@ -74,16 +76,16 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(storage.mostBytes())
-            .setLeader(leader == null ? 0 : leader.value())
+            .setLeader(leader == null ? 0 : MemberIds.of(node.clusterId(), leader, members))
             .setRaftIndex(Math.max(raft.commitIndex(), applied))
             .setRaftTerm(raft.term())
             .setRaftAppliedIndex(applied)
-            .setIsLearner(!replica.membership().isVoter(new NodeId(node.self())));
+            .setIsLearner(EtcdMembers.isLearner(members, replica.self()));
     if (leader == null) {
       status.addErrors("etcdserver: no leader");
     }
     if (isFull(node)) {
-      status.addErrors("memberID:%d alarm:NOSPACE ".formatted(node.self()));
+      status.addErrors("memberID:%d alarm:NOSPACE ".formatted(node.memberId().getAsLong()));
     }
     new EtcdCall<>(node, observer).answer(status.build());
   }
@@ -96,7 +98,9 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     boolean isRaised = isFull(node) && request.getAlarm() != AlarmType.CORRUPT;
     if (request.getAction() == AlarmAction.GET && isRaised) {
       alarms.addAlarms(
-          AlarmMember.newBuilder().setMemberID(node.self()).setAlarm(AlarmType.NOSPACE));
+          AlarmMember.newBuilder()
+              .setMemberID(node.memberId().getAsLong())
+              .setAlarm(AlarmType.NOSPACE));
     }
     if (request.getAction() == AlarmAction.GET
         || (request.getAction() == AlarmAction.DEACTIVATE && !isRaised)) {
@@ -157,7 +161,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     LeaderAction<MoveLeaderResponse> action = new LeaderAction<>(node, replica, observer);
     action.withMembers(
         members -> {
-          NodeId target = LeaderAction.memberOf(members, request.getTargetID());
+          NodeId target = action.memberOf(members, request.getTargetID());
           if (target == null || !members.isVoter(target)) {
             action.refuse(Status.FAILED_PRECONDITION, "bad leader transferee");
           } else if (target.equals(replica.status().leader())) {

@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.cluster;
 
+import dev.palisade.kv.edge.wire.WireMembers;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.proto.etcd.ClusterGrpc;
@@ -17,17 +18,22 @@ import dev.palisade.proto.etcd.MemberUpdateResponse;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.NamedMembers;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** etcd's service Cluster. The id of a member is that of its node. */
+/** etcd's service Cluster. {@link MemberIds} has the ids that it shows. */
 public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
   private final EtcdNode node;
   private final Replica<?> replica;
@@ -50,17 +56,17 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
     LeaderAction<MemberListResponse> call = new LeaderAction<>(node, replica, observer);
-    Runnable answer =
-        () ->
+    Consumer<Membership> answer =
+        members ->
             call.answer(
                 MemberListResponse.newBuilder()
                     .setHeader(node.header())
-                    .addAllMembers(members())
+                    .addAllMembers(shown(WireMembers.of(members)))
                     .build());
     if (request.getLinearizable()) {
-      call.withMembers(_ -> answer.run());
+      call.withMembers(answer);
     } else {
-      answer.run();
+      answer.accept(replica.membership());
     }
   }
 
@@ -70,9 +76,17 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
     LeaderAction<MemberRemoveResponse> action = new LeaderAction<>(node, replica, observer);
     action.withMembers(
         members -> {
-          NodeId member = LeaderAction.memberOf(members, request.getID());
+          NodeId member = action.memberOf(members, request.getID());
           if (member == null) {
             action.refuse(Status.NOT_FOUND, "member not found");
+            return;
+          }
+          if (members.isOnlyVoter(member)) {
+            // A learner may be about to become a voter.
+            action.retry(
+                EtcdErrors.known(
+                    Status.FAILED_PRECONDITION,
+                    "re-configuration failed due to not enough started members"));
             return;
           }
           action.run(
@@ -92,10 +106,10 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
     LeaderAction<MemberPromoteResponse> action = new LeaderAction<>(node, replica, observer);
     action.withMembers(
         members -> {
-          NodeId member = LeaderAction.memberOf(members, request.getID());
+          NodeId member = action.memberOf(members, request.getID());
           if (member == null) {
             action.refuse(Status.NOT_FOUND, "member not found");
-          } else if (members.isVoter(member)) {
+          } else if (!isLearner(members, member)) {
             action.refuse(Status.FAILED_PRECONDITION, "can only promote a learner member");
           } else {
             action.run(
@@ -112,52 +126,125 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
-    observer.onError(
-        EtcdErrors.own(
-            Status.UNIMPLEMENTED,
-            "a new member needs an id and two addresses; add it with 'palisade member add"
-                + " ID=PEER_HOST:PORT,CLIENT_HOST:PORT'"));
+    LeaderAction<MemberAddResponse> action = new LeaderAction<>(node, replica, observer);
+    List<String> peerUrls = sorted(request.getPeerURLsList());
+    OperatorRequest.Builder add = OperatorRequest.newBuilder();
+    add.getChangeBuilder()
+        .getByUrlBuilder()
+        .addAllPeerUrls(peerUrls)
+        .setAddedAsVoter(!request.getIsLearner());
+    action.withMembers(
+        members -> {
+          if (accepts(action, members, peerUrls, null)) {
+            action.run(add, done -> added(membersAfter(done), peerUrls));
+          }
+        });
   }
 
   @Override
   public void memberUpdate(
       MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> observer) {
-    observer.onError(
-        EtcdErrors.own(
-            Status.UNIMPLEMENTED,
-            "a member keeps its addresses; move it to a new id with 'palisade member replace'"));
+    LeaderAction<MemberUpdateResponse> action = new LeaderAction<>(node, replica, observer);
+    List<String> peerUrls = sorted(request.getPeerURLsList());
+    action.withMembers(
+        members -> {
+          NodeId member = action.memberOf(members, request.getID());
+          if (member == null) {
+            action.refuse(Status.NOT_FOUND, "member not found");
+          } else if (accepts(action, members, peerUrls, member)) {
+            OperatorRequest.Builder move = OperatorRequest.newBuilder();
+            move.getChangeBuilder()
+                .getByUrlBuilder()
+                .setNode(member.value())
+                .addAllPeerUrls(peerUrls);
+            action.run(
+                move,
+                done ->
+                    MemberUpdateResponse.newBuilder()
+                        .setHeader(node.header())
+                        .addAllMembers(membersAfter(done))
+                        .build());
+          }
+        });
   }
 
-  private List<Member> members() {
-    Membership membership = replica.membership();
-    List<Member> members = new ArrayList<>();
-    for (NodeId id : membership.members()) {
-      MemberAddress address = membership.addresses().get(id);
-      members.add(
-          member(id, address == null ? "" : address.peer())
-              .setIsLearner(!membership.isVoter(id))
-              .build());
+  /** In etcd, a member that was added as a voter is never a learner. */
+  static boolean isLearner(Membership members, NodeId member) {
+    return !members.isVoter(member) && !NamedMembers.awaitsPromotion(members, member);
+  }
+
+  /**
+   * Whether a member can have these peer URLs; if not, this has dealt with the call.
+   *
+   * @param member null for a new one
+   */
+  private static boolean accepts(
+      LeaderAction<?> action, Membership members, List<String> peerUrls, @Nullable NodeId member) {
+    MemberAddress address;
+    try {
+      address = MemberAddress.of(new MemberProfile("", peerUrls, List.of()));
+    } catch (IllegalArgumentException invalid) {
+      action.refuse(Status.INVALID_ARGUMENT, "given member URLs are invalid");
+      return false;
     }
-    return members;
+    if (members.addresses().entrySet().stream()
+        .anyMatch(other -> !other.getKey().equals(member) && address.overlaps(other.getValue()))) {
+      action.refuse(Status.FAILED_PRECONDITION, "Peer URLs already exists");
+      return false;
+    }
+    if (members.featureLevel() < FeatureLevel.IN_PLACE) {
+      action.retry(
+          EtcdErrors.own(
+              Status.FAILED_PRECONDITION,
+              "members with URLs need feature level %d, and the cluster runs at %d; upgrade and start all members, or use 'palisade member add'"
+                  .formatted(FeatureLevel.IN_PLACE, members.featureLevel())));
+      return false;
+    }
+    return true;
+  }
+
+  private static List<String> sorted(List<String> urls) {
+    return urls.stream().map(String::strip).sorted().toList();
+  }
+
+  private MemberAddResponse added(List<Member> members, List<String> peerUrls) {
+    MemberAddResponse.Builder answer =
+        MemberAddResponse.newBuilder().setHeader(node.header()).addAllMembers(members);
+    members.stream()
+        .filter(each -> each.getPeerURLsList().equals(peerUrls))
+        .forEach(answer::setMember);
+    return answer.build();
   }
 
   /** As the leader has them; this node may not have the change yet. */
   private List<Member> membersAfter(OperatorAnswer change) {
-    return change.getChange().getMembersList().stream()
-        .map(
-            each ->
-                member(new NodeId(each.getNode()), each.getPeerEndpoint())
-                    .setIsLearner(!each.getVoter())
-                    .build())
+    return shown(change.getChange().getMembersList());
+  }
+
+  private List<Member> shown(List<dev.palisade.proto.kv.Member> members) {
+    return members.stream()
+        .map(this::shown)
+        .sorted(Comparator.comparingLong(Member::getID))
         .toList();
   }
 
-  private Member.Builder member(NodeId id, String peerEndpoint) {
-    Member.Builder member = Member.newBuilder().setID(id.value()).setName(id.toString());
-    if (!peerEndpoint.isEmpty()) {
-      member.addPeerURLs(scheme + "://" + peerEndpoint);
+  private Member shown(dev.palisade.proto.kv.Member member) {
+    NodeId id = new NodeId(member.getNode());
+    boolean isNamed = member.getPeerUrlsCount() > 0;
+    Member.Builder shown =
+        Member.newBuilder()
+            .setID(MemberIds.of(node.clusterId(), id, isNamed))
+            .setName(isNamed ? member.getName() : id.toString())
+            .addAllPeerURLs(member.getPeerUrlsList())
+            .addAllClientURLs(member.getClientUrlsList())
+            .setIsLearner(!member.getVoter() && !member.getAddedAsVoter());
+    if (!isNamed && !member.getPeerEndpoint().isEmpty()) {
+      shown.addPeerURLs(scheme + "://" + member.getPeerEndpoint());
     }
     String url = urls.apply(id);
-    return url.isEmpty() ? member : member.addClientURLs(url);
+    if (shown.getClientURLsCount() == 0 && !shown.getName().isEmpty() && !url.isEmpty()) {
+      shown.addClientURLs(url);
+    }
+    return shown.build();
   }
 }

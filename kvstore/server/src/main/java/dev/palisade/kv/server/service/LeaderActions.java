@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.forward.AdminHandler;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireMembers;
 import dev.palisade.kv.server.eviction.Evictions;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
@@ -119,7 +120,7 @@ public record LeaderActions(
     return OperatorAnswer.newBuilder()
         .setChange(
             ChangeMembershipResponse.newBuilder()
-                .addAllMembers(NodeService.members(now))
+                .addAllMembers(WireMembers.of(now))
                 .addAllRetired(now.retired().stream().map(NodeId::value).toList()))
         .build();
   }

@@ -9,12 +9,12 @@ import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Event.Caution;
 import dev.palisade.raft.core.Event.MembershipRequested;
+import dev.palisade.raft.core.NamedMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the change that an operator requests to the membership in force. */
@@ -28,9 +28,6 @@ final class MembershipChange {
     }
   }
 
-  /** Addresses on which a node can listen, but to which no other machine can connect. */
-  private static final Pattern ANY_ADDRESS = Pattern.compile("(0\\.0\\.0\\.0|\\[[0:.]+\\]):[0-9]+");
-
   private MembershipChange() {}
 
   /**
@@ -42,7 +39,8 @@ final class MembershipChange {
    */
   static MembershipRequested of(Membership now, ChangeMembershipRequest request) {
     Caution caution = request.getForce() ? Caution.FORCE : Caution.WAIT_FOR_MAJORITIES;
-    return new MembershipRequested(now, target(now, request), caution);
+    return new MembershipRequested(
+        now, request.hasByUrl() ? byUrl(now, request) : target(now, request), caution);
   }
 
   /**
@@ -58,6 +56,21 @@ final class MembershipChange {
     return request.getEvict() > 0
         ? Eviction.decided(new NodeId(request.getEvict()), request.getReason())
         : null;
+  }
+
+  private static Membership byUrl(Membership now, ChangeMembershipRequest request) {
+    if (request.getAddCount() + request.getPromoteCount() + request.getRemoveCount() > 0
+        || request.getEvict() != 0) {
+      throw new InvalidRequest("a change by URL has no other parts; request them separately");
+    }
+    Member member = request.getByUrl();
+    try {
+      return member.getNode() == 0
+          ? NamedMembers.add(now, member.getPeerUrlsList(), member.getAddedAsVoter())
+          : NamedMembers.move(now, new NodeId(member.getNode()), member.getPeerUrlsList());
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRequest(String.valueOf(e.getMessage()));
+    }
   }
 
   private static Membership target(Membership now, ChangeMembershipRequest request) {
@@ -125,7 +138,7 @@ final class MembershipChange {
 
   private static void requireEndpoint(int node, String whose, String text) {
     String defect = Endpoint.defectOf(text);
-    if (defect == null && ANY_ADDRESS.matcher(text).matches()) {
+    if (defect == null && Endpoint.parse(text).isWildcard()) {
       defect =
           "invalid endpoint '%s'; other machines cannot dial it; expected an address of node %d"
               .formatted(text, node);

@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.edge.wire.WireMembers;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.eviction.Evictions;
 import dev.palisade.kv.server.observe.RecentEvents;
@@ -27,7 +28,6 @@ import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.ComparedStates;
 import dev.palisade.proto.kv.HealthCheck;
-import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.PeerProgress;
 import dev.palisade.proto.kv.StateHashRequest;
@@ -37,7 +37,6 @@ import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
 import dev.palisade.raft.FeatureLevel;
-import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Shares;
@@ -48,8 +47,6 @@ import dev.palisade.raft.replica.spi.StateComparison;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -207,20 +204,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         });
   }
 
-  static List<Member> members(Membership membership) {
-    List<Member> members = new ArrayList<>();
-    for (NodeId member : membership.members()) {
-      Member.Builder wire =
-          Member.newBuilder().setNode(member.value()).setVoter(membership.isVoter(member));
-      MemberAddress address = membership.addresses().get(member);
-      if (address != null) {
-        wire.setPeerEndpoint(address.peer()).setClientEndpoint(address.client());
-      }
-      members.add(wire.build());
-    }
-    return members;
-  }
-
   private void hashWhenApplied(
       StateHashRequest request,
       LoopObserver<StateHashResponse> observer,
@@ -317,7 +300,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     }
     Membership membership = replica.membership();
     response
-        .addAllMembers(members(membership))
+        .addAllMembers(WireMembers.of(membership))
         .setJoint(membership.isJoint())
         .addAllEvictions(evictions.states())
         .setFeatureLevel(membership.featureLevel())

@@ -1,0 +1,58 @@
+package dev.palisade.kv.server;
+
+import dev.palisade.kv.etcd.cluster.MemberIds;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.NamedMembers;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.runtime.RaftNode;
+import java.nio.ByteBuffer;
+
+/**
+ * Announces this node to its peers, and while it leads, requests what {@link NamedMembers} plans.
+ * Thread-safe.
+ */
+final class MemberUpkeep {
+  static final long EVERY_MILLIS = 100;
+
+  private final long clusterId;
+  private final MemberAddress own;
+  private final RaftNode<?> node;
+
+  MemberUpkeep(ServerConfig config, RaftNode<?> node) {
+    this.node = node;
+    clusterId = config.clusterId();
+    own = config.own().address();
+    node.announcements().announce(own);
+  }
+
+  /** A change that is refused is planned again. */
+  void look() {
+    Replica<?> replica = node.replica();
+    var change =
+        NamedMembers.next(
+            replica.status(), replica.membership(), node.announcements().takeAddresses());
+    if (change != null) {
+      replica.change(change, (_, _) -> {});
+    }
+  }
+
+  /** Whether this state has the name and the client URLs of this node, if it has any. */
+  boolean isPublishedIn(KvStateMachine state) {
+    byte[] applied = state.membership();
+    return own.profile() == null
+        || (applied != null
+            && NamedMembers.isPublished(
+                MembershipCodec.decode(ByteBuffer.wrap(applied)), node.replica().self(), own));
+  }
+
+  /** The id under which etcd's clients see this node, also before and after it is a member. */
+  long memberId() {
+    NodeId self = node.replica().self();
+    MemberAddress address = node.replica().membership().addresses().getOrDefault(self, own);
+    return MemberIds.of(clusterId, self, address.profile() != null);
+  }
+}
