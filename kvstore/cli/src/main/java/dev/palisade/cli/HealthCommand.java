@@ -112,7 +112,7 @@ final class HealthCommand implements Callable<Integer> {
           status.node(),
           view.endpoint(),
           problems.isEmpty() ? "yes" : "no",
-          status.adminEndpoint().map(this::metricsAt).orElse("-"),
+          view.metricsEndpoint().map(this::metricsAt).orElse("-"),
           problems);
     }
     return table;
@@ -129,7 +129,7 @@ final class HealthCommand implements Callable<Integer> {
       }
       NodeStatus status = view.status().get();
       node.put("node", status.node())
-          .put("metrics", status.adminEndpoint().map(this::metricsAt).orElse(null))
+          .put("metrics", view.metricsEndpoint().map(this::metricsAt).orElse(null))
           .put("checks", status.checks().stream().map(HealthCommand::json).toList());
     }
     return Json.object()
@@ -152,7 +152,7 @@ final class HealthCommand implements Callable<Integer> {
         .put("detail", check.detail());
   }
 
-  private String metricsAt(String adminEndpoint) {
-    return AdminPages.address(options, adminEndpoint, "/metrics");
+  private String metricsAt(String endpoint) {
+    return AdminPages.address(options, endpoint, "/metrics");
   }
 }

@@ -15,4 +15,27 @@ final class Endpoints {
     }
     return endpoint;
   }
+
+  /** Whether it is a URL that demands TLS. */
+  static boolean isHttps(String endpoint) {
+    return endpoint.startsWith("https://");
+  }
+
+  /** The host:port of an endpoint that may be a URL with http or https. */
+  static String withoutScheme(String endpoint) {
+    return requireValid(endpoint.replaceFirst("^https?://([^/]*)/?$", "$1"));
+  }
+
+  /** The same, for a client that uses TLS for all of its connections or for none. */
+  static String forClient(String endpoint, boolean hasTls) {
+    if (hasTls ? endpoint.startsWith("http://") : isHttps(endpoint)) {
+      throw new IllegalArgumentException(
+          "cannot use '%s': this client connects %s TLS; use a URL with %s"
+              .formatted(
+                  endpoint,
+                  hasTls ? "with" : "without",
+                  hasTls ? "https, or no certificates" : "http"));
+    }
+    return withoutScheme(endpoint);
+  }
 }

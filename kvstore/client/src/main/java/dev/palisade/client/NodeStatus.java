@@ -265,6 +265,11 @@ public final class NodeStatus {
     return endpoint.isEmpty() ? Optional.empty() : Optional.of(endpoint);
   }
 
+  /** Whether the port that answered also serves {@code /metrics}. */
+  public boolean servesMetrics() {
+    return response.getServesMetrics();
+  }
+
   /** Whether the node can serve clients, check by check; a node is ready if all have passed. */
   public List<Check> checks() {
     return response.getChecksList().stream()

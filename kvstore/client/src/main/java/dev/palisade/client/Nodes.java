@@ -24,6 +24,7 @@ import dev.palisade.proto.kv.TakeSnapshotRequest;
 import dev.palisade.proto.kv.TakeSnapshotResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TransferLeadershipResponse;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -52,7 +53,7 @@ public final class Nodes {
   /**
    * The status of a node in any role.
    *
-   * @param endpoint host:port for clients; need not be one of the client's
+   * @param endpoint host:port or URL for clients; need not be one of the client's
    */
   public NodeStatus status(String endpoint) {
     return calls.await(statusAsync(endpoint), "status", REPEATABLE);
@@ -199,7 +200,7 @@ public final class Nodes {
                     response.getTerm(),
                     response.getBytes(),
                     Duration.ofMillis(response.getMillis())));
-    SnapshotsGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+    SnapshotsGrpc.newStub(channel(endpoint))
         .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS)
         .take(TakeSnapshotRequest.getDefaultInstance(), answer);
     return answer.future;
@@ -216,7 +217,7 @@ public final class Nodes {
   public SnapshotReader saveSnapshot(String endpoint, boolean stale) {
     calls.requireOtherThread("snapshot");
     SnapshotReader reader = new SnapshotReader(new NodeCall("snapshot", endpoint, REPEATABLE));
-    SnapshotsGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+    SnapshotsGrpc.newStub(channel(endpoint))
         .save(SaveSnapshotRequest.newBuilder().setStale(stale).build(), reader.incoming());
     reader.readHeader();
     return reader;
@@ -230,7 +231,7 @@ public final class Nodes {
   public String console(String endpoint) {
     Answer<OpenConsoleResponse, String> answer =
         new Answer<>("console", endpoint, REPEATABLE, this::addressOf);
-    DiagnosticsGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+    DiagnosticsGrpc.newStub(channel(endpoint))
         .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS)
         .openConsole(OpenConsoleRequest.getDefaultInstance(), answer);
     return calls.await(answer.future, "console", REPEATABLE);
@@ -246,7 +247,7 @@ public final class Nodes {
   public DebugFiles debugFiles(String endpoint) {
     DebugFiles.Incoming answer =
         new DebugFiles.Incoming(new NodeCall("debug files", endpoint, REPEATABLE));
-    DiagnosticsGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+    DiagnosticsGrpc.newStub(channel(endpoint))
         .withDeadlineAfter(DEBUG_SECONDS, TimeUnit.SECONDS)
         .collect(CollectRequest.getDefaultInstance(), answer);
     return calls.await(answer.future, "debug files", REPEATABLE);
@@ -265,24 +266,28 @@ public final class Nodes {
     try (Context.CancellableContext call = Context.current().withCancellation()) {
       call.run(
           () ->
-              DiagnosticsGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+              DiagnosticsGrpc.newStub(channel(endpoint))
                   .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS)
                   .follow(FollowRequest.newBuilder().setAfter(after).build(), answer));
       return calls.await(answer.future, "events", REPEATABLE);
     }
   }
 
-  /** A node uses TLS on all of its ports or on none. */
+  /** The console has TLS if it needs a key, even if this client has reached a port without. */
   private String addressOf(OpenConsoleResponse opened) {
     String key = opened.getKey().isEmpty() ? "" : "?key=" + opened.getKey();
-    return (channels.areEncrypted() ? "https://" : "http://")
+    return (channels.areEncrypted() || !key.isEmpty() ? "https://" : "http://")
         + opened.getEndpoint()
         + "/console/"
         + key;
   }
 
+  private Channel channel(String endpoint) {
+    return channels.to(Endpoints.forClient(endpoint, channels.areEncrypted()));
+  }
+
   private NodeGrpc.NodeStub stub(String endpoint) {
-    return NodeGrpc.newStub(channels.to(Endpoints.requireValid(endpoint)))
+    return NodeGrpc.newStub(channel(endpoint))
         .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS);
   }
 

@@ -7,6 +7,7 @@ import dev.palisade.client.transport.Identity;
 import dev.palisade.client.transport.JvmPlatform;
 import dev.palisade.client.transport.WatchDispatcher;
 import dev.palisade.tls.Tls;
+import dev.palisade.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,19 +35,25 @@ public final class PalisadeClientBuilder {
   private @Nullable Consumer<List<CallStage>> stages;
   private @Nullable CallListener callListener;
   private @Nullable String httpProxy;
-  private @Nullable Path tls;
+  private @Nullable Supplier<TlsFiles> tls;
   private @Nullable String authorization;
 
   PalisadeClientBuilder() {}
 
-  /** The client ports of some or all nodes, as host:port. The client tries the first one first. */
+  /**
+   * The client ports of some or all nodes, as host:port or as URLs. The client tries the first one
+   * first. With https and without {@link #tls(Path)}, it trusts the CAs of the JVM.
+   */
   public PalisadeClientBuilder endpoints(String... hostsAndPorts) {
     return endpoints(List.of(hostsAndPorts));
   }
 
-  /** The client ports of some or all nodes, as host:port. The client tries the first one first. */
+  /**
+   * The client ports of some or all nodes, as host:port or as URLs. The client tries the first one
+   * first. With https and without {@link #tls(Path)}, it trusts the CAs of the JVM.
+   */
   public PalisadeClientBuilder endpoints(List<String> hostsAndPorts) {
-    hostsAndPorts.forEach(Endpoints::requireValid);
+    hostsAndPorts.forEach(Endpoints::withoutScheme);
     endpoints = List.copyOf(hostsAndPorts);
     return this;
   }
@@ -190,7 +197,22 @@ public final class PalisadeClientBuilder {
    * #token} or a password needs only {@code ca.crt}, if the nodes do not require certificates.
    */
   public PalisadeClientBuilder tls(Path folder) {
-    tls = folder;
+    tls = folder == null ? null : () -> TlsFiles.ofClientFolder(folder);
+    return this;
+  }
+
+  /**
+   * As {@link #tls(Path)}, with PEM files of any name, such as those that etcdctl takes.
+   *
+   * @param authorities the CAs that sign the nodes' certificates; null for those of the JVM
+   * @param certificate of this client; null for none
+   * @param key of that certificate
+   * @throws IllegalArgumentException if only one of the last two is null
+   */
+  public PalisadeClientBuilder tls(
+      @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
+    TlsFiles files = TlsFiles.of(authorities, certificate, key);
+    tls = () -> files;
     return this;
   }
 
@@ -204,7 +226,7 @@ public final class PalisadeClientBuilder {
   }
 
   /**
-   * Authenticates this client with a password. Use it only with {@link #tls}: otherwise the
+   * Authenticates this client with a password. Use it only with {@link #tls(Path)}: otherwise the
    * password crosses the network unencrypted.
    */
   public PalisadeClientBuilder password(String principal, String password) {
@@ -216,8 +238,8 @@ public final class PalisadeClientBuilder {
   /**
    * Creates the client; it connects when it is first used.
    *
-   * @throws IllegalArgumentException if no endpoint was given, or the folder of {@link #tls} cannot
-   *     be used
+   * @throws IllegalArgumentException if no endpoint was given, one has http although the client
+   *     uses TLS, or the files of {@link #tls(Path)} cannot be used
    */
   public PalisadeClient build() {
     EngineSettings settings = settings(exactlyOnce ? sessionTtl.toMillis() : 0);
@@ -248,15 +270,22 @@ public final class PalisadeClientBuilder {
 
   private EngineSettings settings(long sessionMillis) {
     return new EngineSettings(
-        endpoints, connectTimeout.toMillis(), leaderSilence.toMillis(), sessionMillis);
+        endpoints.stream().map(each -> Endpoints.forClient(each, hasTls())).toList(),
+        connectTimeout.toMillis(),
+        leaderSilence.toMillis(),
+        sessionMillis);
+  }
+
+  private boolean hasTls() {
+    return tls != null || endpoints.stream().anyMatch(Endpoints::isHttps);
   }
 
   private @Nullable Tls certificate() {
-    if (tls == null) {
+    if (!hasTls()) {
       return null;
     }
     try {
-      Tls opened = Tls.openForClient(tls);
+      Tls opened = Tls.openForClient(tls == null ? TlsFiles.NONE : tls.get());
       opened.watch();
       return opened;
     } catch (IOException e) {

@@ -85,4 +85,15 @@ final class ValuesTest {
   void ipv6EndpointsAreAccepted() {
     assertThat(Endpoints.requireValid("[::1]:7001")).isEqualTo("[::1]:7001");
   }
+
+  @Test
+  void aUrlIsAcceptedOnlyIfItsSchemeIsKept() {
+    assertThat(Endpoints.forClient("https://[::1]:2379/", true)).isEqualTo("[::1]:2379");
+    assertThat(Endpoints.forClient("http://a:1", false)).isEqualTo("a:1");
+    assertThatThrownBy(() -> Endpoints.forClient("https://a:1", false))
+        .hasMessageContaining("connects without TLS");
+    assertThatThrownBy(
+            () -> PalisadeClient.builder().endpoints("https://a:1", "http://b:1").build())
+        .hasMessageStartingWith("cannot use 'http://b:1'");
+  }
 }

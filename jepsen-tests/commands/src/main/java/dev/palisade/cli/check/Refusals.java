@@ -14,7 +14,7 @@ import picocli.CommandLine.ParseResult;
 /** Refuses options that would be ignored. */
 record Refusals(ParseResult given, ModelOptions choice, @Nullable String check) {
   private static final List<String> OF_CLUSTERS =
-      List.of("--endpoints", "--dir", "--tls", "--login");
+      List.of("--endpoints", "--dir", "--tls", "--tls-ca", "--tls-cert", "--tls-key", "--login");
   private static final List<String> OF_LINEARIZABILITY =
       List.of("--algorithm", "--memory", "--timeout", "--report");
   private static final List<String> OF_CHECKS = List.of("--per-key", "--total");

@@ -7,7 +7,6 @@ import dev.palisade.cli.watchdog.GuardedCommand.Detached;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "  PALISADE_TOKEN      the fencing token, higher than those of all earlier holders",
       "  PALISADE_ENDPOINTS  the cluster",
       "  PALISADE_CLUSTER    its identity, so that no other cluster accepts PALISADE_FENCE",
-      "  PALISADE_TLS        your certificate, if you use one",
+      "  PALISADE_TLS        your certificate, or PALISADE_TLS_CA, _CERT and _KEY",
       "  PALISADE_LOGIN      your login file, if you use one",
       "",
       "Signals reach the command, and the lock is kept until it has finished. If the lock is lost,"
@@ -147,15 +146,7 @@ public final class LockCommand implements Callable<Integer> {
     variables.put("PALISADE_FENCE", held.name() + ":" + held.token().token());
     variables.put("PALISADE_TOKEN", Long.toString(held.token().token()));
     variables.put("PALISADE_CLUSTER", Long.toUnsignedString(held.token().cluster()));
-    variables.put("PALISADE_ENDPOINTS", String.join(",", options.endpoints()));
-    Map.of("PALISADE_TLS", options.tls(), "PALISADE_LOGIN", options.loginFile())
-        .forEach(
-            (variable, path) -> {
-              // An empty option overrides the caller's variable, for the command too.
-              if (path.isPresent() || options.environment().variables().containsKey(variable)) {
-                variables.put(variable, path.map(Path::toString).orElse(""));
-              }
-            });
+    variables.putAll(options.asVariables());
     return variables;
   }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
       "BEHIND is the number of entries that the node has not applied yet. PUT/S, GET/S and"
           + " REFUSED/S are operations per second. P99 MS is the 99th percentile of their latency,"
           + " and SYNC MS that of syncs of the log. BUSIEST is the thread with the highest load. If"
-          + " a node's admin port is not reachable from here, only its status is shown. Of the"
+          + " a node's metrics are not reachable from here, only its status is shown. Of the"
           + " first 200 fences, it shows the eight with the newest tokens. The events are the newest"
           + " warnings, new leaders and slow calls."
     })
@@ -156,7 +156,7 @@ public final class TopCommand implements Callable<Integer> {
         continue;
       }
       NodeStatus status = view.status().get();
-      Scrape now = scrape(pages, status.adminEndpoint().orElse(""));
+      Scrape now = scrape(pages, view.metricsEndpoint().orElse(""));
       Scrape earlier = now == null ? null : before.put(view.endpoint(), now);
       long behind = Math.max(0, committed - status.appliedIndex());
       if (now == null || earlier == null) {

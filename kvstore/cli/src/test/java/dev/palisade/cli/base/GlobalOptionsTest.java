@@ -3,6 +3,7 @@ package dev.palisade.cli.base;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.tls.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +70,34 @@ class GlobalOptionsTest {
           .as(wrong)
           .hasMessageContaining("'" + wrong + "'");
     }
+  }
+
+  @Test
+  void certificatesOfOptionsOverrideVariablesAndReachTheCommandOfALock() {
+    Map<String, String> variables =
+        new HashMap<>(Map.of("PALISADE_TLS", "other", "PALISADE_TLS_CA", "ca"));
+    GlobalOptions given =
+        parse(variables, "--endpoints=https://a:1/,b:2", "--tls-cert=c", "--tls-key=k");
+    TlsFiles files = TlsFiles.of(folder.resolve("ca"), folder.resolve("c"), folder.resolve("k"));
+
+    assertThat(given.endpoints()).containsExactly("a:1", "b:2");
+    assertThat(given.tls()).contains(files);
+    assertThat(parse(variables).tls().map(TlsFiles::folder)).contains(folder.resolve("other"));
+    variables.putAll(given.asVariables());
+    assertThat(parse(variables).tls()).contains(files);
+  }
+
+  @Test
+  void tlsThatWasAskedForIsNeverDropped() {
+    GlobalOptions https = parse(Map.of(), "--endpoints=https://a:1");
+
+    assertThat(parse(https.asVariables()).tls()).contains(TlsFiles.NONE);
+    assertThatThrownBy(() -> parse(Map.of(), "--endpoints=http://a:1", "--tls-ca=ca").endpoints())
+        .hasMessageStartingWith("cannot use TLS");
+    assertThatThrownBy(() -> parse(Map.of(), "--tls=t", "--tls-ca=ca").tls())
+        .hasMessageStartingWith("give either");
+    assertThatThrownBy(() -> parse(Map.of(), "--tls-cert=c").namedTls())
+        .hasMessageContaining("--cert-file");
   }
 
   private GlobalOptions parse(Map<String, String> environment, String... args) {

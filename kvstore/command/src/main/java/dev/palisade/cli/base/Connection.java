@@ -4,6 +4,7 @@ import dev.palisade.client.AccessDeniedException;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.PalisadeException;
+import dev.palisade.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class Connection {
 
   /** The same, for other endpoints than the user's. */
   public static PalisadeClientBuilder builder(GlobalOptions options, List<String> endpoints) {
-    PalisadeClientBuilder builder = builder(endpoints, options.timeout(), options.tls());
+    PalisadeClientBuilder builder = withoutLogin(options, endpoints);
     login(options, endpoints).ifPresent(login -> login(builder, login));
     // A traced script passes its span in this variable.
     String traceParent = options.environment().variables().getOrDefault("TRACEPARENT", "");
@@ -47,6 +48,20 @@ public final class Connection {
     return options.loginLine().map(line -> accepted(readingsOf(line), options, endpoints));
   }
 
+  private static PalisadeClientBuilder withoutLogin(GlobalOptions options, List<String> endpoints) {
+    Optional<TlsFiles> files = options.tls();
+    PalisadeClientBuilder builder =
+        builder(endpoints, options.timeout(), files.map(TlsFiles::folder));
+    if (files.isPresent() && files.get().folder() == null) {
+      TlsFiles.Pair own = files.get().own();
+      builder.tls(
+          files.get().authorities(),
+          own == null ? null : own.certificate(),
+          own == null ? null : own.key());
+    }
+    return builder;
+  }
+
   private static List<String> readingsOf(String line) {
     if (!line.contains(":")) {
       return List.of(line.strip());
@@ -65,7 +80,7 @@ public final class Connection {
     }
     PalisadeException unanswered = null;
     for (String login : logins) {
-      PalisadeClientBuilder builder = builder(endpoints, options.timeout(), options.tls());
+      PalisadeClientBuilder builder = withoutLogin(options, endpoints);
       login(builder, login);
       try (PalisadeClient client = builder.build()) {
         if (login.startsWith(client.roles().whoAmI().name() + ":")) {

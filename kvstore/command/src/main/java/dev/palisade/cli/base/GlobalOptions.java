@@ -4,14 +4,18 @@ import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
+import dev.palisade.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -39,7 +43,7 @@ public final class GlobalOptions {
       scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT,…",
       description =
-          "Client addresses of the nodes. Default: $PALISADE_ENDPOINTS, otherwise the local"
+          "Client addresses or URLs of the nodes. Default: $PALISADE_ENDPOINTS, otherwise the local"
               + " cluster of --dir.")
   private @Nullable String endpoints;
 
@@ -50,15 +54,7 @@ public final class GlobalOptions {
       description = "Folder of the local cluster. Default: $PALISADE_DIR, otherwise ./.palisade.")
   private @Nullable String folder;
 
-  @Option(
-      names = "--tls",
-      scope = ScopeType.INHERIT,
-      paramLabel = "FOLDER",
-      description =
-          "Connect over TLS: folder with a certificate (tls.crt), its key (tls.key) and the CAs to"
-              + " trust (ca.crt). Default: $PALISADE_TLS, otherwise the one that the local cluster"
-              + " of --dir has, if any.")
-  private @Nullable String tls;
+  @Mixin private final TlsOptions tls;
 
   @Option(
       names = "--login",
@@ -86,6 +82,7 @@ public final class GlobalOptions {
   /** The options of a command that runs in this environment. */
   public GlobalOptions(CommandEnvironment environment) {
     this.environment = environment;
+    tls = new TlsOptions(environment);
   }
 
   /** The environment of the command. */
@@ -119,18 +116,16 @@ public final class GlobalOptions {
     return environment.path(chosen == null || chosen.isEmpty() ? DEFAULT_FOLDER : chosen);
   }
 
-  /** The value of {@code --tls}, if it was given. */
+  /** The value of {@code --tls}, if it was given to a server. */
   public Optional<String> namedTls() {
-    return Optional.ofNullable(tls);
+    return tls.ofServer();
   }
 
-  /** The folder with the identity to show to the nodes; empty for connections without TLS. */
-  public Optional<Path> tls() {
-    String chosen = tls != null ? tls : environment.variables().get("PALISADE_TLS");
-    if (chosen != null) {
-      return chosen.isEmpty() ? Optional.empty() : Optional.of(environment.path(chosen));
-    }
-    return namesEndpoints() ? Optional.empty() : LocalCertificates.ofClient(folder());
+  /** The certificates to trust and to show to the nodes; empty for connections without TLS. */
+  public Optional<TlsFiles> tls() {
+    return tls.files(
+            () -> namesEndpoints() ? Optional.empty() : LocalCertificates.ofClient(folder()))
+        .or(() -> hasEndpointWith("https://") ? Optional.of(TlsFiles.NONE) : Optional.empty());
   }
 
   /**
@@ -173,14 +168,14 @@ public final class GlobalOptions {
   }
 
   /**
-   * The client endpoints of the cluster.
+   * The client endpoints of the cluster, as HOST:PORT.
    *
    * @throws CommandFailed if none is named and there is no local cluster
    */
   public List<String> endpoints() {
-    String named =
-        endpoints != null ? endpoints : environment.variables().get("PALISADE_ENDPOINTS");
+    String named = namedEndpoints();
     if (named != null) {
+      requireOneScheme();
       return parseEndpoints(named);
     }
     try {
@@ -199,9 +194,47 @@ public final class GlobalOptions {
     }
   }
 
+  /** The variables with which another command reaches the same cluster as the same user. */
+  public Map<String, String> asVariables() {
+    Map<String, String> variables = new TreeMap<>();
+    String scheme = hasEndpointWith("https://") ? "https://" : "";
+    variables.put("PALISADE_ENDPOINTS", scheme + String.join("," + scheme, endpoints()));
+    Map<String, Optional<Path>> files = new TreeMap<>(TlsOptions.variables(tls()));
+    files.put("PALISADE_LOGIN", loginFile());
+    files.forEach(
+        (variable, path) -> {
+          // An empty option overrides the caller's variable, for that command too.
+          if (path.isPresent() || environment.variables().containsKey(variable)) {
+            variables.put(variable, path.map(Path::toString).orElse(""));
+          }
+        });
+    return variables;
+  }
+
+  private @Nullable String namedEndpoints() {
+    return endpoints != null ? endpoints : environment.variables().get("PALISADE_ENDPOINTS");
+  }
+
+  private boolean hasEndpointWith(String scheme) {
+    return namedEndpoints() instanceof String named && named.contains(scheme);
+  }
+
+  private void requireOneScheme() {
+    if (hasEndpointWith("http://") && tls().isPresent()) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          "cannot use TLS with the http URL in '%s'; use https for all, or no certificates"
+              .formatted(namedEndpoints()));
+    }
+  }
+
   private static List<String> parseEndpoints(String named) {
     List<String> parsed =
-        Arrays.stream(named.split(",", -1)).map(String::strip).filter(e -> !e.isEmpty()).toList();
+        Arrays.stream(named.split(",", -1))
+            .map(String::strip)
+            .filter(e -> !e.isEmpty())
+            .map(e -> e.replaceFirst("^https?://([^/]*)/?$", "$1"))
+            .toList();
     for (String endpoint : parsed) {
       if (!endpoint.matches(".+:[0-9]{1,5}")) {
         throw new CommandFailed(

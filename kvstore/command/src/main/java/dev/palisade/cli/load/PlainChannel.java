@@ -1,6 +1,7 @@
 package dev.palisade.cli.load;
 
 import dev.palisade.tls.Tls;
+import dev.palisade.tls.TlsFiles;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
@@ -11,7 +12,6 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -25,10 +25,11 @@ final class PlainChannel {
   /**
    * A connection to a node's port for clients.
    *
-   * @param tls the folder with the identity to show; empty for a connection without TLS
+   * @param tls the identity to show; empty for a connection without TLS
    * @param login a token, or NAME:PASSWORD, to show with each call; empty for none
    */
-  static ManagedChannelBuilder<?> to(String endpoint, Optional<Path> tls, Optional<String> login) {
+  static ManagedChannelBuilder<?> to(
+      String endpoint, Optional<TlsFiles> tls, Optional<String> login) {
     ManagedChannelBuilder<?> channel =
         tls.isEmpty()
             ? Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
@@ -48,11 +49,11 @@ final class PlainChannel {
         : "Bearer " + login;
   }
 
-  private static SslContext context(Path folder) {
-    try (Tls tls = Tls.openForClient(folder)) {
+  private static SslContext context(TlsFiles files) {
+    try (Tls tls = Tls.openForClient(files)) {
       return tls.toServers();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the certificates in " + folder, e);
+      throw new UncheckedIOException("cannot read the certificates in " + files, e);
     }
   }
 }

@@ -5,12 +5,12 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.tls.Tls;
+import dev.palisade.tls.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -32,19 +32,19 @@ public final class AdminPages implements AutoCloseable {
   /**
    * Opens a reader with the user's timeout and identity, which connects when first used.
    *
-   * @throws CommandFailed if the folder of {@code --tls} is unusable
+   * @throws CommandFailed if the certificates are unusable
    */
   public static AdminPages open(GlobalOptions options) {
     HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(options.timeout());
-    Optional<Path> folder = options.tls();
-    if (folder.isPresent()) {
-      try (Tls tls = Tls.openForClient(folder.get())) {
+    Optional<TlsFiles> files = options.tls();
+    if (files.isPresent()) {
+      try (Tls tls = Tls.openForClient(files.get())) {
         builder.sslContext(tls.toPages());
       } catch (IOException e) {
         throw new CommandFailed(ExitCode.USAGE, Reasons.of(e));
       }
     }
-    return new AdminPages(builder.build(), options.timeout(), folder.isPresent());
+    return new AdminPages(builder.build(), options.timeout(), files.isPresent());
   }
 
   /** Opens a reader for nodes without TLS, whatever the user's identity is. */

@@ -6,6 +6,8 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -16,20 +18,38 @@ public final class ConsoleAddress {
 
   /**
    * The address of the console at one of these nodes, with a key if it needs one. Prefers a node
-   * that does not lead: if the leader ends, the console continues.
+   * that this machine reaches, and then one that does not lead: if the leader ends, the console
+   * continues.
    *
    * @throws CommandFailed if no node with a console answers
    */
   public static String find(PalisadeClient client, List<String> endpoints) {
     return NodeView.ask(client, endpoints).stream()
         .filter(view -> view.status().flatMap(NodeStatus::adminEndpoint).isPresent())
-        .min(Comparator.comparing(NodeView::leads))
+        .min(Comparator.comparing(ConsoleAddress::isOutOfReach).thenComparing(NodeView::leads))
         .map(view -> client.nodes().console(view.endpoint()))
         .orElseThrow(
             () ->
                 new CommandFailed(
                     ExitCode.UNHEALTHY,
                     "no node with a console answers; nodes have one if admin-listen is set"));
+  }
+
+  /** By default, a console listens on the loopback address of its node's machine. */
+  private static boolean isOutOfReach(NodeView view) {
+    try {
+      InetAddress node = hostOf(view.endpoint());
+      return hostOf(view.status().flatMap(NodeStatus::adminEndpoint).orElseThrow())
+              .isLoopbackAddress()
+          && !node.isLoopbackAddress()
+          && NetworkInterface.getByInetAddress(node) == null;
+    } catch (IOException unknownHost) {
+      return true;
+    }
+  }
+
+  private static InetAddress hostOf(String endpoint) throws IOException {
+    return InetAddress.getByName(endpoint.substring(0, endpoint.lastIndexOf(':')));
   }
 
   /** Opens the address in the user's browser; returns false if there is no screen or browser. */

@@ -42,6 +42,11 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
     };
   }
 
+  /** Where it serves {@code /metrics}. The port that answered comes first, as it is reachable. */
+  public Optional<String> metricsEndpoint() {
+    return status.flatMap(it -> it.servesMetrics() ? Optional.of(endpoint) : it.adminEndpoint());
+  }
+
   /** Whether the node reports that it leads. */
   public boolean leads() {
     return status.filter(NodeStatus::leads).isPresent();

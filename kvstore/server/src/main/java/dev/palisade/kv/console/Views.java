@@ -144,6 +144,7 @@ final class Views implements AutoCloseable {
           status.getMembersList().stream()
               .filter(member -> member.getNode() == status.getLeader())
               .map(Member::getClientEndpoint)
+              .filter(endpoint -> !endpoint.isEmpty())
               .findFirst()
               .orElseThrow(
                   () ->

@@ -55,7 +55,7 @@ final class OperatorPort implements AutoCloseable {
     console =
         new Console(
             MemberEndpoints.show(config.own().clients()),
-            this::connect,
+            endpoint -> connect(endpoint, config.isNativeApiEncrypted()),
             new ConsoleAccess(
                 hosts,
                 keys.areNeeded()
@@ -128,13 +128,13 @@ final class OperatorPort implements AutoCloseable {
     return now == null ? Policy.OPEN : now.server().policy();
   }
 
-  private ManagedChannel connect(String endpoint) {
+  private ManagedChannel connect(String endpoint, boolean isEncrypted) {
     InetSocketAddress address = MemberEndpoints.endpoint(endpoint);
     NettyChannelBuilder channel =
         NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
             .maxInboundMessageSize(2 * Limits.LARGEST_VALUE_BYTES)
             .intercept(ConsoleHeader.attached());
-    return tls == null
+    return tls == null || !isEncrypted
         ? channel.negotiationType(NegotiationType.PLAINTEXT).build()
         : channel.sslContext(tls.toServers()).build();
   }

@@ -170,7 +170,11 @@ public final class PalisadeServer implements AutoCloseable {
     canary = new Canary(edge, clients, events.canaries());
     evictions =
         new EvictionHook(
-            node, config.failures(), leadership, () -> state.machine().revision(), tls.clients());
+            node,
+            config.failures(),
+            leadership,
+            () -> state.machine().revision(),
+            config.isNativeApiEncrypted() ? tls.clients() : null);
     ClientCapacity capacity = ClientCapacity.of(edge.limits());
     ClientConnections accepted = new ClientConnections(capacity, connections);
     figures =

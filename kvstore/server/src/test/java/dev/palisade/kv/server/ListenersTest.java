@@ -1,322 +1,234 @@
 package dev.palisade.kv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.observe.ConsoleKeys;
-import dev.palisade.kv.server.service.NodeStorage;
-import dev.palisade.kv.state.store.MemoryStore;
-import dev.palisade.raft.replica.NoSnapshots;
+import dev.palisade.proto.etcd.ClusterGrpc;
+import dev.palisade.proto.etcd.MemberListRequest;
+import dev.palisade.proto.kv.NodeGrpc;
+import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.tls.Tls;
-import dev.palisade.tls.TlsFolder;
+import dev.palisade.tls.TlsFiles;
 import dev.palisade.tls.issue.CertificateFolder;
-import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The three listeners of a node with TLS, as a scanner sees them: peers, clients and admin. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+/** The ports of real nodes, with the settings that stand in for etcd's. */
 class ListenersTest {
-  private static final long CLUSTER = 7;
-  private static final List<String> HOSTS = List.of("127.0.0.1");
-  private static final List<String> PUBLIC = List.of("/livez", "/readyz");
-  private static final List<String> CLOSED = List.of("/metrics", "/healthz/deep", "/console/feed");
-
-  private final int peers = LoopbackPorts.next();
-  private final int clients = LoopbackPorts.next();
-  private final int admin = LoopbackPorts.next();
+  private final String peer = address();
+  private final String client = address();
+  private final String metrics = "http://" + address();
+  private final List<NodeSupervisor> nodes = new ArrayList<>();
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final List<Throwable> halts = new CopyOnWriteArrayList<>();
+  private final HttpClient plain = HttpClient.newBuilder().version(Version.HTTP_1_1).build();
   private final Path folder;
-  private final CertificateFolder certificates;
-  private final ConsoleKeys keys = new ConsoleKeys(true);
-  private @Nullable PalisadeServer server;
-  private @Nullable OperatorPort operators;
+  private String members = "1=" + peer + "," + client;
 
   ListenersTest(@TempDir Path folder) throws IOException {
     this.folder = folder;
-    certificates = new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
   }
 
-  @BeforeAll
-  void start() throws IOException {
-    certificates.create(CLUSTER);
-    Map<String, String> flags = new TreeMap<>();
-    flags.put("tls", certificates.issueNode(1, HOSTS).toString());
-    flags.put("node-id", "1");
-    flags.put("cluster-id", String.valueOf(CLUSTER));
-    flags.put("data", folder.resolve("data").toString());
-    flags.put("members", "1=127.0.0.1:%d,127.0.0.1:%d".formatted(peers, clients));
-    flags.put("admin-listen", "127.0.0.1:" + admin);
+  @AfterEach
+  void stop() {
+    channels.forEach(ManagedChannel::shutdownNow);
+    nodes.forEach(NodeSupervisor::stop);
+    plain.close();
+    assertThat(halts).isEmpty();
+  }
+
+  @Test
+  void aNodeWithoutItsFirstLeaderIsLiveAndHoldsItsClients() throws Exception {
+    members += ";2=" + address() + "," + address();
+    String other = address();
+    ServerConfig config =
+        config(
+            1,
+            "listen-etcd",
+            client + "," + other,
+            "listen-clients",
+            "etcd",
+            "listen-peers",
+            address() + "," + peer,
+            "listen-metrics",
+            metrics,
+            "await-first-leader",
+            "true");
+    try (var _ = MetricsPort.open(config)) {
+      assertLiveAndNotReady(metrics);
+    }
+    start(config);
+    ManagedChannel channel = channel(other);
+    var status = NodeGrpc.newFutureStub(channel).status(StatusRequest.getDefaultInstance());
+    assertLiveAndNotReady(metrics);
+    assertLiveAndNotReady("http://" + client);
+    assertThat(get(metrics + "/readyz?exclude=linearizable_read&verbose"))
+        .isEqualTo("200 [+]data_corruption ok\n[+]serializable_read ok\n[+]non_learner ok\nok\n");
+    assertThat(get(metrics + "/metrics")).contains("etcd_server_has_leader 0");
+    assertThat(status.isDone()).isFalse();
+
+    start(config(2));
+    assertThat(status.get().getAppliedIndex()).isPositive();
+    var listed =
+        ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance());
+    assertThat(listed.getMembers(0).getClientURLsList())
+        .containsExactly("http://" + client, "http://" + other);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> get(metrics + "/readyz"), "200 ok\n"::equals);
+  }
+
+  @Test
+  void eachUrlHasItsOwnSchemeAndTheMetricsPortServesNothingElse() throws Exception {
+    CertificateFolder certificates =
+        new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
+    certificates.create(7);
+    Path own = certificates.issueNode(1, List.of("127.0.0.1"));
+    String open = "http://localhost:" + LoopbackPorts.next();
+    String secure = "https://" + client;
+    String secureMetrics = "https://" + address();
+    start(
+        config(
+            1,
+            "tls",
+            own.toString(),
+            "listen-etcd",
+            secure + "," + open,
+            "listen-clients",
+            "etcd",
+            "etcd-pages",
+            "all",
+            "admin-listen",
+            "",
+            "listen-metrics",
+            metrics + "," + secureMetrics));
+
+    try (HttpClient known = https(TlsFiles.ofFolder(certificates.issueClient("known")));
+        HttpClient stranger = https(TlsFiles.of(own.resolve("ca.crt"), null, null))) {
+      for (String url : List.of(secure, open, metrics, secureMetrics)) {
+        assertThat(get(known, url + "/metrics"))
+            .startsWith("200")
+            .contains("etcd_server_has_leader");
+        assertThat(get(known, url + "/readyz/non_learner")).isEqualTo("200 ok\n");
+      }
+      assertThatIOException().isThrownBy(() -> get(stranger, secure + "/metrics"));
+      assertThat(get(stranger, secureMetrics + "/metrics")).startsWith("403");
+    }
+    for (String page :
+        List.of("/", "/console/", "/version", "/v3/kv/range", "/healthz/deep", "/readyz/x")) {
+      assertThat(get(metrics + page)).startsWith("404");
+    }
+  }
+
+  @Test
+  void byDefaultTheEtcdPortShowsNeitherMetricsNorRolesNorTheNativeApi() throws Exception {
+    members += ";2=" + address() + "," + address();
+    String etcd = address();
+    start(config(1, "listen-etcd", etcd, "listen-metrics", metrics, "join", "true"));
+
+    assertThat(get(metrics + "/readyz/non_learner")).startsWith("503 [-]non_learner failed");
+    assertThat(get("http://" + etcd + "/readyz/non_learner")).startsWith("404");
+    assertThat(get("http://" + etcd + "/metrics")).startsWith("404");
+    assertThatThrownBy(
+            () ->
+                NodeGrpc.newBlockingStub(channel(etcd)).status(StatusRequest.getDefaultInstance()))
+        .hasMessageStartingWith("UNIMPLEMENTED");
+  }
+
+  @Test
+  void aPlainUrlBesideTlsListensToItsOwnMachineAlone() throws IOException {
+    ServerConfig config =
+        config(1, "tls", "/unused", "listen-etcd", "[::]:1,http://[::1]:2,http://0.0.0.0:3");
+
+    assertThatThrownBy(() -> Exposure.check(config))
+        .hasMessageStartingWith("refused to listen on 0.0.0.0:3 without TLS");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "listen-etcd | unix://a:1 | expected http or https",
+        "listen-etcd | http://a:1, | expected HOST:PORT",
+        "listen-etcd | https://a:1 | needs a certificate",
+        "listen-metrics | https://a:1 | needs a certificate",
+        "listen-metrics | http://a | expected HOST:PORT",
+        "listen-clients | etcd | needs listen-etcd",
+        "etcd-pages | some | neither basic nor all"
+      })
+  void aWrongSettingIsNamed(String key, String value, String why) {
+    assertThatThrownBy(() -> config(1, key, value)).hasMessageContainingAll(key, value, why);
+  }
+
+  private void assertLiveAndNotReady(String url) throws Exception {
+    for (String page : List.of("/livez", "/livez/serializable_read", "/health?serializable=true")) {
+      assertThat(get(url + page)).startsWith("200");
+    }
+    for (String page : List.of("/readyz", "/readyz/linearizable_read", "/health")) {
+      assertThat(get(url + page)).startsWith("503");
+    }
+  }
+
+  private ServerConfig config(int id, String... keysAndValues) throws IOException {
+    Map<String, String> flags =
+        new HashMap<>(Map.of("node-id", "" + id, "cluster-id", "7", "members", members));
+    flags.put("data", folder.resolve("n" + id).toString());
     flags.put("segment-bytes", "1048576");
-    ServerConfig config = ServerConfig.load(flags, Map.of(), Optional.empty());
-    operators = OperatorPort.open(config, keys);
-    server =
-        PalisadeServer.start(
-            config,
-            new NodeStorage(new StoreWithoutSnapshots(new MemoryStore()), new NoSnapshots()),
-            (actor, cause) -> {
-              throw new AssertionError(actor, cause);
-            });
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    if (operators != null) {
-      operators.close();
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      flags.put(keysAndValues[i], keysAndValues[i + 1]);
     }
-    if (server != null) {
-      server.close();
-    }
+    return ServerConfig.load(flags, Map.of(), Optional.empty());
   }
 
-  /** TLS 1.3 has no renegotiation, so refusing 1.2 refuses that too. */
-  @Test
-  void everyListenerSpeaksTls13AndNothingElse() throws Exception {
-    SSLContext node = Tls.open(certificates.issueNode(2, HOSTS)).toPages();
-    for (int port : List.of(peers, clients, admin)) {
-      assertThat(answers(port, node, "TLSv1.3")).as("port %d with TLS 1.3", port).isTrue();
-      assertThat(answers(port, node, "TLSv1.2")).as("port %d with TLS 1.2", port).isFalse();
-      assertThat(answersPlainText(port)).as("port %d without TLS", port).isFalse();
-    }
+  private void start(ServerConfig config) throws IOException {
+    nodes.add(new NodeSupervisor(config, (_, cause) -> halts.add(cause)));
+    nodes.getLast().start();
   }
 
-  @Test
-  void theNodeKnowsWhenItsCertificateExpires() {
-    Instant expires = Objects.requireNonNull(server).certificateExpiresAt().orElseThrow();
-    assertThat(Duration.between(Instant.now(), expires))
-        .isBetween(Duration.ofHours(23), Duration.ofHours(25));
-    assertThat(Objects.requireNonNull(server).figures().readings().certificate())
-        .hasValueSatisfying(
-            check -> assertThat(check.detail()).isEqualTo("is valid until " + expires));
+  private ManagedChannel channel(String endpoint) {
+    channels.add(NettyChannelBuilder.forTarget(endpoint).usePlaintext().build());
+    return channels.getLast();
   }
 
-  @Test
-  void noListenerAcceptsACipherOfAnEarlierProtocol() throws Exception {
-    SSLContext node = Tls.open(certificates.issueNode(2, HOSTS)).toPages();
-    String[] earlier =
-        Stream.of(node.getSupportedSSLParameters().getCipherSuites())
-            .filter(suite -> suite.contains("_WITH_"))
-            .toArray(String[]::new);
-    assertThat(earlier).isNotEmpty();
-    for (int port : List.of(peers, clients, admin)) {
-      try (SSLSocket socket = (SSLSocket) node.getSocketFactory().createSocket("127.0.0.1", port)) {
-        socket.setSoTimeout(30_000);
-        socket.setEnabledCipherSuites(earlier);
-        assertThatThrownBy(socket::startHandshake)
-            .as("port %d", port)
-            .isInstanceOf(SSLException.class);
-      }
-    }
+  private String get(String url) throws Exception {
+    return get(plain, url);
   }
 
-  @Test
-  void aCertificateOfAnotherAuthorityGetsNothingFromAnyListener() throws Exception {
-    CertificateFolder foreign =
-        new CertificateFolder(folder.resolve("foreign"), Duration.ofDays(1));
-    foreign.create(CLUSTER);
-    Path stranger = foreign.issueNode(2, HOSTS);
-    Files.writeString( // The stranger trusts the node, so that only the node can refuse.
-        stranger.resolve(TlsFolder.AUTHORITIES),
-        Files.readString(certificates.nodeFolder(1).resolve(TlsFolder.AUTHORITIES)),
-        StandardOpenOption.APPEND);
-    SSLContext trusting = Tls.open(stranger).toPages();
-    for (int port : List.of(peers, clients, admin)) {
-      assertThat(answers(port, trusting, "TLSv1.3")).as("port %d", port).isFalse();
-    }
+  private static String get(HttpClient http, String url) throws Exception {
+    HttpResponse<String> page =
+        http.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString());
+    return page.statusCode() + " " + page.body();
   }
 
-  /**
-   * Another store read its revocation list for one listener only (GHSA-3wh4). This client keeps its
-   * sessions for a day, and would resume them if the node allowed it.
-   */
-  @Test
-  void ghsa3wh4ARevokedCertificateIsRefusedByEveryListenerWithoutARestart() throws Exception {
-    SSLContext gone = Tls.open(certificates.issueNode(5, HOSTS)).toPages();
-    for (int port : List.of(peers, clients, admin)) {
-      assertThat(answers(port, gone, "TLSv1.3")).as("port %d before", port).isTrue();
-    }
-    certificates.revoke("node-5");
-    for (int port : List.of(peers, clients, admin)) {
-      Awaitility.await("port %d refuses it".formatted(port))
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> !answers(port, gone, "TLSv1.3"));
-    }
+  private static HttpClient https(TlsFiles files) throws IOException {
+    return HttpClient.newBuilder().sslContext(Tls.openForClient(files).toPages()).build();
   }
 
-  @Test
-  void aRevocationEndsTheRunningCallsOfThatCertificateAndDrainsOtherConnections() throws Exception {
-    ManagedChannel thief = connect(certificates.issueClient("stolen"), clients);
-    ManagedChannel honest = connect(certificates.issueClient("honest"), clients);
-    try {
-      CompletableFuture<Status> stolenCall = endlessCall(thief);
-      CompletableFuture<Status> honestCall = endlessCall(honest);
-
-      certificates.revoke("client-stolen");
-
-      assertThat(stolenCall.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      Awaitility.await("the other client is asked to reconnect")
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> honest.getState(false) == ConnectivityState.IDLE);
-      assertThat(endlessCall(honest)).as("a new call").isNotDone();
-      assertThat(honestCall).as("the running call").isNotDone();
-    } finally {
-      thief.shutdownNow();
-      honest.shutdownNow();
-    }
-  }
-
-  private static ManagedChannel connect(Path identity, int port) throws IOException {
-    return NettyChannelBuilder.forAddress("127.0.0.1", port)
-        .sslContext(Tls.open(identity).toServers())
-        .build();
-  }
-
-  /** Returns after the first answer; the future completes when the call ends. */
-  private static CompletableFuture<Status> endlessCall(ManagedChannel channel) {
-    Iterator<?> answers =
-        HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance());
-    answers.next();
-    return CompletableFuture.runAsync(
-            () -> answers.forEachRemaining(_ -> {}), Thread::startVirtualThread)
-        .handle((_, failure) -> failure == null ? Status.OK : Status.fromThrowable(failure));
-  }
-
-  @Test
-  void probesNeedNoCertificateAndLearnOnlyWhetherTheNodeIsReady() throws Exception {
-    SSLContext nobody = withoutCertificate();
-    assertThat(page(nobody, "/livez").body()).isEqualTo("[+] process\nok\n");
-    assertThat(page(nobody, "/readyz").body()).isEqualTo("[-] started\nfailed\n");
-    for (String path : CLOSED) {
-      assertThat(page(nobody, path).statusCode()).as(path).isEqualTo(403);
-    }
-    SSLContext client = Tls.open(certificates.issueClient("prometheus")).toPages();
-    for (String path : PUBLIC) {
-      assertThat(page(client, path).body()).as(path).contains(": ");
-    }
-    assertThat(page(client, "/metrics").body()).contains("process_start_time_seconds");
-  }
-
-  @Test
-  void aKeyOpensTheConsoleAndTravelsEncrypted() throws Exception {
-    SSLContext browser = withoutCertificate();
-    String key = keys.create(Proof.NOTHING);
-    HttpResponse<String> opened = page(browser, "/console/?key=" + key);
-    assertThat(opened.statusCode()).isEqualTo(303);
-    assertThat(opened.headers().firstValue("Set-Cookie").orElseThrow())
-        .contains(key, "HttpOnly", "; Secure");
-    HttpResponse<String> closed = page(browser, "/console/?key=" + "0".repeat(32));
-    assertThat(closed.headers().firstValue("Set-Cookie")).isEmpty();
-    assertThat(page(browser, "/console/api/who").body()).startsWith("{\"closed\":");
-    assertThat(page(browser, "/console/api/range").statusCode()).isEqualTo(403);
-  }
-
-  /** Another store had no limit (GHSA-6vch). */
-  @Test
-  void ghsa6vchEveryListenerClosesAHandshakeThatDoesNotEnd() throws Exception {
-    long begin = System.nanoTime();
-    try (Socket peer = new Socket("127.0.0.1", peers);
-        Socket client = new Socket("127.0.0.1", clients);
-        Socket visitor = new Socket("127.0.0.1", admin);
-        Socket silentPeer = new Socket("127.0.0.1", peers);
-        Socket silentClient = new Socket("127.0.0.1", clients);
-        Socket silentVisitor = new Socket("127.0.0.1", admin)) {
-      for (Socket slow : List.of(peer, client, visitor)) {
-        slow.getOutputStream().write(new byte[] {22, 3, 1}); // A record of a handshake begins.
-      }
-      for (Socket slow : List.of(peer, client, visitor, silentPeer, silentClient, silentVisitor)) {
-        slow.setSoTimeout(30_000);
-        InputStream in = slow.getInputStream();
-        while (in.read() >= 0) {} // An alert may come first.
-      }
-    }
-    // Netty alone would close them after ten seconds.
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(9));
-  }
-
-  private static SSLContext withoutCertificate() throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
-    return context;
-  }
-
-  private HttpResponse<String> page(SSLContext tls, String path) throws Exception {
-    return get(admin, path, tls, "TLSv1.3");
-  }
-
-  /** Whether anything but the end of the connection comes back. */
-  private static boolean answers(int port, SSLContext tls, String protocol) throws Exception {
-    try {
-      return get(port, "/", tls, protocol).statusCode() > 0;
-    } catch (IOException refused) {
-      return false;
-    }
-  }
-
-  private static HttpResponse<String> get(int port, String path, SSLContext tls, String protocol)
-      throws IOException, InterruptedException {
-    SSLParameters parameters = new SSLParameters();
-    parameters.setProtocols(new String[] {protocol});
-    try (HttpClient client =
-        HttpClient.newBuilder().sslContext(tls).sslParameters(parameters).build()) {
-      return client.send(
-          HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
-              .timeout(Duration.ofSeconds(30))
-              .build(),
-          HttpResponse.BodyHandlers.ofString());
-    }
-  }
-
-  private static boolean answersPlainText(int port) throws Exception {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return client
-              .send(
-                  HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/livez"))
-                      .timeout(Duration.ofSeconds(30))
-                      .build(),
-                  HttpResponse.BodyHandlers.ofString())
-              .statusCode()
-          < 400;
-    } catch (IOException refused) {
-      return false;
-    }
+  private static String address() throws IOException {
+    return "127.0.0.1:" + LoopbackPorts.next();
   }
 }

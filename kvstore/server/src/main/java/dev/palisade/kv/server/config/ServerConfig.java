@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,10 @@ public record ServerConfig(
       @Nullable InetSocketAddress admin,
       @Nullable Etcd etcd,
       List<PortUrl> metrics) {
+    public boolean hasMetricsBesideNativeApi() {
+      return clients == null && etcd != null && etcd.hasAllPages();
+    }
+
     /** Where the etcd port listens; empty if there is none. */
     public List<PortUrl> etcdUrls() {
       return etcd == null ? List.of() : etcd.listen();
@@ -245,6 +250,18 @@ public record ServerConfig(
   /** This node among the members. */
   public MemberEndpoints own() {
     return members.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
+  }
+
+  /** Whether the native API has TLS at this node's address among the members, and so at theirs. */
+  public boolean isNativeApiEncrypted() {
+    Etcd etcd = listen.etcd();
+    InetSocketAddress own = own().clients();
+    List<PortUrl> urls = etcd == null || listen.clients() != null ? List.of() : etcd.advertised();
+    return urls.stream()
+        .filter(url -> url.address().getPort() == own.getPort())
+        .min(Comparator.comparing(url -> !url.address().equals(own)))
+        .map(PortUrl::hasTls)
+        .orElse(security.clientTls().isPresent());
   }
 
   private static List<String> warningsOf(Map<ConfigKey, Given> given) {

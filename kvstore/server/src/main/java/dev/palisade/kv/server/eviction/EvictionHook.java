@@ -200,7 +200,7 @@ public final class EvictionHook implements AutoCloseable {
       return evictions.states();
     }
     MemberAddress address = replica.membership().addresses().get(node);
-    if (address == null) {
+    if (address == null || address.client().isEmpty()) {
       return List.of();
     }
     ManagedChannel channel = dial(address.client());

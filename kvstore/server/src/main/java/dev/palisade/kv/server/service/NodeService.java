@@ -277,6 +277,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
             .setUptimeMillis((System.nanoTime() - startedNanos) / 1_000_000)
             .setStateHash(ByteString.copyFrom(progress.stateHash()))
             .setRepairing(replica.isRepairing())
+            .setServesMetrics(config.listen().hasMetricsBesideNativeApi())
             .setAdminEndpoint(figures.adminEndpoint())
             .setHeadroom(HeadroomWire.of(figures.headroom()))
             .setObserved(ObservedHealthWire.of(readings.node().health(), System.nanoTime()))

@@ -158,6 +158,7 @@ class ClientConnectionsTest {
           @Override
           public Attributes getAttributes() {
             return Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, of.getRemoteSocketAddress())
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, of.getLocalSocketAddress())
                 .build();
           }
