@@ -513,8 +513,10 @@ public final class PalisadeServer implements AutoCloseable {
     port.start();
     if (etcd != null) {
       etcd.start();
-      probes.gate().openWhenCurrent(etcdNode);
-      node.announcements().announce(EtcdServices.urlOf(config));
+      probes.gate().openWhenCurrent(etcdNode, this::isPublished);
+      if (!config.own().isNamed()) {
+        node.announcements().announce(EtcdServices.urlOf(config));
+      }
       LOG.info("serves etcd's API at {}", EtcdServices.urlOf(config));
     }
     timer.start(edge, connections, leadership, port);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Announcements {
-  private static final int MOST_CHARACTERS = 300;
+  public static final int MOST_CHARACTERS = 300;
 
   private final NodeId self;
   private final Predicate<NodeId> isPeer;

@@ -243,7 +243,7 @@ public final class EtcdMembers extends ClusterGrpc.ClusterImplBase {
     }
     String url = urls.apply(id);
     if (shown.getClientURLsCount() == 0 && !shown.getName().isEmpty() && !url.isEmpty()) {
-      shown.addClientURLs(url);
+      shown.addAllClientURLs(List.of(url.split(",", -1)));
     }
     return shown.build();
   }

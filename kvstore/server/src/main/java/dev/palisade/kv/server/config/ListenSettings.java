@@ -2,6 +2,7 @@ package dev.palisade.kv.server.config;
 
 import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
+import dev.palisade.raft.transport.Announcements;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -100,11 +101,16 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
       return null;
     }
     List<PortUrl> advertised = urls(ConfigKey.ADVERTISE_ETCD);
-    return new Etcd(
-        listen,
-        advertised.isEmpty() ? listen.stream().map(this::reachable).toList() : advertised,
-        hasAllPages,
-        awaitsFirstLeader);
+    if (advertised.isEmpty()) {
+      advertised = listen.stream().map(this::reachable).distinct().toList();
+    }
+    if (!own.isNamed() && PortUrl.join(advertised).length() > Announcements.MOST_CHARACTERS) {
+      throw given.wrong(
+          ConfigKey.ADVERTISE_ETCD,
+          "gives URLs of more than %d characters together; name fewer"
+              .formatted(Announcements.MOST_CHARACTERS));
+    }
+    return new Etcd(listen, advertised, hasAllPages, awaitsFirstLeader);
   }
 
   private PortUrl reachable(PortUrl listen) {

@@ -1,7 +1,9 @@
 package dev.palisade.kv.server.config;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * An address, and whether TLS is spoken there.
@@ -26,6 +28,11 @@ public record PortUrl(boolean hasTls, InetSocketAddress address) {
           "has the scheme '%s'; expected http or https".formatted(parts[0]));
     }
     return new PortUrl(scheme.equals("https"), MemberEndpoints.endpoint(parts[1]));
+  }
+
+  /** These URLs, with commas. */
+  public static String join(List<PortUrl> urls) {
+    return urls.stream().map(PortUrl::toString).collect(Collectors.joining(","));
   }
 
   /** Whether its host is the wildcard of IPv4 or IPv6. */

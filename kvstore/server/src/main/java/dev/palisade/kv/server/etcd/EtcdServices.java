@@ -10,6 +10,7 @@ import dev.palisade.kv.etcd.lease.EtcdLeases;
 import dev.palisade.kv.etcd.lock.EtcdElections;
 import dev.palisade.kv.etcd.lock.EtcdLocks;
 import dev.palisade.kv.etcd.watch.EtcdWatches;
+import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientLoop;
@@ -30,10 +31,13 @@ public record EtcdServices(
     AccessGuard guard,
     Passwords passwords,
     ClientLoop clients) {
-  /** Where etcd's clients reach a node with these settings; empty if it has no such port. */
+  /**
+   * Where etcd's clients reach a node with these settings, with commas; empty if it has no such
+   * port.
+   */
   public static String urlOf(ServerConfig config) {
     ServerConfig.Etcd port = config.listen().etcd();
-    return port == null ? "" : port.advertised().getFirst().toString();
+    return port == null ? "" : PortUrl.join(port.advertised());
   }
 
   public EtcdPort.Served on(EtcdNode node) {

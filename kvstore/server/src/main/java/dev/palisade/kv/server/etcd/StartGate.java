@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Holds connections of HTTP/2 back after a start, until the node has applied all that the cluster
@@ -15,10 +16,14 @@ import java.util.concurrent.TimeUnit;
 public final class StartGate {
   private static final long RETRY_MILLIS = 50;
 
+  /** A node whose name the leader cannot record, for whatever reason, still serves. */
+  private static final int MOST_READS_WITHOUT_NAME = 200;
+
   /** Only for the thread that serves clients. */
   private final SequencedMap<Channel, Runnable> held = new LinkedHashMap<>();
 
   private volatile boolean isOpen;
+  private int readsWithoutName;
 
   public StartGate(boolean isOpen) {
     this.isOpen = isOpen;
@@ -29,10 +34,14 @@ public final class StartGate {
     return isOpen;
   }
 
-  /** Opens for good once a linearizable read has succeeded on this node. Any thread. */
-  public void openWhenCurrent(EtcdNode node) {
+  /**
+   * Opens for good once a linearizable read has succeeded on this node. Any thread.
+   *
+   * @param isPublished whether the list of members has this node's name and URLs
+   */
+  public void openWhenCurrent(EtcdNode node, BooleanSupplier isPublished) {
     if (!isOpen) {
-      node.clients().execute(() -> read(node, new CurrentRoles(node)));
+      node.clients().execute(() -> read(node, new CurrentRoles(node), isPublished));
     }
   }
 
@@ -45,16 +54,20 @@ public final class StartGate {
     }
   }
 
-  private void read(EtcdNode node, CurrentRoles reads) {
+  private void read(EtcdNode node, CurrentRoles reads, BooleanSupplier isPublished) {
     Runnable retry =
-        () -> node.clients().schedule(() -> read(node, reads), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        () ->
+            node.clients()
+                .schedule(
+                    () -> read(node, reads, isPublished), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     if (!node.leadership().isKnown()) {
       retry.run();
       return;
     }
     reads.await(
         isCurrent -> {
-          if (isCurrent) {
+          if (isCurrent
+              && (isPublished.getAsBoolean() || ++readsWithoutName > MOST_READS_WITHOUT_NAME)) {
             open();
           } else {
             retry.run();
