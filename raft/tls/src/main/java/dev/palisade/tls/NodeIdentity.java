@@ -27,8 +27,8 @@ public record NodeIdentity(
   enum RefusedBy {
     EVERYBODY,
     PEERS,
-    /** Clients that dial another name of the node accept it. */
-    CLIENTS_OF_THE_HOST
+    /** Clients may dial another name of the node, and peers may allow other names. */
+    SOME
   }
 
   record Flaw(RefusedBy refusedBy, String text) {
@@ -50,7 +50,7 @@ public record NodeIdentity(
       if (clientHost != null && !HolderNames.serves(own, clientHost)) {
         flaws.add(
             new Flaw(
-                RefusedBy.CLIENTS_OF_THE_HOST,
+                RefusedBy.SOME,
                 "the certificate lacks the host " + clientHost + ", to which clients are sent"));
       }
       checkAsServer(credentials);
@@ -67,6 +67,16 @@ public record NodeIdentity(
         flaws.add(
             new Flaw(
                 RefusedBy.PEERS, "the certificate must serve as a client's: " + e.getMessage()));
+      }
+    }
+    if (peerHost != null) {
+      try {
+        for (CertifiedKey key : credentials.keys()) {
+          rules.peers().check(key.certificate());
+        }
+      } catch (CertificateException e) {
+        flaws.add(
+            new Flaw(RefusedBy.SOME, "the certificate must serve as a peer's: " + e.getMessage()));
       }
     }
     return List.copyOf(flaws);

@@ -241,7 +241,7 @@ public final class Tls implements AutoCloseable {
 
   /** For reading a node's pages: accepts a server whose certificate has the dialled host name. */
   public SSLContext toPages() {
-    Trust trust = new Trust(() -> current, Trust.ServerNames.HOST, certificate -> {});
+    Trust trust = ofServers(() -> current, Trust.ServerNames.HOST, certificate -> {});
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       KeyManager[] own = isAnonymous() ? new KeyManager[0] : new KeyManager[] {diallingKeys};
@@ -374,14 +374,16 @@ public final class Tls implements AutoCloseable {
   private SslContext connecting(
       Supplier<Credentials> trusted, Trust.ServerNames names, Trust.Rule rule) {
     SslContextBuilder client =
-        SslContextBuilder.forClient()
-            .trustManager(
-                new Trust(trusted, isSelfSigned() ? Trust.ServerNames.UNCHECKED : names, rule));
+        SslContextBuilder.forClient().trustManager(ofServers(trusted, names, rule));
     return rules
         .protocols()
         .context(
             GrpcSslContexts.configure(
                 isAnonymous() ? client : client.keyManager(diallingKeys), SslProvider.JDK));
+  }
+
+  private Trust ofServers(Supplier<Credentials> trusted, Trust.ServerNames names, Trust.Rule rule) {
+    return new Trust(trusted, isSelfSigned() ? Trust.ServerNames.UNCHECKED : names, rule);
   }
 
   private void use(Credentials credentials) {

@@ -4,6 +4,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.Exchange;
 import dev.palisade.kv.admin.Visitors;
+import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.kv.server.port.SubjectSpellings;
 import java.util.Optional;
@@ -12,20 +13,23 @@ import javax.net.ssl.SSLSession;
 
 /**
  * With TLS, a visitor of the admin port must show a certificate of this cluster, and belong to a
- * principal while roles are enforced. Without TLS there is nothing to check. Thread-safe.
+ * principal while roles are enforced. Without TLS, or if it only encrypts, there is nothing to
+ * check. Thread-safe.
  */
-record CertifiedVisitors(Supplier<Policy> policy, SubjectSpellings spellings) implements Visitors {
-  CertifiedVisitors(Supplier<Policy> policy) {
-    this(policy, new SubjectSpellings());
+record CertifiedVisitors(
+    Supplier<Policy> policy, SecurityConfig security, SubjectSpellings spellings)
+    implements Visitors {
+  CertifiedVisitors(Supplier<Policy> policy, SecurityConfig security) {
+    this(policy, security, new SubjectSpellings());
   }
 
   @Override
   public Optional<String> refusal(Exchange exchange) {
     SSLSession session = exchange.session();
-    if (session == null) {
+    if (session == null || security.clients() == SecurityConfig.Clients.NOTHING) {
       return Optional.empty();
     }
-    Proof shown = ShownCertificate.of(session);
+    Proof shown = ShownCertificate.of(session, security.isCommonNameUser());
     if (shown.equals(Proof.NOTHING)) {
       return Optional.of(
           "this page needs a client's certificate, for example: curl --cert tls.crt --key tls.key"

@@ -91,7 +91,9 @@ public final class MetricsPort implements AutoCloseable {
               "no such page; this port serves /metrics, /health, /livez and /readyz\n");
     }
     SSLSession session = exchange.session();
-    if (needsCertificate && session != null && ShownCertificate.of(session).equals(Proof.NOTHING)) {
+    if (needsCertificate
+        && session != null
+        && ShownCertificate.of(session, false).equals(Proof.NOTHING)) {
       return Page.text(HttpResponseStatus.FORBIDDEN, "this page needs a client's certificate\n");
     }
     return EtcdProbes.metrics(scrapes, Objects.requireNonNullElse(exchange.header("Accept"), ""))

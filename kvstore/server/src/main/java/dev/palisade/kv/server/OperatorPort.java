@@ -70,7 +70,8 @@ final class OperatorPort implements AutoCloseable {
     port =
         listener == null
             ? null
-            : new AdminPort(listener, scrapes, console, new CertifiedVisitors(this::policy));
+            : new AdminPort(
+                listener, scrapes, console, new CertifiedVisitors(this::policy, config.security()));
     try {
       metrics = new MetricsPort(config, scrapes);
     } catch (IOException e) {

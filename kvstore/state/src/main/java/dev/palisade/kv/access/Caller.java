@@ -25,7 +25,7 @@ public sealed interface Caller {
    * A principal.
    *
    * @param credential the id of the credential that it used; once that is revoked, the caller is a
-   *     stranger
+   *     stranger. 0 for a node, and for the common name of a certificate
    */
   record Known(String principal, long credential) implements Caller {
     @Override

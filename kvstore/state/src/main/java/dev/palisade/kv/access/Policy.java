@@ -143,15 +143,31 @@ public final class Policy {
     return switch (proof) {
       case Proof.Nothing(), Proof.WaiterKey _ -> Caller.STRANGER;
       case Proof.Within() -> Caller.NODE;
-      case Proof.Certificate(var name) ->
+      case Proof.Certificate(var name, var commonName) ->
           certificates.getOrDefault(
-              name, name.startsWith(NODES) ? new Caller.Known(name, 0) : Caller.STRANGER);
+              name, name.startsWith(NODES) ? new Caller.Known(name, 0) : named(commonName));
       case Proof.Token(var digest) -> tokens.getOrDefault(digest, Caller.STRANGER);
       case Proof.Password(var principal, var credential) -> {
         Caller caller = new Caller.Known(principal, credential);
-        yield isKnown(caller) ? caller : Caller.STRANGER;
+        yield credential != 0 && isKnown(caller) ? caller : Caller.STRANGER;
       }
     };
+  }
+
+  /** A common name never stands for a node, even if a principal has such a name. */
+  private Caller named(String commonName) {
+    return !commonName.isEmpty()
+            && !commonName.startsWith(NODES)
+            && principals.containsKey(commonName)
+        ? new Caller.Known(commonName, 0)
+        : Caller.STRANGER;
+  }
+
+  /** Whether a common name has identified the caller. Older feature levels know no such caller. */
+  public static boolean isByCommonName(Caller caller) {
+    return caller instanceof Caller.Known(var name, var credential)
+        && credential == 0
+        && !isNode(name, credential);
   }
 
   /** Whether the caller is a principal whose credential is still valid. */
@@ -164,7 +180,8 @@ public final class Policy {
     }
     Principal principal = principals.get(name);
     return principal != null
-        && principal.credentials().stream().anyMatch(each -> each.id() == credential);
+        && (credential == 0
+            || principal.credentials().stream().anyMatch(each -> each.id() == credential));
   }
 
   /** No credential that was added has the id 0. */

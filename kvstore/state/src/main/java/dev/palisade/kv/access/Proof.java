@@ -14,8 +14,17 @@ public sealed interface Proof {
   /** The call comes from within the node. */
   record Within() implements Proof {}
 
-  /** The name in a certificate that was checked. */
-  record Certificate(String name) implements Proof {}
+  /**
+   * The name in a certificate that was checked.
+   *
+   * @param commonName the principal that it stands for if no credential has its name; empty unless
+   *     the node that checked it takes common names as users
+   */
+  record Certificate(String name, String commonName) implements Proof {
+    public Certificate(String name) {
+      this(name, "");
+    }
+  }
 
   /** The SHA-256 of a token, as 64 hexadecimal digits. */
   record Token(String digest) implements Proof {

@@ -136,7 +136,9 @@ public record AuditedOperation(
   /** The principal, or the name in a certificate that belongs to no principal. */
   private static String nameOf(Proof proof, Policy policy) {
     String principal = policy.callerOf(proof).owner();
-    return principal.isEmpty() && proof instanceof Proof.Certificate(var name) ? name : principal;
+    return principal.isEmpty() && proof instanceof Proof.Certificate(var name, _)
+        ? name
+        : principal;
   }
 
   private static String nameOf(ErrorCode code) {

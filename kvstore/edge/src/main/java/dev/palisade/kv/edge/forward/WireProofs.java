@@ -13,7 +13,8 @@ final class WireProofs {
     ShownProof.Builder shown = ShownProof.newBuilder();
     return switch (proof) {
       case Proof.Nothing(), Proof.Within() -> ShownProof.getDefaultInstance();
-      case Proof.Certificate(var name) -> shown.setCertificate(name).build();
+      case Proof.Certificate(var name, var commonName) ->
+          shown.setCertificate(name).setCommonName(commonName).build();
       case Proof.WaiterKey(var key) -> shown.setWaiterKey(ByteString.copyFrom(key)).build();
       case Proof.Token(var digest) -> shown.setTokenDigest(digest).build();
       case Proof.Password(var principal, var credential) ->
@@ -28,7 +29,7 @@ final class WireProofs {
   static Proof of(ShownProof shown) {
     return switch (shown.getKindCase()) {
       case KIND_NOT_SET -> Proof.NOTHING;
-      case CERTIFICATE -> new Proof.Certificate(shown.getCertificate());
+      case CERTIFICATE -> new Proof.Certificate(shown.getCertificate(), shown.getCommonName());
       case WAITER_KEY -> new Proof.WaiterKey(shown.getWaiterKey().toByteArray());
       case TOKEN_DIGEST -> new Proof.Token(shown.getTokenDigest());
       case PASSWORD ->

@@ -87,7 +87,7 @@ public final class WireErrors {
   /** Tells an unknown caller which certificate it showed; the state's own texts never change. */
   public static Error namingCaller(Error error, Proof shown) {
     return error.getCode() == ErrorCode.UNKNOWN_CALLER
-            && shown instanceof Proof.Certificate(var name)
+            && shown instanceof Proof.Certificate(var name, _)
         ? error.toBuilder()
             .setMessage(error.getMessage() + "; this call showed the certificate of '" + name + "'")
             .build()

@@ -105,7 +105,10 @@ public final class Writes {
       return;
     }
     int level = state.get().featureLevel();
-    int needed = neededLevel(request.command(), arrival);
+    int needed =
+        Math.max(
+            neededLevel(request.command(), arrival),
+            Policy.isByCommonName(request.caller()) ? FeatureLevel.IN_PLACE : FeatureLevel.OLDEST);
     if (needed > level) {
       calls.refuse(operation, WireErrors.levelTooLow(level, needed), arrival.reply());
       return;

@@ -71,6 +71,7 @@ record RequestHead(String method, String target, List<Map.Entry<String, String>>
 
   Metadata metadata() {
     Metadata metadata = new Metadata();
+    metadata.put(Visitor.SENDS_JSON, "true");
     for (Map.Entry<String, String> header : headers) {
       String given = header.getKey();
       String name = given.startsWith(METADATA) ? given.substring(METADATA.length()) : given;

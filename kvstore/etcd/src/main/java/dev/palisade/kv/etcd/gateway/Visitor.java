@@ -1,6 +1,7 @@
 package dev.palisade.kv.etcd.gateway;
 
 import io.grpc.Attributes;
+import io.grpc.Metadata;
 import java.util.function.LongConsumer;
 
 /**
@@ -11,4 +12,8 @@ import java.util.function.LongConsumer;
  * @param arriving gets each change of the bytes of requests that are not parsed yet
  * @param leaving gets each change of the bytes of answers that are not written yet
  */
-public record Visitor(Attributes attributes, LongConsumer arriving, LongConsumer leaving) {}
+public record Visitor(Attributes attributes, LongConsumer arriving, LongConsumer leaving) {
+  /** In the headers of each of its calls. It gives no right. */
+  public static final Metadata.Key<String> SENDS_JSON =
+      Metadata.Key.of("palisade-json", Metadata.ASCII_STRING_MARSHALLER);
+}

@@ -5,6 +5,7 @@ import dev.palisade.kv.etcd.auth.AuthError;
 import dev.palisade.kv.etcd.auth.CurrentRoles;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.gateway.Visitor;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.AuthorizationHeader;
 import dev.palisade.kv.server.port.ClientLoop;
@@ -39,7 +40,7 @@ record EtcdAccess(
 
   private void identify(GuardedCall<?, ?> call, MethodRule rule) {
     String header = headerOf(call);
-    Proof proof = header == null ? guard.certificateOf(call) : logins.known(header);
+    Proof proof = header == null ? certificateOf(call) : logins.known(header);
     if (proof == null || guard.admit(call, rule, proof, () -> end(call)) != null) {
       call.whenOver(roles.await(isCurrent -> identifyAgain(call, rule, isCurrent)));
     }
@@ -48,11 +49,20 @@ record EtcdAccess(
   private void identifyAgain(GuardedCall<?, ?> call, MethodRule rule, boolean isCurrent) {
     String header = headerOf(call);
     if (header == null) {
-      judge(call, rule, guard.certificateOf(call), isCurrent);
+      judge(call, rule, certificateOf(call), isCurrent);
     } else {
       call.whenOver(
           logins.identify(call.connection(), header, proof -> judge(call, rule, proof, isCurrent)));
     }
+  }
+
+  /** As in etcd, no common name counts for JSON. */
+  private Proof certificateOf(GuardedCall<?, ?> call) {
+    Proof shown = guard.certificateOf(call);
+    return shown instanceof Proof.Certificate(var name, _)
+            && call.headers().containsKey(Visitor.SENDS_JSON)
+        ? new Proof.Certificate(name)
+        : shown;
   }
 
   private void judge(
@@ -64,17 +74,18 @@ record EtcdAccess(
     Status refusal = guard.admit(call, rule, proof, () -> end(call));
     if (refusal != null && isCurrent) {
       guard.audit(call, proof);
-      call.revoke(translate(refusal, call).getStatus());
+      call.revoke(translate(refusal, call, proof).getStatus());
     } else if (refusal != null) {
       call.revoke(roles.unconfirmed(EtcdCallers.needsLeader(call.headers())).getStatus());
     }
   }
 
-  private StatusRuntimeException translate(Status refusal, GuardedCall<?, ?> call) {
+  private StatusRuntimeException translate(Status refusal, GuardedCall<?, ?> call, Proof proof) {
     if (!node.state().get().policy().isEnforced()) {
       return EtcdErrors.own(refusal, String.valueOf(refusal.getDescription()));
     }
-    if (refusal.getCode() == Status.Code.PERMISSION_DENIED) {
+    if (refusal.getCode() == Status.Code.PERMISSION_DENIED
+        || (proof instanceof Proof.Certificate(_, var user) && !user.isEmpty())) {
       return AuthError.DENIED.exception();
     }
     return (headerOf(call) == null ? AuthError.NO_USER_NAME : AuthError.INVALID_TOKEN).exception();

@@ -210,7 +210,7 @@ public final class AccessGuard {
       return Status.UNAUTHENTICATED.withDescription(
           "this cluster serves only its principals, and this call is not identified as one of"
               + " theirs"
-              + (proof instanceof Proof.Certificate(var name)
+              + (proof instanceof Proof.Certificate(var name, _)
                   ? "; it showed the certificate of '" + name + "'"
                   : ""));
     }
@@ -248,7 +248,7 @@ public final class AccessGuard {
     Policy now = policy.get();
     String principal = now.callerOf(proof).owner();
     boolean isStranger = now.isEnforced() && !now.isKnown(now.callerOf(proof));
-    String shown = proof instanceof Proof.Certificate(var name) ? name : "";
+    String shown = proof instanceof Proof.Certificate(var name, _) ? name : "";
     trail.add(
         new AuditedAction(
             isStranger ? AuditedAction.Kind.STRANGER : AuditedAction.Kind.ADMINISTRATION,

@@ -39,6 +39,7 @@ public final class ClientConnection extends Connection {
   private static final long REFUSED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final @Nullable Channel channel;
+  private final ClientSecurity security;
   private final AtomicLong openCalls = new AtomicLong();
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -61,7 +62,12 @@ public final class ClientConnection extends Connection {
    * channel.
    */
   public ClientConnection(@Nullable Channel channel, long nowNanos) {
+    this(channel, ClientSecurity.NONE, nowNanos);
+  }
+
+  ClientConnection(@Nullable Channel channel, ClientSecurity security, long nowNanos) {
     super(nowNanos);
+    this.security = security;
     this.channel = channel;
     activeNanos = nowNanos;
     updatedNanos = nowNanos;
@@ -77,15 +83,17 @@ public final class ClientConnection extends Connection {
   Proof certificate(@Nullable SSLSession session) {
     Proof known = certificate;
     if (known == null) {
-      known = ShownCertificate.of(session);
+      known = security.proofOf(session);
       certificate = known;
     }
     return known;
   }
 
-  /** Whether it uses TLS, and the client has shown no certificate. */
+  /** Whether it uses TLS, and only a login lets it in, as it has shown no certificate. */
   boolean isAnonymous(@Nullable SSLSession session) {
-    return session != null && certificate(session) instanceof Proof.Nothing;
+    return session != null
+        && security.demandsIdentity()
+        && certificate(session) instanceof Proof.Nothing;
   }
 
   /** Null unless it is open, and speaks HTTP/2. */

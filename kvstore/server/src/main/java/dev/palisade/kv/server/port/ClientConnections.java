@@ -130,7 +130,7 @@ public final class ClientConnections {
       helper = parent.helper;
       // Connections take turns after 64 KiB at most, so that a flood does not delay the others.
       config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
-      connection = new ClientConnection(this, System.nanoTime());
+      connection = new ClientConnection(this, parent.security, System.nanoTime());
       SocketAddress remote = remoteAddress();
       if (remote != null) {
         Ends ends = new Ends(localAddress(), remote);

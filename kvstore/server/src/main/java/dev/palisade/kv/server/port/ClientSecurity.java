@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.tls.Handshakes;
@@ -12,6 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +23,20 @@ import org.jspecify.annotations.Nullable;
 public final class ClientSecurity {
   /** Everybody may connect. */
   public static final ClientSecurity NONE =
-      new ClientSecurity(null, 0, SecurityConfig.Clients.CERTIFICATE);
+      new ClientSecurity(null, 0, SecurityConfig.Clients.CERTIFICATE, false);
 
   private final @Nullable SslContext context;
   private final @Nullable Handshakes handshakes;
+  private final boolean demandsIdentity;
+  private final boolean isCommonNameUser;
 
   /**
    * @param tls the identity of this node; null for none
    */
-  private ClientSecurity(@Nullable Tls tls, long clusterId, SecurityConfig.Clients clients) {
+  private ClientSecurity(
+      @Nullable Tls tls, long clusterId, SecurityConfig.Clients clients, boolean isCommonNameUser) {
+    this.isCommonNameUser = isCommonNameUser;
+    demandsIdentity = clients != SecurityConfig.Clients.NOTHING;
     context =
         tls == null
             ? null
@@ -37,12 +44,22 @@ public final class ClientSecurity {
               case CERTIFICATE -> tls.acceptingClients(clusterId);
               case CERTIFICATE_OR_LOGIN, NOTHING -> tls.acceptingAnonymousClients(clusterId);
             };
-    handshakes =
-        tls == null ? null : new Handshakes(tls, clients != SecurityConfig.Clients.NOTHING);
+    handshakes = tls == null ? null : new Handshakes(tls, demandsIdentity);
   }
 
   public static ClientSecurity of(@Nullable Tls tls, ServerConfig config) {
-    return new ClientSecurity(tls, config.clusterId(), config.security().clients());
+    return new ClientSecurity(
+        tls, config.clusterId(), config.security().clients(), config.security().isCommonNameUser());
+  }
+
+  /** What the certificate of a connection proves. */
+  Proof proofOf(@Nullable SSLSession session) {
+    return ShownCertificate.of(session, isCommonNameUser);
+  }
+
+  /** Whether a client with TLS needs a certificate or a login, whatever it calls. */
+  boolean demandsIdentity() {
+    return demandsIdentity;
   }
 
   /** For the port for clients. */

@@ -42,7 +42,8 @@ public final class ConsoleHeader implements ServerInterceptor {
   private static boolean mayBeOfNode(ServerCall<?, ?> call) {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     return session == null
-        || (ClientConnection.current().certificate(session) instanceof Proof.Certificate(var name)
+        || (ClientConnection.current().certificate(session)
+                instanceof Proof.Certificate(var name, _)
             && name.startsWith("node/"));
   }
 

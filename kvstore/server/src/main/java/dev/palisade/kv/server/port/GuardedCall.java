@@ -49,7 +49,7 @@ public final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     return connection;
   }
 
-  /** Whether it uses TLS without a certificate. */
+  /** Whether it needs a login in place of a certificate. */
   public boolean isAnonymous() {
     return connection.isAnonymous(session());
   }

@@ -1,13 +1,16 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.tls.CertificateName;
+import dev.palisade.tls.HolderNames;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the name in the certificate of a connection. Stateless, thread-safe. */
@@ -19,8 +22,9 @@ public final class ShownCertificate {
    * all others the whole subject, which always contains an equals sign.
    *
    * @param session null without TLS
+   * @param isCommonNameUser whether the proof of those others has their common name
    */
-  public static Proof of(@Nullable SSLSession session) {
+  public static Proof of(@Nullable SSLSession session, boolean isCommonNameUser) {
     if (session == null) {
       return Proof.NOTHING;
     }
@@ -28,12 +32,13 @@ public final class ShownCertificate {
       Certificate[] chain = session.getPeerCertificates();
       if (chain.length > 0 && chain[0] instanceof X509Certificate own) {
         Optional<CertificateName> name = CertificateName.of(own);
+        if (name.isPresent()) {
+          boolean isNode = name.get().kind() == CertificateName.Kind.NODE;
+          return new Proof.Certificate((isNode ? Policy.NODES : "") + name.get().name());
+        }
+        X500Principal subject = own.getSubjectX500Principal();
         return new Proof.Certificate(
-            name.isEmpty()
-                ? own.getSubjectX500Principal().getName()
-                : name.get().kind() == CertificateName.Kind.CLIENT
-                    ? name.get().name()
-                    : "node/" + name.get().name());
+            subject.getName(), isCommonNameUser ? HolderNames.commonName(subject).orElse("") : "");
       }
       return Proof.NOTHING;
     } catch (SSLPeerUnverifiedException | CertificateException none) {

@@ -20,9 +20,9 @@ public final class SubjectSpellings {
   private volatile Index index = new Index(Policy.OPEN, Map.of());
 
   public Proof respell(Proof shown, Policy policy) {
-    if (!(shown instanceof Proof.Certificate(var subject))
+    if (!(shown instanceof Proof.Certificate(var subject, var commonName))
         || !SubjectName.isSubject(subject)
-        || policy.isKnown(policy.callerOf(shown))) {
+        || policy.isKnown(policy.callerOf(new Proof.Certificate(subject)))) {
       return shown;
     }
     Index known = index;
@@ -30,9 +30,12 @@ public final class SubjectSpellings {
       known = new Index(policy, spellingsIn(policy));
       index = known;
     }
+    if (known.spellings().isEmpty()) {
+      return shown;
+    }
     try {
       return new Proof.Certificate(
-          known.spellings().getOrDefault(SubjectName.of(subject), subject));
+          known.spellings().getOrDefault(SubjectName.of(subject), subject), commonName);
     } catch (IllegalArgumentException unreadable) {
       return shown;
     }
