@@ -13,6 +13,7 @@ import dev.palisade.kv.state.OutcomeDecoder;
 import dev.palisade.kv.state.RequestDecoder;
 import dev.palisade.raft.log.LogDecoder;
 import dev.palisade.raft.transport.BeatDecoder;
+import dev.palisade.raft.transport.DescriptionDecoder;
 import dev.palisade.raft.transport.PeerFrameDecoder;
 import dev.palisade.raft.transport.SnapshotFrameDecoder;
 import java.io.IOException;
@@ -42,6 +43,8 @@ enum Target {
   BEAT(new BeatDecoder()),
   /** What a peer sends while a snapshot is fetched. */
   TRANSFER(new SnapshotFrameDecoder()),
+  /** What a peer answers to a node without ids. */
+  BOOTSTRAP(new DescriptionDecoder()),
   /** The description of a snapshot. */
   MANIFEST(new ManifestDecoder()),
   /** A backup, encrypted or not. */

@@ -2,6 +2,8 @@ package dev.palisade.sim;
 
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
+import dev.palisade.sim.world.Scheduler;
+import dev.palisade.sim.world.Trace;
 import dev.palisade.sim.world.World;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -17,19 +19,23 @@ record Phases(World world) {
 
   /** Runs all phases; returns what an oracle found, or null. */
   RunReport.@Nullable Failure failureOf(Runnable all) {
+    return failureOf(world.scheduler(), world.trace(), all);
+  }
+
+  static RunReport.@Nullable Failure failureOf(Scheduler scheduler, Trace trace, Runnable all) {
     try {
       all.run();
       return null;
     } catch (Violation violation) {
-      world.trace().note("VIOLATION of " + violation.oracle() + ": " + violation.getMessage());
-      return failure(violation.oracle(), violation.getMessage());
+      trace.note("VIOLATION of " + violation.oracle() + ": " + violation.getMessage());
+      return failure(scheduler, violation.oracle(), violation.getMessage());
     } catch (RuntimeException broken) {
-      return failure(Oracle.INVARIANTS, "stopped by " + broken);
+      return failure(scheduler, Oracle.INVARIANTS, "stopped by " + broken);
     }
   }
 
-  private RunReport.Failure failure(Oracle oracle, String message) {
-    return new RunReport.Failure(oracle.name(), message, world.scheduler().nowNanos());
+  private static RunReport.Failure failure(Scheduler scheduler, Oracle oracle, String message) {
+    return new RunReport.Failure(oracle.name(), message, scheduler.nowNanos());
   }
 
   void awaitEqualStates() {

@@ -158,6 +158,9 @@ public final class Simulation {
 
   /** Runs another plan with everything else as the scenario decides. */
   public static RunReport run(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
+    if (scenario.profile() == Profile.FOUNDING) {
+      return FoundingRun.of(scenario, listener);
+    }
     if (scenario.profile() == Profile.STORM) {
       return StormReport.of(scenario, listener);
     }

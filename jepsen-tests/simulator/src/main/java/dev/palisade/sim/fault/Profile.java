@@ -52,6 +52,8 @@ public enum Profile {
   ETCD(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** The same with roles, logins that end, restores, and an upgrade from feature level 4. */
   ETCD_OPERATIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
+  /** Nodes that get their ids from each other, with crashes, lost messages and wiped disks. */
+  FOUNDING(EnumSet.noneOf(Family.class)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
   FORWARDING(EnumSet.allOf(Family.class)),
   /** All faults, in a mix that differs from seed to seed. One seed in ten has etcd's clients. */

@@ -8,6 +8,7 @@ public enum Oracle {
       "entries with the same id have the same bytes and follow the same entry on every replica"),
   STATE_MACHINE_SAFETY("no two replicas apply different entries at the same index"),
   DURABLE_PROMISES("after a restart a replica knows every vote and entry that it reported"),
+  FOUNDING("founders with the same data, members and token form one new cluster, and no others"),
   EMPTY_START("a node that lost its disk takes no part again, and no other node is refused"),
   EQUAL_STATE("replicas that applied the same entries have the same outcomes and the same hash"),
   STATE_MODEL("outcomes and reads agree with a simple model of the commands"),

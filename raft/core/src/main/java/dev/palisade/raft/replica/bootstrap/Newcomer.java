@@ -188,10 +188,7 @@ public final class Newcomer {
     if (idIn(newest) == 0) {
       return new Decision.Refuse(cluster + " has no member at " + own.peer());
     }
-    NodeId self =
-        agreement != null && isOwn(newest.charter())
-            ? agreement.vote().node()
-            : new NodeId(idIn(newest));
+    NodeId self = new NodeId(idIn(newest));
     for (Running peer : running) {
       boolean isUsed = peer.haveRun().contains(self) || peer.members().isRetired(self);
       if (isUsed && peer.clusterId() == newest.clusterId()) { // Keeps N2.
@@ -201,6 +198,11 @@ public final class Newcomer {
       }
     }
     Charter charter = newest.charter();
+    if (agreement != null && charter != null && !charter.members().isMember(self)) {
+      return new Decision.Refuse(
+          "the member at %s was added to %s, so it needs an empty folder and the initial-cluster-state 'existing'"
+              .formatted(own.peer(), cluster));
+    }
     String difference = differenceOf(charter);
     if (difference != null) { // Keeps N3.
       return new Decision.Refuse(

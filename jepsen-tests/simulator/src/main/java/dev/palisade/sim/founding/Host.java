@@ -1,0 +1,220 @@
+package dev.palisade.sim.founding;
+
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.Decision;
+import dev.palisade.raft.replica.bootstrap.Identity;
+import dev.palisade.raft.replica.bootstrap.Newcomer;
+import dev.palisade.raft.replica.bootstrap.PeerState;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A machine with a disk, whose process restarts by itself. Its bootstrap is the real one. Its
+ * running node is a model: it calls the members, shares its roster, and applies configurations
+ * late.
+ */
+final class Host {
+  private static final long TURN = 100_000_000;
+
+  private final FoundingTrial trial;
+  final MemberAddress address;
+
+  /** Its flags as a founder; null if they say that it joins. */
+  private PeerState.@Nullable Founding flags;
+
+  private List<MemberAddress> listed = List.of();
+
+  // On its disk.
+  private PeerState.@Nullable Founding vote;
+  private @Nullable Identity identity;
+  private final TreeSet<NodeId> roster = new TreeSet<>();
+  private int appliedConfiguration;
+
+  private @Nullable Newcomer newcomer;
+  private final TreeSet<String> asking = new TreeSet<>();
+  private long process;
+  private boolean isUp;
+  private boolean wasRefused;
+
+  Host(FoundingTrial trial, MemberAddress address) {
+    this.trial = trial;
+    this.address = address;
+  }
+
+  boolean hasNode() {
+    return identity != null;
+  }
+
+  boolean wasRefused() {
+    return wasRefused;
+  }
+
+  /** Starts on an empty disk, as a founder. */
+  void found(Charter charter, NodeId self) {
+    wipe();
+    flags = new PeerState.Founding(charter, self);
+    restart();
+  }
+
+  /** Starts on an empty disk, to join these members. */
+  void join(Membership members) {
+    wipe();
+    flags = null;
+    listed = List.copyOf(members.addresses().values());
+    restart();
+  }
+
+  /** Stops, and loses its disk. */
+  void wipe() {
+    stop();
+    note("is empty");
+    vote = null;
+    identity = null;
+    roster.clear();
+    appliedConfiguration = 0;
+    wasRefused = false;
+  }
+
+  private void stop() {
+    process++;
+    isUp = false;
+    newcomer = null;
+    asking.clear();
+  }
+
+  private void restart() {
+    stop();
+    after(
+        trial.downtime(),
+        () -> {
+          isUp = true;
+          if (identity != null) {
+            roster.add(identity.self());
+            trial.oracle.runs(identity.self());
+          } else if (flags == null) {
+            newcomer = Newcomer.joining(address, listed);
+          } else {
+            newcomer =
+                Newcomer.founding(
+                    vote == null ? flags : vote, trial.needsAll, trial.rng.next(), this::save);
+          }
+          turn();
+        });
+  }
+
+  /** A crash before or after the write ends the process; the rest of its turn has no effect. */
+  private void save(PeerState.Founding next) {
+    if (isUp && !crashes(0.05)) {
+      vote = next;
+      note(
+          "promised "
+              + next.promised()
+              + ", accepted "
+              + next.clusterId()
+              + " in "
+              + next.accepted());
+      crashes(0.05);
+    }
+  }
+
+  private boolean crashes(double chance) {
+    boolean does = trial.fails(chance);
+    if (does) {
+      note("crashes");
+      restart();
+    }
+    return does;
+  }
+
+  private void turn() {
+    after(identity == null ? TURN : 5 * TURN, this::turn);
+    if (crashes(0.01)) {
+      return;
+    }
+    Newcomer deciding = newcomer;
+    if (deciding == null) {
+      callMembers();
+      return;
+    }
+    deciding.peers().stream().filter(asking::add).forEach(peer -> ask(deciding, peer));
+    Decision decision = deciding.decide(trial.scheduler.nowNanos());
+    switch (isUp ? decision : new Decision.Wait()) {
+      case Decision.Wait() -> {}
+      case Decision.Refuse(var why) -> {
+        note("is refused: " + why);
+        wasRefused = true;
+        restart();
+      }
+      case Decision.Start(var found) -> {
+        note("is " + found.self() + " of cluster " + found.clusterId());
+        trial.oracle.decided(address, flags == null ? null : flags.charter(), found);
+        if (!crashes(0.3)) {
+          identity = found;
+          restart();
+        }
+      }
+    }
+  }
+
+  private void ask(Newcomer deciding, String peer) {
+    after(
+        trial.delay(),
+        () -> {
+          Host other = trial.reach(this, peer);
+          PeerState state = other == null ? new PeerState.Silent("lost") : other.answer(this);
+          after(
+              trial.delay(),
+              () -> {
+                asking.remove(peer);
+                deciding.answered(peer, state);
+              });
+        });
+  }
+
+  private PeerState answer(Host caller) {
+    if (newcomer != null) {
+      newcomer.calledBy(caller.address.peer(), trial.scheduler.nowNanos());
+      return newcomer.state();
+    }
+    return isUp && identity != null
+        ? new PeerState.Running(
+            identity.clusterId(), identity.charter(), members(), List.copyOf(roster))
+        : new PeerState.Silent("down");
+  }
+
+  private void callMembers() {
+    if (!trial.fails(0.8)) {
+      appliedConfiguration = trial.oracle.configurations().size() - 1;
+    }
+    for (MemberAddress member : members().addresses().values()) {
+      Host other = trial.reach(this, member.peer());
+      if (other != null && other.answer(this) instanceof PeerState.Running running) {
+        roster.addAll(running.haveRun());
+      }
+    }
+  }
+
+  private Membership members() {
+    return trial.oracle.configurations().get(appliedConfiguration);
+  }
+
+  /** Does nothing if the process has ended by then. */
+  private void after(long nanos, Runnable action) {
+    long own = process;
+    trial.scheduler.after(
+        nanos,
+        () -> {
+          if (process == own) {
+            action.run();
+          }
+        });
+  }
+
+  private void note(String event) {
+    trial.trace.note(address.peer() + " " + event);
+  }
+}

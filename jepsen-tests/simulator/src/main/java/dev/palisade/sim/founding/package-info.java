@@ -1,0 +1,10 @@
+/**
+ * Nodes that found and join a cluster from addresses alone, with crashes, lost messages and wiped
+ * disks.
+ *
+ * <p>Imports the bootstrap, and the world's scheduler. {@code CleanSeedsTest} runs it.
+ */
+@NullMarked
+package dev.palisade.sim.founding;
+
+import org.jspecify.annotations.NullMarked;

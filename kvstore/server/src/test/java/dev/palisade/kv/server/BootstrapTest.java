@@ -1,0 +1,275 @@
+package dev.palisade.kv.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.palisade.kv.backup.recovery.NewNode;
+import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.server.bootstrap.Founder;
+import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.bootstrap.NodeFolder;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.state.ForeignState;
+import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.kv.state.store.Store;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.RangeResponse;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.runtime.LoopbackPorts;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes in this process that get only names and URLs. */
+@Timeout(300)
+class BootstrapTest {
+  private final Path root;
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Queue<String> halts = new ConcurrentLinkedQueue<>();
+  private final Host a;
+  private final Host b;
+  private final Host c;
+
+  BootstrapTest(@TempDir Path root) throws IOException {
+    this.root = root;
+    a = new Host("a");
+    b = new Host("b");
+    c = new Host("c");
+  }
+
+  @AfterEach
+  void stopAll() {
+    threads.shutdownNow();
+    threads.close();
+    Stream.of(a, b, c).parallel().forEach(Host::stop);
+    assertThat(halts).isEmpty();
+  }
+
+  @Test
+  void aLateFounderEntersAndAWipedOneIsRefused() throws Exception {
+    Future<ServerConfig> first = a.start(false, a, b, c);
+    long cluster = b.start(false, c, b, a).get().clusterId();
+    assertThat(first.get().clusterId()).isEqualTo(cluster);
+    a.put();
+    Files.createDirectories(c.data().resolve("lost+found"));
+    assertThat(c.start(false, a, b, c).get().clusterId()).isEqualTo(cluster);
+    assertThat(c.get().getCount()).isOne();
+
+    c.stop();
+    assertThat(c.start(false, c).get().self()).isEqualTo(new NodeId(3));
+    assertThat(c.get().getCount()).isOne();
+
+    c.wipe();
+    assertHasRun(c.start(false, c)); // Only the calls of the others tell it.
+    assertThat(c.data().resolve("log")).doesNotExist();
+    a.put();
+  }
+
+  @Test
+  @Tag("slow")
+  void aClusterThatIsFoundedAgainIsAnotherOne() throws Exception {
+    long before = a.start(false, a).get().clusterId();
+    a.stop();
+    DurableFiles.delete(a.data().resolve("log"));
+    assertThatThrownBy(a.start(false, a)::get).hasMessageContaining("its log is missing");
+    DurableFiles.delete(a.data().resolve("state"));
+    assertThat(a.start(false, a).get().clusterId()).isNotEqualTo(before);
+  }
+
+  @Test
+  @Tag("slow")
+  void foundersWithAStateAdmitOnlyThatStateAndOnlyOnce() throws Exception {
+    Future<ServerConfig> first = a.convert();
+    b.convert().get();
+    first.get();
+    assertThat(a.get().getHeader().getRevision()).isEqualTo(41);
+    a.put();
+    assertThatThrownBy(c.start(false, a, b, c)::get)
+        .hasMessageContaining("but this node with no data");
+    c.convert().get();
+    assertThat(c.get().getKvs(0).getCreateRevision()).isEqualTo(42);
+
+    c.wipe();
+    assertHasRun(c.convert());
+    assertHasRun(c.start(true, a, b, c));
+  }
+
+  @Test
+  void aRestoredFolderKeepsItsIdsWhateverTheFlagsSay() throws Exception {
+    NodeId self = new NodeId(9);
+    Membership alone =
+        Membership.ofVoters(List.of(self))
+            .withAddresses(Map.of(self, new MemberAddress(a.peer, a.client)));
+    new NewNode(77, self, alone, Continuation.SAME_EPOCH)
+        .restoreFrom(BootstrapTest::atRevision41, a.data());
+
+    ServerConfig config = a.start(true, b, c).get();
+
+    assertThat(config.clusterId()).isEqualTo(77);
+    assertThat(config.self()).isEqualTo(self);
+    assertThat(a.get().getHeader().getRevision()).isEqualTo(41);
+  }
+
+  private static void assertHasRun(Future<ServerConfig> start) {
+    assertThatThrownBy(start::get).hasMessageContainingAll("has run before", "etcdctl member add");
+  }
+
+  private static StateSummary atRevision41(StateBuilder empty) throws IOException {
+    try (Store store = empty.open()) {
+      new ForeignState(store, 41, 41).finish();
+      store.flush();
+    }
+    return empty.checkRows();
+  }
+
+  private final class Host {
+    final String name;
+    final String peer = "127.0.0.1:" + LoopbackPorts.next();
+    final String client = "127.0.0.1:" + LoopbackPorts.next();
+    private volatile @Nullable NodeSupervisor node;
+
+    Host(String name) throws IOException {
+      this.name = name;
+    }
+
+    Path data() {
+      return root.resolve(name);
+    }
+
+    Future<ServerConfig> start(boolean isExisting, Host... members) {
+      return threads.submit(() -> run(flags(isExisting, members)));
+    }
+
+    /** Starts as one of three founders that have a state. */
+    Future<ServerConfig> convert() {
+      List<Host> all = List.of(a, b, c);
+      TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
+      all.forEach(
+          each ->
+              addresses.put(
+                  new NodeId(all.indexOf(each) + 1),
+                  each.flags(false).ownAt(List.of("http://" + each.peer))));
+      Membership members =
+          Membership.ofVoters(List.copyOf(addresses.keySet())).withAddresses(addresses);
+      return threads.submit(
+          () -> {
+            try (NodeFolder folder = new NodeFolder(data());
+                Founder founder =
+                    new Founder(
+                        folder, flags(false, this), Bootstrap.provisional(this::settings), true)) {
+              founder.found(
+                  members,
+                  new NodeId(all.indexOf(this) + 1),
+                  "41",
+                  false,
+                  BootstrapTest::atRevision41,
+                  Continuation.SAME_EPOCH);
+            }
+            return run(flags(false, this));
+          });
+    }
+
+    void stop() {
+      Optional.ofNullable(node).ifPresent(NodeSupervisor::stop);
+    }
+
+    void wipe() throws IOException {
+      stop();
+      DurableFiles.delete(data());
+    }
+
+    void put() {
+      call(kv -> kv.put(EtcdRequests.put("k", "v").build()));
+    }
+
+    RangeResponse get() {
+      return call(kv -> kv.range(EtcdRequests.get("k").build()));
+    }
+
+    private <T> T call(Function<KVGrpc.KVBlockingStub, T> call) {
+      ManagedChannel channel = NettyChannelBuilder.forTarget(client).usePlaintext().build();
+      try {
+        return Awaitility.await("an answer of " + name)
+            .atMost(Duration.ofSeconds(60))
+            .ignoreException(StatusRuntimeException.class)
+            .until(() -> call.apply(KVGrpc.newBlockingStub(channel)), _ -> true);
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+
+    private ServerConfig run(InitialCluster flags) throws IOException, InterruptedException {
+      ServerConfig config = Bootstrap.run(flags, null, this::settings);
+      NodeSupervisor started =
+          new NodeSupervisor(config, (actor, cause) -> halts.add(actor + ": " + cause));
+      node = started;
+      started.start();
+      return config;
+    }
+
+    private InitialCluster flags(boolean isExisting, Host... members) {
+      String cluster =
+          Stream.of(members)
+              .map(each -> each.name + "=http://" + each.peer)
+              .collect(Collectors.joining(","));
+      return new InitialCluster(
+          name,
+          cluster,
+          isExisting,
+          "token",
+          List.of("http://" + peer),
+          List.of("http://" + client));
+    }
+
+    private ServerConfig settings(Map<String, String> ids) {
+      Map<String, String> all = new TreeMap<>(ids);
+      all.putAll(
+          Map.of(
+              "data",
+              data().toString(),
+              "listen-peers",
+              peer,
+              "listen-etcd",
+              client,
+              "listen-clients",
+              "etcd",
+              "admin-listen",
+              "",
+              "segment-bytes",
+              "1048576"));
+      try {
+        return ServerConfig.load(all, Map.of(), Optional.empty());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

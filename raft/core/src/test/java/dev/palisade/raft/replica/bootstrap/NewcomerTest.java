@@ -1,0 +1,166 @@
+package dev.palisade.raft.replica.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.replica.bootstrap.PeerState.Foreign;
+import dev.palisade.raft.replica.bootstrap.PeerState.Founding;
+import dev.palisade.raft.replica.bootstrap.PeerState.Preparing;
+import dev.palisade.raft.replica.bootstrap.PeerState.Running;
+import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Single decisions of the node at m1; the simulator's profile {@code founding} runs whole clusters.
+ */
+class NewcomerTest {
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+  private static final Membership THREE = members(1, 2, 3);
+  private static final Charter EMPTY = new Charter(THREE, "token", "");
+  private static final Charter DATA = new Charter(THREE, "", "a");
+  private static final PeerState DOWN = new Silent("refused");
+  private static final Decision WAIT = new Decision.Wait();
+
+  @Test
+  void aFounderSaysHowEachPeerDiffers() {
+    Newcomer node = founder(EMPTY);
+    assertThat(decide(node, new Founding(DATA, N2), new Foreign("etcd 3.5.30"))).isEqualTo(WAIT);
+    assertThat(node.obstacles())
+        .containsExactly(
+            "m2:2380 began with the data 'a', but this node with no data",
+            "m3:2380 is etcd 3.5.30, which cannot be in one cluster with Palisade");
+
+    assertThat(
+            decide(
+                node,
+                new Founding(new Charter(THREE, "other", ""), N2),
+                new Founding(new Charter(members(1, 2), "token", ""), N2)))
+        .isEqualTo(WAIT);
+    assertThat(node.obstacles().getFirst()).endsWith("has another initial-cluster-token");
+    assertThat(node.obstacles().getLast())
+        .contains("began with the members [m1 http://m1:2380, m2 http://m2:2380], but");
+  }
+
+  @Test
+  void anEmptyMajorityDoesNotVoteBesideAPeerWithData() {
+    Charter alone = new Charter(members(0, 0, 1), "token", "");
+    for (PeerState third :
+        List.of(
+            new Foreign("etcd 3.4.23"),
+            new Preparing(true),
+            new Founding(DATA, new NodeId(3)),
+            new Running(7, alone, alone.members(), List.of()))) {
+      Newcomer node = founder(EMPTY);
+      decide(node, new Founding(EMPTY, N2), third);
+      assertThat(node.state()).as("beside %s", third).isEqualTo(new Founding(EMPTY, N1));
+      decide(node, new Founding(EMPTY, N2), DOWN);
+      assertThat(node.state()).isNotEqualTo(new Founding(EMPTY, N1));
+    }
+  }
+
+  @Test
+  void aFounderAcceptsNothingBelowItsPromise() {
+    Newcomer node = Newcomer.founding(new Founding(EMPTY, N1, 130, 0, 0), false, 1, _ -> {});
+    assertThat(decide(node, new Founding(EMPTY, N2, 65, 65, 7), DOWN)).isEqualTo(WAIT);
+    assertThat(((Founding) node.state()).accepted()).isZero();
+  }
+
+  @Test
+  void aLoneFounderWaitsWhileANodeCallsThatItCannotAsk() {
+    Newcomer node = founder(new Charter(members(1), "token", ""));
+    for (long now = 0; now < 5 * Newcomer.PATIENCE_NANOS; now += Newcomer.PATIENCE_NANOS / 2) {
+      node.calledBy("m2:2380", now);
+      node.answered("m2:2380", DOWN);
+      assertThat(node.decide(now)).isEqualTo(WAIT);
+    }
+    node.decide(6 * Newcomer.PATIENCE_NANOS);
+    assertThat(node.decide(7 * Newcomer.PATIENCE_NANOS)).isInstanceOf(Decision.Start.class);
+  }
+
+  @Test
+  void aJoinerTakesTheNewestIdOfItsAddress() {
+    Running behind = new Running(7, EMPTY, THREE, List.of(N1, N2));
+    Running ahead = new Running(7, EMPTY, members(4, 2, 3).after(THREE), List.of(N1, N2));
+    assertThat(decide(joiner(), behind, ahead))
+        .isEqualTo(new Decision.Start(new Identity(7, new NodeId(4), members(0, 2, 3), EMPTY)));
+  }
+
+  @Test
+  void aJoinerIsRefusedIfItWasRemovedOrNeverAdded() {
+    Running behind = new Running(7, EMPTY, THREE, List.of(N2));
+    Running ahead = new Running(7, EMPTY, members(0, 2, 3).after(THREE), List.of(N2));
+    assertThat(refusal(decide(joiner(), behind, ahead))).contains("m3:2380 knows", "was removed");
+    assertThat(refusal(decide(joiner(), DOWN, ahead))).endsWith("has no member at m1:2380");
+  }
+
+  @Test
+  void aLateFounderMayAlsoSayThatItsClusterExists() {
+    assertThat(decide(joiner(), new Running(7, EMPTY, THREE, List.of(N2)), DOWN))
+        .isEqualTo(new Decision.Start(new Identity(7, N1, THREE, EMPTY)));
+  }
+
+  @Test
+  void anEmptyNodeDoesNotStandInForAFounderWithData() {
+    Running peer = new Running(7, DATA, THREE, List.of(N2));
+    assertThat(refusal(decide(joiner(), peer, DOWN))).contains("began with data");
+    assertThat(refusal(decide(founder(EMPTY), peer, DOWN)))
+        .contains("the data 'a', but this node with no data");
+  }
+
+  @Test
+  void anAddedMemberThatStillSaysNewIsToldToSayExisting() {
+    Running peer = new Running(7, EMPTY, members(4, 2, 3).after(THREE), List.of(N1, N2));
+    assertThat(refusal(decide(founder(EMPTY), peer, DOWN))).contains("was added", "'existing'");
+  }
+
+  @Test
+  void restoredFoundersVoteBesideAMemberOfTheOldCluster() {
+    Newcomer node = founder(DATA);
+    assertThat(decide(node, new Founding(DATA, N2), new Running(7, EMPTY, THREE, List.of(N1, N2))))
+        .isEqualTo(WAIT);
+    assertThat(node.state()).isNotEqualTo(new Founding(DATA, N1));
+  }
+
+  /** The decision after m2 and m3 have given these answers for long enough. */
+  private static Decision decide(Newcomer node, PeerState second, PeerState third) {
+    node.answered("m2:2380", second);
+    node.answered("m3:2380", third);
+    node.decide(0);
+    return node.decide(Newcomer.PATIENCE_NANOS);
+  }
+
+  private static String refusal(Decision decision) {
+    assertThat(decision).isInstanceOf(Decision.Refuse.class);
+    return ((Decision.Refuse) decision).why();
+  }
+
+  private static Newcomer founder(Charter charter) {
+    return Newcomer.founding(new Founding(charter, N1), false, 1, _ -> {});
+  }
+
+  private static Newcomer joiner() {
+    return Newcomer.joining(address(1), THREE.addresses().values());
+  }
+
+  /** The ids at m1, m2 and so on; 0 for none. */
+  private static Membership members(int... ids) {
+    TreeMap<NodeId, MemberAddress> all = new TreeMap<>();
+    for (int i = 0; i < ids.length; i++) {
+      if (ids[i] > 0) {
+        all.put(new NodeId(ids[i]), address(i + 1));
+      }
+    }
+    return Membership.ofVoters(List.copyOf(all.keySet())).withAddresses(all);
+  }
+
+  private static MemberAddress address(int host) {
+    return MemberAddress.of(
+        new MemberProfile("m" + host, List.of("http://m" + host + ":2380"), List.of()));
+  }
+}
