@@ -7,6 +7,7 @@ import dev.palisade.kv.edge.wire.OperationDecoder;
 import dev.palisade.kv.etcd.gateway.HttpDecoder;
 import dev.palisade.kv.etcd.gateway.JsonDecoder;
 import dev.palisade.kv.etcd.kv.TxnDecoder;
+import dev.palisade.kv.etcddata.DatabaseDecoder;
 import dev.palisade.kv.rocks.ManifestDecoder;
 import dev.palisade.kv.server.SettingsDecoder;
 import dev.palisade.kv.state.OutcomeDecoder;
@@ -49,6 +50,8 @@ enum Target {
   MANIFEST(new ManifestDecoder()),
   /** A backup, encrypted or not. */
   BACKUP(new BackupDecoder()),
+  /** A database of etcd, up to the state that it becomes. */
+  ETCD_DATABASE(new DatabaseDecoder()),
   /** The settings of a server. */
   SETTINGS(new SettingsDecoder()),
   /** A history as Jepsen writes it. */

@@ -99,12 +99,13 @@ public final class EtcdDatabase implements AutoCloseable {
       throw new IOException(
           "it is a bbolt database, but not etcd's: it lacks the bucket 'key' or 'meta'");
     }
+    // Up to 3.8, etcd declares no change of its schema.
     byte[] version = file.get(EtcdSchema.META, EtcdSchema.STORAGE_VERSION);
-    if (version != null && !new String(version, StandardCharsets.UTF_8).matches("3\\.[4-6]\\..*")) {
+    if (version != null && !new String(version, StandardCharsets.UTF_8).matches("3\\.[4-8]\\..*")) {
       throw new IOException(
           "it has storage version "
               + Keys.show(version)
-              + ", and this program reads etcd 3.4 to 3.6; downgrade etcd first");
+              + ", which this program does not know; use a newer version");
     }
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistorySurvey {
   /** Each costs a few bytes in the state, and a restore skips trillions. */
-  private static final long MOST_REVISIONS_WITHOUT_CHANGES = 1_000_000;
+  private static final long MOST_REVISIONS_WITHOUT_CHANGES = 100_000;
 
   private static final int MOST_EXCESSES = 10_000;
 

@@ -1,0 +1,45 @@
+package dev.palisade.cli.backup;
+
+import static dev.palisade.cli.differential.RealEtcd.etcdctl;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.cli.differential.RealEtcd;
+import dev.palisade.kv.etcddata.EtcdDatabase;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What may happen in a real etcd between the calls of a move. */
+class EtcdSourceIT {
+  @TempDir private Path folder = Path.of("");
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theMoveOutlastsItsLogin(boolean isSigned) throws Exception {
+    Path secret = Files.writeString(folder.resolve("secret"), "only for this test");
+    String tokens = isSigned ? "jwt,sign-method=HS256,priv-key=" + secret : "simple";
+    try (RealEtcd etcd = new RealEtcd(folder, "--auth-token=" + tokens, "--bcrypt-cost=4");
+        EtcdSource source = sourceOf(etcd)) {
+      etcdctl(etcd.address(), "put", "a", "1");
+      etcdctl(etcd.address(), "user", "add", "root:word");
+      etcdctl(etcd.address(), "auth", "enable");
+      source.logIn("root", "word");
+
+      etcdctl(etcd.address(), "--user=root:word", "auth", "disable");
+      etcdctl(etcd.address(), "auth", "enable");
+
+      source.save(folder.resolve("db"), _ -> {});
+      assertThat(EtcdDatabase.recognizes(folder.resolve("db"))).isTrue();
+      assertThat(source.count().getCount()).isOne();
+    }
+  }
+
+  private static EtcdSource sourceOf(RealEtcd etcd) {
+    return new EtcdSource(
+        Grpc.newChannelBuilder(etcd.address(), InsecureChannelCredentials.create()));
+  }
+}
