@@ -119,11 +119,14 @@ final class EtcdSource implements AutoCloseable {
     }
   }
 
-  /** A token expires. A signed one also ends with any change of users or roles. */
+  /**
+   * A token expires. A signed one also ends with any change of users or roles. The call Snapshot
+   * says so only in its text.
+   */
   private static boolean needsLogin(Status status) {
     return status.getCode() == Status.Code.UNAUTHENTICATED
         || String.valueOf(status.getDescription())
-            .matches(".*revision (of auth store|in header) is old");
+            .matches(".*(invalid auth token|revision (of auth store|in header) is old)");
   }
 
   private void authenticate(AuthenticateRequest request) {

@@ -33,22 +33,13 @@ public record NewNode(
     long clusterId, NodeId self, Membership membership, Continuation continuation) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /**
-   * Creates the node's folder with the state of a backup.
-   *
-   * @return a summary of the backup
-   */
-  public StateSummary restore(BackupFile backup, Path folder) throws IOException {
-    return restoreFrom(backup::into, folder);
-  }
-
   /** Where a state comes from. */
   @FunctionalInterface
   public interface Source {
     StateSummary fill(StateBuilder empty) throws IOException;
   }
 
-  /** The same with any state. */
+  /** Creates the node's folder with a state, and returns its summary. */
   public StateSummary restoreFrom(Source source, Path folder) throws IOException {
     try (FolderDraft draft = FolderDraft.begin(folder)) {
       StateBuilder state = StateBuilder.in(draft.path().resolve("state"));

@@ -111,7 +111,7 @@ class NewNodeTest {
 
   private void restore(int node, Path folder, Continuation continuation) throws IOException {
     try (BackupFile backup = BackupFile.open(file)) {
-      new NewNode(78, new NodeId(node), MEMBERS, continuation).restore(backup, folder);
+      new NewNode(78, new NodeId(node), MEMBERS, continuation).restoreFrom(backup::into, folder);
     }
   }
 
