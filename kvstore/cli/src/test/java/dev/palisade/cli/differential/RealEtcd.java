@@ -44,7 +44,11 @@ public final class RealEtcd implements AutoCloseable {
     try (Endpoint endpoint = new JsonEndpoint(address)) {
       await()
           .atMost(Duration.ofSeconds(90))
-          .until(() -> endpoint.call(read), Answer.Response.class::isInstance);
+          .until(
+              () -> endpoint.call(read),
+              answer ->
+                  answer instanceof Answer.Response
+                      || answer.toString().contains("user name is empty"));
     } catch (RuntimeException notReady) {
       close();
       throw notReady;

@@ -28,9 +28,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes snapshots of this node's state and sends them to operators. */
 public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.snapshots");
   private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int MOST_TAKES = 16;
@@ -97,22 +101,36 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
 
   /** Sends a snapshot in the messages of any API. */
   public <R> void save(StreamObserver<R> observer, SnapshotFormat<R> format, boolean mayBeStale) {
-    begin(
-        observer,
-        mayBeStale,
-        stream -> replica.snapshotter().takeNow(snapshot -> give(snapshot, format, stream)));
-  }
-
-  /** Sends the state with everything that was acknowledged, as an encoder writes it. */
-  public <R> void save(StreamObserver<R> observer, StateEncoder<R> encoder) {
-    begin(observer, false, stream -> stream.start(state.storage().store().snapshot(), encoder));
+    if (begin(observer) instanceof SaveStream<R> stream) {
+      Runnable take =
+          () -> replica.snapshotter().takeNow(snapshot -> give(snapshot, format, stream));
+      if (mayBeStale) {
+        take.run();
+      } else {
+        replica.read(new Barrier(take, stream::refuse));
+      }
+    }
   }
 
   /**
-   * @param start runs on the applying thread, unless the state may be stale
+   * Sends the state as an encoder writes it. Without a quorum that is this node's own state, as in
+   * etcd: installers recover a cluster from it.
    */
-  private <R> void begin(
-      StreamObserver<R> observer, boolean mayBeStale, Consumer<SaveStream<R>> start) {
+  public <R> void save(StreamObserver<R> observer, StateEncoder<R> encoder) {
+    if (begin(observer) instanceof SaveStream<R> stream) {
+      Runnable start = () -> stream.start(state.storage().store().snapshot(), encoder);
+      Runnable startStale =
+          () -> {
+            LOG.warn("saving a snapshot without a quorum; it may lack the latest writes");
+            start.run();
+          };
+      replica.read(
+          new Barrier(start, _ -> replica.readLocal(new Barrier(startStale, stream::refuse))));
+    }
+  }
+
+  /** Null if the call was refused. */
+  private <R> @Nullable SaveStream<R> begin(StreamObserver<R> observer) {
     String network = ClientConnection.current().network();
     if (!beginSave(network)) {
       observer.onError(
@@ -120,19 +138,10 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
               WireErrors.overloaded(
                   "this node sends %d snapshots at once, and one to each address; try again later"
                       .formatted(MOST_SAVES))));
-      return;
+      return null;
     }
-    SaveStream<R> stream =
-        new SaveStream<>(
-            (ServerCallStreamObserver<R>) observer,
-            clients,
-            PATIENCE_MILLIS,
-            () -> endSave(network));
-    if (mayBeStale) {
-      start.accept(stream);
-    } else {
-      replica.read(new Barrier(stream, () -> start.accept(stream)));
-    }
+    return new SaveStream<>(
+        (ServerCallStreamObserver<R>) observer, clients, PATIENCE_MILLIS, () -> endSave(network));
   }
 
   /** The calls that wait for a snapshot, and those that save one. */
@@ -168,15 +177,15 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
         pin);
   }
 
-  /** When this read is ready, everything acknowledged before it is applied here. */
+  /** A read that starts a save on the applying thread. */
   private final class Barrier implements PendingRead {
-    private final SaveStream<?> stream;
     private final Runnable start;
+    private final Consumer<Error> failed;
     private final long deadlineNanos = System.nanoTime() + READ_TIMEOUT_NANOS;
 
-    Barrier(SaveStream<?> stream, Runnable start) {
+    Barrier(Runnable start, Consumer<Error> failed) {
       this.start = start;
-      this.stream = stream;
+      this.failed = failed;
     }
 
     @Override
@@ -196,12 +205,12 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
 
     @Override
     public void refused(Refusal reason) {
-      stream.refuse(leadership.refusal(System.nanoTime()));
+      failed.accept(leadership.refusal(System.nanoTime()));
     }
 
     @Override
     public void expired() {
-      stream.refuse(WireErrors.noQuorum("no majority answered in time", Error.Outcome.REFUSED));
+      failed.accept(WireErrors.noQuorum("no majority answered in time", Error.Outcome.REFUSED));
     }
   }
 }
