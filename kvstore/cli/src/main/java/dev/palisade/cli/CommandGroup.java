@@ -18,7 +18,7 @@ record CommandGroup(String heading, List<String> commands) {
           new CommandGroup("Locks and fences", List.of("lock", "elect", "lease", "fence")),
           new CommandGroup(
               "Run a cluster",
-              List.of("cluster", "server", "member", "certs", "auth", "quota", "compact")),
+              List.of("cluster", "server", "etcd", "member", "certs", "auth", "quota", "compact")),
           new CommandGroup(
               "Monitor a cluster",
               List.of("status", "health", "top", "console", "explain", "audit", "debug")),

@@ -197,6 +197,7 @@ public final class Palisade implements Runnable {
     all.put("lock", LockCommand::new);
     all.put("elect", ElectCommand::new);
     all.put("server", ServerCommand::commandLine);
+    all.put("etcd", EtcdCommand::commandLine);
     all.put("cluster", ClusterCommand::new);
     all.put("member", MemberCommand::new);
     all.put("certs", CertsCommand::new);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.etcd.EtcdFlags;
 import dev.palisade.kv.server.config.ConfigKey;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -67,6 +69,26 @@ class ReferencePagesTest {
     StringBuilder table = new StringBuilder("| code | meaning |\n|---:|---|\n");
     meanings.forEach((code, meaning) -> table.append("| %d | %s |\n".formatted(code, meaning)));
     assertBlock("docs/cli.md", "exit codes", table.toString());
+  }
+
+  @Test
+  void everyFlagOfEtcdIsListedAsItIsTreated() throws IOException {
+    assertBlock("docs/etcd-flags.md", "translated", tableOf("meaning", EtcdFlags.TRANSLATED));
+    assertBlock("docs/etcd-flags.md", "ignored", tableOf("because", EtcdFlags.IGNORED));
+    assertBlock("docs/etcd-flags.md", "refused", tableOf("because", EtcdFlags.REFUSED));
+  }
+
+  private static String tableOf(String heading, List<EtcdFlags.Row> rows) {
+    StringBuilder table = new StringBuilder("| flags | " + heading + " |\n|---|---|\n");
+    for (EtcdFlags.Row row : rows) {
+      String flags =
+          row.flags().stream()
+              .map(flag -> (flag.wasExperimental() ? "[experimental-]" : "") + flag.name())
+              .collect(Collectors.joining("`, `", "`", "`"));
+      String unless = row.harmless().isEmpty() ? "" : ", unless it is `" + row.harmless() + "`";
+      table.append("| %s%s | %s |\n".formatted(flags, unless, row.text()));
+    }
+    return table.toString();
   }
 
   private static String defaultOf(ConfigKey key) {

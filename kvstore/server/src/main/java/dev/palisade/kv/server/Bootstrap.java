@@ -46,12 +46,23 @@ public final class Bootstrap {
       @Nullable Path walDir,
       Function<Map<String, String>, ServerConfig> settings)
       throws IOException, InterruptedException {
+    return run(initial, walDir, settings, () -> {});
+  }
+
+  /** The same, with a listener that any thread calls whenever a peer has not answered. */
+  public static ServerConfig run(
+      InitialCluster initial,
+      @Nullable Path walDir,
+      Function<Map<String, String>, ServerConfig> settings,
+      Runnable onSilence)
+      throws IOException, InterruptedException {
     ServerConfig config = provisional(settings);
     try (NodeFolder folder = new NodeFolder(config.data())) {
       folder.tidy();
       if (!folder.hasNode()) {
         try (var _ = MetricsPort.open(config);
             Founder founder = new Founder(folder, initial, config, false)) {
+          founder.port().onSilence(onSilence);
           founder.beginEmpty();
         }
       }

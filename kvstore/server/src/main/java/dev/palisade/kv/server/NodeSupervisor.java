@@ -178,6 +178,11 @@ public final class NodeSupervisor {
     }
   }
 
+  /** Whether its etcd port no longer holds clients back after the start. */
+  public synchronized boolean servesEtcdClients() {
+    return running != null && running.server().servesEtcdClients();
+  }
+
   /** Stops the node cleanly. */
   public synchronized void stop() {
     isStopped = true;

@@ -371,6 +371,10 @@ public final class PalisadeServer implements AutoCloseable {
     return port.methods();
   }
 
+  boolean servesEtcdClients() {
+    return probes.gate().isOpen();
+  }
+
   Edge edge() {
     return edge;
   }

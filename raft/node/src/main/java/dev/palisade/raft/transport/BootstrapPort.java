@@ -67,6 +67,7 @@ public final class BootstrapPort implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
   private volatile @Nullable UnaryOperator<byte[]> exchange;
   private volatile Consumer<String> callers = _ -> {};
+  private volatile Runnable silences = () -> {};
 
   /**
    * Starts to listen.
@@ -109,6 +110,11 @@ public final class BootstrapPort implements AutoCloseable {
   /** The listener gets the address of each node that calls this one; it must not block. */
   public void onCall(Consumer<String> listener) {
     callers = listener;
+  }
+
+  /** The listener runs after each call that a peer has not answered. */
+  public void onSilence(Runnable listener) {
+    silences = listener;
   }
 
   /** Answers each {@link #call} of a peer from now on. */
@@ -157,6 +163,7 @@ public final class BootstrapPort implements AutoCloseable {
       if (failed != null) {
         failed.shutdown();
       }
+      silences.run();
       boolean isLate = Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED;
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException(

@@ -1,0 +1,153 @@
+package dev.palisade.cli.etcd;
+
+import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.config.ConfigKey;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.memory.ProcessMemory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a node that stands in the place of an etcd with these flags. */
+public final class Translation {
+  private static final String CLIENT_URL = "http://localhost:2379";
+  private static final String PEER_URL = "http://localhost:2380";
+  private static final String NAME = "default";
+
+  private final GivenFlags given;
+  private final Path folder;
+  private final TranslatedSettings settings;
+
+  /**
+   * Translates them.
+   *
+   * @param folder relative paths start here
+   * @throws IllegalArgumentException if a value is invalid, or a flag cannot be honoured
+   */
+  public Translation(GivenFlags given, Map<String, String> environment, Path folder) {
+    this.given = given;
+    this.folder = folder;
+    settings = new TranslatedSettings(environment);
+    EtcdFlags.REFUSED.forEach(this::refuse);
+    FlagValue data = given.get("data-dir", name() + ".etcd");
+    settings.set(ConfigKey.DATA, folder.resolve(data.text()), data);
+    new SecurityFlags(given, settings).translate(hasTls(clientPorts()), hasTls(peerPorts()));
+    new TuningFlags(given, settings).translate();
+    settings.setDefault(ConfigKey.ETCD_SNAPSHOT_FORMAT, "etcd");
+    settings.setDefault(ConfigKey.ETCD_PAGES, "all");
+    settings.setDefault(ConfigKey.AWAIT_FIRST_LEADER, true);
+  }
+
+  /** What the bootstrap needs to find the node's cluster. */
+  public InitialCluster initialCluster() {
+    List<String> own = given.get("initial-advertise-peer-urls", PEER_URL).urls();
+    List<String> members =
+        given
+            .get("initial-cluster")
+            .filter(value -> !value.text().equals(NAME + "=" + PEER_URL))
+            .map(FlagValue::items)
+            .orElseGet(() -> own.stream().map(url -> name() + "=" + url).toList());
+    return new InitialCluster(
+        name(),
+        String.join(",", members),
+        given.get("initial-cluster-state", "new").oneOf("new", "existing").equals("existing"),
+        given.get("initial-cluster-token", "etcd-cluster").text(),
+        own,
+        given.get("advertise-client-urls", CLIENT_URL).urls());
+  }
+
+  /** Where etcd kept its log; null for its data folder. */
+  public @Nullable Path walFolder() {
+    return given.get("wal-dir").map(value -> folder.resolve(value.text())).orElse(null);
+  }
+
+  /** All settings, checked, with those that the bootstrap has found. */
+  public ServerConfig config(Map<String, String> ids, ProcessMemory memory) {
+    return settings.load(ids, memory);
+  }
+
+  /** The settings that come from the flags, by name. */
+  public Map<String, String> settings() {
+    return Collections.unmodifiableMap(settings.values());
+  }
+
+  /** Each given flag that has no meaning here, with the reason. */
+  public List<String> ignored() {
+    List<String> lines = new ArrayList<>();
+    for (EtcdFlags.Row row : EtcdFlags.IGNORED) {
+      for (EtcdFlag flag : row.flags()) {
+        given
+            .get(flag.name())
+            .ifPresent(value -> lines.add(value.source() + ": " + row.plainText()));
+      }
+    }
+    return lines;
+  }
+
+  public List<String> warnings() {
+    return Stream.concat(given.warnings().stream(), settings.warnings().stream()).toList();
+  }
+
+  private String name() {
+    return given.get("name", NAME).text();
+  }
+
+  private void refuse(EtcdFlags.Row row) {
+    for (EtcdFlag flag : row.flags()) {
+      FlagValue value = given.get(flag.name(), row.harmless());
+      String text = flag.isSwitch() ? Boolean.toString(value.isTrue()) : value.text();
+      if (!text.equals(row.harmless())) {
+        throw value.refused(row.plainText());
+      }
+    }
+  }
+
+  /** Sets the addresses for clients and probes; returns all on which the node listens. */
+  private List<String> clientPorts() {
+    FlagValue listen = given.get("listen-client-urls", CLIENT_URL);
+    List<String> urls = new ArrayList<>(listen.urls());
+    if (given.has("listen-client-urls")
+        && !given.has("advertise-client-urls")
+        && !given.has("config-file")) {
+      throw new IllegalArgumentException(
+          listen.source()
+              + " needs advertise-client-urls; give the URLs at which clients reach this node");
+    }
+    given.get("listen-client-http-urls").ifPresent(more -> urls.addAll(more.urls()));
+    settings.set(ConfigKey.LISTEN_ETCD, String.join(",", urls), listen);
+    settings.set(ConfigKey.LISTEN_CLIENTS, "etcd", listen);
+    FlagValue advertised = given.get("advertise-client-urls", CLIENT_URL);
+    settings.set(ConfigKey.ADVERTISE_ETCD, String.join(",", advertised.urls()), advertised);
+    given
+        .get("listen-metrics-urls")
+        .ifPresent(
+            metrics -> {
+              settings.set(ConfigKey.LISTEN_METRICS, String.join(",", metrics.urls()), metrics);
+              urls.addAll(metrics.urls());
+            });
+    return urls;
+  }
+
+  /** The same for peers. */
+  private List<String> peerPorts() {
+    FlagValue listen = given.get("listen-peer-urls", PEER_URL);
+    String scheme = hasTls(listen.urls()) ? "https://" : "http://";
+    for (FlagValue each :
+        List.of(listen, given.get("initial-advertise-peer-urls").orElse(listen))) {
+      if (!each.urls().stream().allMatch(url -> url.startsWith(scheme))) {
+        throw each.refused("the peer URLs mix http and https; give all of them one scheme");
+      }
+    }
+    settings.set(
+        ConfigKey.LISTEN_PEERS, String.join(",", listen.urls()).replace(scheme, ""), listen);
+    return listen.urls();
+  }
+
+  private static boolean hasTls(List<String> urls) {
+    return urls.stream().anyMatch(url -> url.startsWith("https:"));
+  }
+}
