@@ -200,11 +200,13 @@ public final class Founder implements AutoCloseable {
   }
 
   private void keepAsking(String peer) {
+    boolean mayBeEtcd = true;
     try {
       while (true) {
-        PeerState state = ask(peer);
+        PeerState state = ask(peer, mayBeEtcd);
         inputs.put(newcomer -> newcomer.answered(peer, state));
         boolean hasFailed = state instanceof PeerState.Silent || state instanceof PeerState.Foreign;
+        mayBeEtcd = hasFailed; // A node that has just closed its port would log the probe.
         Thread.sleep(hasFailed ? RETRY_MILLIS : ASK_MILLIS);
       }
     } catch (InterruptedException decided) {
@@ -212,12 +214,14 @@ public final class Founder implements AutoCloseable {
     }
   }
 
-  private PeerState ask(String peer) {
+  private PeerState ask(String peer, boolean mayBeEtcd) {
     try {
       return port.ask(peer);
     } catch (IOException e) {
       Optional<String> etcd =
-          e.getCause() instanceof ConnectException ? Optional.empty() : etcdVersionAt(peer);
+          !mayBeEtcd || e.getCause() instanceof ConnectException
+              ? Optional.empty()
+              : etcdVersionAt(peer);
       return etcd.isPresent()
           ? new PeerState.Foreign("etcd " + etcd.get())
           : new PeerState.Silent(String.valueOf(e.getMessage()));

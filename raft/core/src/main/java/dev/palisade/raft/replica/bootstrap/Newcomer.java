@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>N1: it decides nothing until all peers have answered, or a majority has for a while.
- *   <li>N2: it never takes an id that an answering peer knows to have run, or to be removed.
+ *   <li>N2: it never takes an id that a peer has said to have run, or to be removed.
  *   <li>N3: a founder enters only a cluster with its own charter.
  *   <li>N4: it founds no empty cluster while it knows of a peer that has data and counts on it. A
  *       founder without peers first listens whether one calls.
@@ -106,6 +106,11 @@ public final class Newcomer {
 
   /** A question to one of the {@link #peers} has ended. */
   public void answered(String peer, PeerState state) {
+    if (state instanceof Silent
+        && answers.get(peer) instanceof Running last
+        && knowsThisAddress(last)) {
+      return; // Keeps N2: what it said stays true.
+    }
     answers.put(peer, state);
     if (state instanceof Running running && concerns(running)) {
       running.members().addresses().values().forEach(this::expect);
@@ -139,6 +144,9 @@ public final class Newcomer {
 
   /** What is wrong with each peer with which this node cannot start, for the log. */
   public List<String> obstacles() {
+    if (refusedSinceNanos != null) {
+      return List.of(); // The refusal will say why.
+    }
     List<String> all = new ArrayList<>();
     answers.forEach(
         (peer, state) -> {
@@ -297,6 +305,10 @@ public final class Newcomer {
 
   private static boolean isNode(@Nullable PeerState state) {
     return state != null && !(state instanceof Silent) && !(state instanceof Foreign);
+  }
+
+  private boolean knowsThisAddress(Running peer) {
+    return concerns(peer) && idIn(peer) > 0 && peer.haveRun().contains(new NodeId(idIn(peer)));
   }
 
   /** The id of this node's address according to that peer; 0 if it has none. */

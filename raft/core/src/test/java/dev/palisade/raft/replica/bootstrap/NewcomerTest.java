@@ -84,6 +84,13 @@ class NewcomerTest {
   }
 
   @Test
+  void aPeerThatFallsSilentHasStillSaidThatThisNodeRan() {
+    Newcomer node = founder(EMPTY);
+    node.answered("m3:2380", new Running(7, EMPTY, THREE, List.of(N1)));
+    assertThat(refusal(decide(node, new Founding(EMPTY, N2), DOWN))).contains("has run before");
+  }
+
+  @Test
   void aJoinerTakesTheNewestIdOfItsAddress() {
     Running behind = new Running(7, EMPTY, THREE, List.of(N1, N2));
     Running ahead = new Running(7, EMPTY, members(4, 2, 3).after(THREE), List.of(N1, N2));
