@@ -8,6 +8,7 @@ import dev.palisade.kv.etcd.gateway.HttpDecoder;
 import dev.palisade.kv.etcd.gateway.JsonDecoder;
 import dev.palisade.kv.etcd.kv.TxnDecoder;
 import dev.palisade.kv.etcddata.DatabaseDecoder;
+import dev.palisade.kv.etcdlog.EtcdLogDecoder;
 import dev.palisade.kv.rocks.ManifestDecoder;
 import dev.palisade.kv.server.SettingsDecoder;
 import dev.palisade.kv.state.OutcomeDecoder;
@@ -26,6 +27,8 @@ import java.util.Locale;
 enum Target {
   /** The files of a log. */
   LOG(new LogDecoder()),
+  /** The log of etcd, with its members. */
+  ETCD_LOG(new EtcdLogDecoder()),
   /** What a client sends, up to the state machine. */
   OPERATION(new OperationDecoder()),
   /** A connection of HTTP/1 or HTTP/2 to the etcd port. */

@@ -49,6 +49,7 @@ class ArchitectureTest {
   private static final String ETCD = "dev.palisade.kv.etcd..";
   private static final String BBOLT = "dev.palisade.kv.bbolt";
   private static final String ETCD_DATA = "dev.palisade.kv.etcddata";
+  private static final String ETCD_LOG = "dev.palisade.kv.etcdlog";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
@@ -140,6 +141,7 @@ class ArchitectureTest {
   static final ArchRule theRoomsOfTheServerAreLayers =
       layers(
           "dev.palisade.kv.server",
+          "takeover",
           "bootstrap",
           "etcd",
           "service",
@@ -208,6 +210,7 @@ class ArchitectureTest {
   static final ArchRule theRoomsOfEtcdsApiAreLayers =
       layers(
           "dev.palisade.kv.etcd",
+          "takeover",
           "gateway",
           "cluster",
           "auth",
@@ -218,6 +221,8 @@ class ArchitectureTest {
           "call");
 
   @ArchTest static final ArchRule bboltImportsNothing = room(BBOLT);
+
+  @ArchTest static final ArchRule etcdsLogImportsItsMessages = room(ETCD_LOG, PROTO_ETCD);
 
   @ArchTest
   static final ArchRule etcdsDataImportsBboltAndTheState =
@@ -271,6 +276,7 @@ class ArchitectureTest {
           TRACE,
           BBOLT,
           ETCD_DATA,
+          ETCD_LOG,
           PROTO_FORWARD,
           ETCD,
           PROTO_ETCD);

@@ -59,6 +59,7 @@ class PurityTest {
     "dev.palisade.kv.etcd.kv",
     "dev.palisade.kv.etcd.lease",
     "dev.palisade.kv.etcd.lock",
+    "dev.palisade.kv.etcd.takeover",
     "dev.palisade.kv.etcd.watch"
   };
 

@@ -123,7 +123,7 @@ public final class DurableFiles {
   }
 
   /** CRC32C of a file, read from its beginning to its end. */
-  static int crc32c(Path file) throws IOException {
+  public static int crc32c(Path file) throws IOException {
     return crc32c(file, () -> {});
   }
 

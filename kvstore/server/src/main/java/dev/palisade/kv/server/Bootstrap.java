@@ -7,6 +7,8 @@ import dev.palisade.kv.server.bootstrap.NodeFolder;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.takeover.EtcdFolder;
+import dev.palisade.kv.server.takeover.Takeover;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.NodeId;
@@ -59,13 +61,17 @@ public final class Bootstrap {
     ServerConfig config = provisional(settings);
     try (NodeFolder folder = new NodeFolder(config.data())) {
       folder.tidy();
-      if (!folder.hasNode()) {
+      EtcdFolder etcd = new EtcdFolder(config.data(), walDir);
+      if (!folder.hasNode() && etcd.hasData()) {
+        takeOver(etcd, folder, initial, config);
+      } else if (!folder.hasNode()) {
         try (var _ = MetricsPort.open(config);
             Founder founder = new Founder(folder, initial, config, false)) {
           founder.port().onSilence(onSilence);
           founder.beginEmpty();
         }
       }
+      etcd.reserveForNode();
       Identity identity = folder.identity();
       MemberAddress known =
           folder.members().orElse(identity.initial()).addresses().get(identity.self());
@@ -75,6 +81,18 @@ public final class Bootstrap {
     } catch (BootstrapException e) {
       throw new NodeFailedException(
           "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
+    }
+  }
+
+  private static void takeOver(
+      EtcdFolder etcd, NodeFolder folder, InitialCluster initial, ServerConfig config)
+      throws IOException, InterruptedException {
+    etcd.requireStopped(); // Otherwise the error would be about its ports.
+    try (var _ = MetricsPort.open(config)) {
+      Takeover takeover = new Takeover(etcd, config.memory().storeSizes());
+      try (Founder founder = new Founder(folder, takeover.corrected(initial), config, true)) {
+        takeover.run(founder);
+      }
     }
   }
 

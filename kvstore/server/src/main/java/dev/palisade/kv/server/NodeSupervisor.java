@@ -3,11 +3,13 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.StoredFormat;
+import dev.palisade.kv.server.bootstrap.BootstrapException;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.LogTail;
 import dev.palisade.kv.server.service.NodeStorage;
+import dev.palisade.kv.server.takeover.EtcdFolder;
 import dev.palisade.kv.state.store.StateFormatException;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.Membership;
@@ -90,7 +92,7 @@ public final class NodeSupervisor {
   public synchronized void start() throws IOException {
     boolean isStarted = false;
     try {
-      requireCurrentFormat();
+      requireUsableFolder();
       openOperatorPort();
       startNode();
       isStarted = true;
@@ -102,10 +104,11 @@ public final class NodeSupervisor {
   }
 
   /** This comes before anything writes to the node's folder. */
-  private void requireCurrentFormat() {
+  private void requireUsableFolder() throws IOException {
     try {
+      new EtcdFolder(config.data(), null).requireUsableByNode();
       StoredFormat.requireCurrent(stateFolder);
-    } catch (StateFormatException e) {
+    } catch (StateFormatException | BootstrapException e) {
       throw new NodeFailedException(
           "cannot use %s, which is unchanged: %s".formatted(config.data(), e.getMessage()), e);
     }

@@ -34,9 +34,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ public final class BootstrapPort implements AutoCloseable {
       Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().name("bootstrap").factory());
 
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-  private volatile @Nullable UnaryOperator<byte[]> exchange;
+  private volatile @Nullable BiFunction<String, byte[], byte[]> exchange;
   private volatile Consumer<String> callers = _ -> {};
   private volatile Runnable silences = () -> {};
 
@@ -117,8 +117,10 @@ public final class BootstrapPort implements AutoCloseable {
     silences = listener;
   }
 
-  /** Answers each {@link #call} of a peer from now on. */
-  public void serve(UnaryOperator<byte[]> handler) {
+  /**
+   * Answers each {@link #call} of a peer from now on. The handler gets the caller's address too.
+   */
+  public void serve(BiFunction<String, byte[], byte[]> handler) {
     exchange = handler;
   }
 
@@ -223,7 +225,7 @@ public final class BootstrapPort implements AutoCloseable {
 
     @Override
     public void exchange(BootstrapRequest request, StreamObserver<ExchangeReply> reply) {
-      UnaryOperator<byte[]> handler = exchange;
+      BiFunction<String, byte[], byte[]> handler = exchange;
       if (!noteCaller(request.getAddress())) {
         reply.onError(
             Status.PERMISSION_DENIED
@@ -232,7 +234,7 @@ public final class BootstrapPort implements AutoCloseable {
       } else if (handler == null) {
         super.exchange(request, reply);
       } else {
-        byte[] answer = handler.apply(request.getPayload().toByteArray());
+        byte[] answer = handler.apply(request.getAddress(), request.getPayload().toByteArray());
         reply.onNext(ExchangeReply.newBuilder().setPayload(ByteString.copyFrom(answer)).build());
         reply.onCompleted();
       }

@@ -120,6 +120,11 @@ public final class KvRequests {
     return operations(caller).txn(request);
   }
 
+  /** The operation for a transaction that etcd has checked, and that reads no past revision. */
+  public static Operation operationOfLogged(TxnRequest request) {
+    return new KvOperations(List.of(), 0, 0).txn(request).build();
+  }
+
   /** The answer to a transaction whose operation had this result, which is no error. */
   public TxnResponse answerOf(TxnRequest request, Result result) {
     return KvAnswers.txn(request, result.getTxn())

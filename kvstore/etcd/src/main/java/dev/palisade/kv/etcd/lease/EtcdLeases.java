@@ -28,9 +28,9 @@ import io.grpc.stub.StreamObserver;
 /** etcd's service Lease. */
 public final class EtcdLeases extends LeaseGrpc.LeaseImplBase {
   /** What etcd raises a shorter time to, with its default election timeout. */
-  private static final long LEAST_SECONDS = 2;
+  public static final long LEAST_SECONDS = 2;
 
-  private static final long MOST_SECONDS = 9_000_000_000L;
+  public static final long MOST_SECONDS = 9_000_000_000L;
   private static final long MILLIS_PER_SECOND = 1_000;
 
   /** The time to live of a lease that does not exist. */

@@ -1,0 +1,283 @@
+package dev.palisade.kv.server.takeover;
+
+import dev.palisade.kv.backup.file.BackupFile;
+import dev.palisade.kv.etcd.takeover.TakeoverRules;
+import dev.palisade.kv.etcdlog.EtcdLog;
+import dev.palisade.kv.etcdlog.V2DataException;
+import dev.palisade.kv.rocks.StoreSizes;
+import dev.palisade.kv.server.bootstrap.BootstrapException;
+import dev.palisade.kv.server.bootstrap.Founder;
+import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.state.store.Continuation;
+import dev.palisade.proto.etcd.takeover.FormerMember;
+import dev.palisade.proto.etcd.takeover.LogEnd;
+import dev.palisade.proto.etcd.takeover.StateCopy;
+import dev.palisade.proto.etcd.takeover.TakeoverRecord;
+import dev.palisade.proto.etcd.takeover.TakeoverRecord.Stamp;
+import dev.palisade.proto.etcd.takeover.TakeoverReport;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.NodeId;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the {@link TakeoverRules} for one member. Whatever it reports is on its disk first,
+ * so it goes on after a kill. One thread runs it, and any may call {@link #answer}.
+ */
+public final class Takeover {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
+  private static final long ASK_MILLIS = 150;
+  private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final EtcdFolder folder;
+  private final StoreSizes sizes;
+  private final Stamp database;
+  private final EtcdLog log;
+  private final LogEnd end;
+  private volatile TakeoverReport report;
+  private String awaited = "";
+
+  /**
+   * Reads etcd's log, and changes nothing.
+   *
+   * @throws BootstrapException if the folder cannot be taken over
+   */
+  public Takeover(EtcdFolder folder, StoreSizes sizes) throws IOException {
+    this.folder = folder;
+    this.sizes = sizes;
+    requireBothParts(folder);
+    database = folder.stamp();
+    try {
+      log = EtcdLog.open(folder.wal(), folder.snap());
+      end = log.end();
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new BootstrapException(
+          e.getMessage()
+              + ". "
+              + (e instanceof V2DataException
+                  ? "A snapshot leaves it behind. " + Steps.RESTORE
+                  : Steps.REPAIR));
+    }
+    if (end.getMembersCount() == 0) {
+      throw new BootstrapException("etcd's log names no members yet. " + Steps.SETTLE);
+    }
+    membersOf(end);
+    TakeoverRecord kept = folder.record();
+    boolean goesOn =
+        kept.getReport().getLog().equals(end)
+            && folder.isUnchangedSince(kept.getDatabase())
+            && (folder.isBarred() || !kept.getReport().getBarred())
+            && hasIntactCopy(folder);
+    report = goesOn ? kept.getReport() : TakeoverReport.newBuilder().setLog(end).build();
+    LOG.info(
+        "taking over the data of etcd's {}, whose log ends at {}@{}",
+        TakeoverRules.nameOf(end),
+        end.getIndex(),
+        end.getTerm());
+  }
+
+  /** The flags with this member's peer URLs from etcd's data, which count in etcd too. */
+  public InitialCluster corrected(InitialCluster flags) {
+    List<String> urls =
+        end.getMembersList().stream()
+            .filter(each -> each.getId() == end.getMember())
+            .<List<String>>map(FormerMember::getPeerUrlsList)
+            .findFirst()
+            .orElse(flags.advertisedPeerUrls());
+    return new InitialCluster(flags.name(), "", false, "", urls, flags.clientUrls());
+  }
+
+  /** Makes the folder that of a node. It waits for the other members for as long as that takes. */
+  public void run(Founder founder) throws IOException, InterruptedException {
+    founder.port().serve(this::answer);
+    StateCopy copy = agree(new FormerPeers(end, founder.port()::call), founder::etcdVersionAt);
+    int place =
+        copy.getSource().getMembersList().stream()
+            .map(FormerMember::getId)
+            .toList()
+            .indexOf(end.getMember());
+    try (BackupFile state = BackupFile.open(folder.copy())) {
+      // A member that has not decided still needs the reports of all others.
+      founder.found(
+          membersOf(copy.getSource()),
+          new NodeId(place + 1),
+          copy.getFingerprint(),
+          !end.getRestored(),
+          state::into,
+          copy.getNewEpoch() ? Continuation.NEW_EPOCH : Continuation.SAME_EPOCH);
+    }
+  }
+
+  byte[] answer(String caller, byte[] request) {
+    return FormerPeers.answer(caller, request, report, folder.copy());
+  }
+
+  private StateCopy agree(FormerPeers peers, Function<String, Optional<String>> etcdVersionAt)
+      throws IOException, InterruptedException {
+    long warnAtNanos = System.nanoTime() + FIRST_WARNING_NANOS;
+    while (!report.getDecided()) {
+      TakeoverRules.Step step = step(peers);
+      if (step instanceof TakeoverRules.Missing(var members)
+          && System.nanoTime() - warnAtNanos > 0) {
+        for (FormerMember member : members) {
+          String address = FormerPeers.addressOf(member);
+          warnOf(
+              member,
+              etcdVersionAt
+                  .apply(address)
+                  .map(version -> "etcd " + version + " runs there")
+                  .orElse(peers.failureAt(address)));
+        }
+        warnAtNanos = System.nanoTime() + REPEAT_WARNING_NANOS;
+      }
+      if (step instanceof TakeoverRules.Missing
+          || step instanceof TakeoverRules.Wait
+          || !report.hasCopy()) {
+        Thread.sleep(ASK_MILLIS);
+      }
+    }
+    return report.getCopy();
+  }
+
+  /** Takes the next step, and returns it. */
+  TakeoverRules.Step step(FormerPeers peers) throws IOException, InterruptedException {
+    List<TakeoverReport> others = end.getRestored() ? List.of() : peers.ask();
+    TakeoverRules.Step step = TakeoverRules.next(report, others);
+    switch (step) {
+      case TakeoverRules.Missing(var members) ->
+          note("the members at " + members.stream().map(FormerPeers::addressOf).toList());
+      case TakeoverRules.Wait(var forWhat) -> note(forWhat);
+      case TakeoverRules.Refuse(var reason) -> throw new BootstrapException(reason);
+      case TakeoverRules.Convert() -> convert(others);
+      case TakeoverRules.Fetch(var member, var copy) -> fetch(peers, member, copy);
+      case TakeoverRules.Bar() -> bar();
+      case TakeoverRules.Decide() -> publish(report.toBuilder().setDecided(true));
+    }
+    return step;
+  }
+
+  private void convert(List<TakeoverReport> others) throws IOException {
+    LOG.info("converting etcd's database");
+    Conversion conversion = new Conversion(folder, log, end);
+    conversion.requireHistoryOf(others.stream().map(TakeoverReport::getLog).toList());
+    dropCopy();
+    try {
+      publish(report.toBuilder().setCopy(conversion.run(sizes)));
+    } catch (IOException e) {
+      throw new BootstrapException(
+          "cannot convert etcd's data, which is unchanged: " + e.getMessage() + ". " + wayBack());
+    }
+  }
+
+  private void fetch(FormerPeers peers, long member, StateCopy copy) throws IOException {
+    note(
+        "%,d bytes of converted data from %s"
+            .formatted(copy.getBytes(), TakeoverRules.nameOf(copy.getSource())));
+    dropCopy();
+    if (peers.fetch(member, copy, folder.copy()) && hasIntactCopy(folder)) {
+      publish(report.toBuilder().setCopy(copy));
+    }
+  }
+
+  private void bar() throws IOException {
+    folder.requireStopped();
+    folder.bar();
+    if (!folder.isUnchangedSince(database)
+        || !EtcdLog.open(folder.wal(), folder.snap()).end().equals(end)) {
+      throw new BootstrapException(
+          "etcd has run in this folder while Palisade waited; start Palisade again");
+    }
+    publish(report.toBuilder().setBarred(true));
+    LOG.info(
+        "the file 'proxy' now keeps etcd from starting in {}; its data in 'member' is unchanged",
+        folder.data());
+  }
+
+  private void dropCopy() throws IOException {
+    report = report.toBuilder().clearCopy().build();
+    folder.clear();
+  }
+
+  private void publish(TakeoverReport.Builder next) throws IOException {
+    folder.save(next.build(), database);
+    report = next.build();
+  }
+
+  private void note(String what) {
+    if (!what.equals(awaited)) {
+      awaited = what;
+      LOG.info("waiting for {}", what);
+    }
+  }
+
+  private void warnOf(FormerMember member, String why) {
+    LOG.warn(
+        "cannot take over etcd's data without every member: {}",
+        "'%s' at %s is missing (%s). Stop etcd there, and start Palisade in its place. If that member is gone for good, go back to etcd and run 'etcdctl member remove %x'. %s"
+            .formatted(
+                member.getName(), FormerPeers.addressOf(member), why, member.getId(), wayBack()));
+  }
+
+  private String wayBack() {
+    return folder.isBarred()
+        ? "To go back, read " + folder.data().resolve("proxy")
+        : "To go back, start etcd here again";
+  }
+
+  private static void requireBothParts(EtcdFolder folder) throws IOException {
+    if (!folder.hasDatabase()) {
+      throw new BootstrapException(
+          "etcd's log is in %s, but %s is missing; correct data-dir, or move the log away to start without etcd's data"
+              .formatted(folder.wal(), folder.database()));
+    }
+    if (EtcdLog.filesIn(folder.wal()).isEmpty()) {
+      throw new BootstrapException(
+          "etcd's database is here, but %s has no log; give the wal-dir that etcd had. If the log is lost, restore %s into a new folder with 'etcdutl snapshot restore --skip-hash-check'. If etcd never served here, move 'member' away"
+              .formatted(folder.wal(), folder.database()));
+    }
+  }
+
+  private static boolean hasIntactCopy(EtcdFolder folder) {
+    try (BackupFile copy = BackupFile.open(folder.copy())) {
+      return copy.verify().isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The members in the order of etcd's ids, numbered from 1. */
+  static Membership membersOf(LogEnd log) {
+    List<NodeId> voters = new ArrayList<>();
+    List<NodeId> learners = new ArrayList<>();
+    TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
+    try {
+      for (FormerMember member : log.getMembersList()) {
+        NodeId id = new NodeId(addresses.size() + 1);
+        (member.getLearner() ? learners : voters).add(id);
+        addresses.put(
+            id,
+            MemberAddress.of(
+                new MemberProfile(member.getName(), member.getPeerUrlsList(), List.of())));
+      }
+      return new Membership(voters, List.of(), learners).withAddresses(addresses);
+    } catch (IllegalArgumentException e) {
+      throw new BootstrapException(
+          "etcd's members cannot be taken over: "
+              + e.getMessage()
+              + "; start etcd again, and correct that with 'etcdctl member update'");
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package dev.palisade.kv.server.takeover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.palisade.kv.backup.file.BackupFile;
+import dev.palisade.kv.etcd.takeover.TakeoverRules;
+import dev.palisade.kv.etcddata.EtcdDatabase;
+import dev.palisade.kv.etcdlog.EtcdLog;
+import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.rocks.StoreSizes;
+import dev.palisade.proto.etcd.takeover.FormerMember;
+import dev.palisade.proto.etcd.takeover.LogEnd;
+import dev.palisade.proto.etcd.takeover.TakeoverReport;
+import dev.palisade.proto.etcd.takeover.TakeoverRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * In {@code killed}, etcd 3.5.30 acknowledged the puts k1 to k15. Member a was stopped after three;
+ * b and c were killed with the last ones only in their logs. In {@code restored}, etcd 3.4.23
+ * restored a single member's snapshot for a, b and c. The zeros at the ends of the files are cut
+ * off.
+ */
+class TakeoverTest {
+  private static final String FIRST_FILE = "0000000000000000-0000000000000000.wal";
+
+  @TempDir private Path root;
+
+  /** By address. */
+  private final Map<String, Takeover> running = new TreeMap<>();
+
+  @BeforeEach
+  void unpack() throws IOException {
+    try (ZipInputStream zip =
+        new ZipInputStream(TakeoverTest.class.getResourceAsStream("folders.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (entry.isDirectory()) {
+          Files.createDirectories(root.resolve(entry.getName()));
+        } else {
+          Files.copy(zip, root.resolve(entry.getName()));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aLaggingMemberGetsEveryWriteThoughAllRestartAfterEachStep() throws Exception {
+    EtcdFolder lagging = folder("killed/a");
+    byte[] database = Files.readAllBytes(lagging.database());
+    try (EtcdDatabase newest = EtcdDatabase.open(folder("killed/b").database())) {
+      assertThat(newest.consistentIndex())
+          .isLessThan(reportOf(start("killed/b")).getLog().getIndex());
+    }
+
+    rounds(6, "killed/a", "killed/b", "killed/c");
+
+    assertThat(running.values())
+        .allSatisfy(each -> assertThat(reportOf(each).getDecided()).isTrue());
+    try (BackupFile copy = BackupFile.open(lagging.copy())) {
+      assertThat(copy.into(StateBuilder.in(root.resolve("state"))).revision()).isEqualTo(16);
+    }
+    assertThat(lagging.isBarred()).isTrue();
+    assertThat(lagging.database()).hasBinaryContent(database);
+  }
+
+  @Test
+  void whileAMemberIsMissingNothingChanges() throws Exception {
+    rounds(3, "killed/b", "killed/c");
+
+    assertThat(step(start("killed/b"))).isInstanceOf(TakeoverRules.Missing.class);
+    assertThat(DurableFiles.names(root.resolve("killed/b"))).containsExactly("member");
+    assertThat(DurableFiles.names(root.resolve("killed/c"))).containsExactly("member");
+  }
+
+  @Test
+  void restoredMembersConvertAloneAndKnowTheNewCluster() throws Exception {
+    rounds(3, "restored/a", "restored/b");
+
+    TakeoverReport report = reportOf(start("restored/a"));
+    assertThat(report.getDecided()).isTrue();
+    assertThat(report.getLog().getMembersList())
+        .extracting(FormerMember::getName)
+        .containsExactlyInAnyOrder("a", "b", "c");
+    assertThat(report.getCopy().getFingerprint())
+        .startsWith("etcd's revision 2,")
+        .isEqualTo(reportOf(start("restored/b")).getCopy().getFingerprint());
+  }
+
+  @Test
+  void foldersOfDifferentHistoriesAreRefused() throws Exception {
+    assertThatThrownBy(() -> rounds(2, "restored/a", "killed/b", "killed/c"))
+        .hasMessageContaining("member a was restored");
+
+    EtcdFolder folder = folder("killed/b");
+    EtcdLog log = EtcdLog.open(folder.wal(), folder.snap());
+    LogEnd other = log.end().toBuilder().setSampleCrc(1).build();
+    assertThatThrownBy(
+            () -> new Conversion(folder, log, log.end()).requireHistoryOf(List.of(other)))
+        .hasMessageContaining("different clusters");
+  }
+
+  @Test
+  void onlyTheHostOfAMemberGetsTheData() throws Exception {
+    rounds(1, "restored/a");
+    Takeover member = start("restored/a");
+    byte[] request =
+        TakeoverRequest.newBuilder()
+            .setFingerprint(reportOf(member).getCopy().getFingerprint())
+            .build()
+            .toByteArray();
+
+    assertThat(member.answer("127.0.0.1:1", request)).isNotEmpty();
+    assertThat(member.answer("127.0.0.2:1", request)).isEmpty();
+  }
+
+  @Test
+  void aCopyIsMadeAgainIfItIsDamagedOrEtcdHasRunSince() throws Exception {
+    rounds(1, "restored/a", "restored/b");
+    Takeover waiting = start("restored/a");
+    changeDatabase(folder("restored/a"));
+    Files.write(folder("restored/b").copy(), new byte[9]);
+
+    assertThatThrownBy(() -> step(waiting)).hasMessageContaining("while Palisade waited");
+    assertThat(reportOf(start("restored/a")).hasCopy()).isFalse();
+    assertThat(step(start("restored/b"))).isInstanceOf(TakeoverRules.Convert.class);
+  }
+
+  @Test
+  void aFolderInWhichBothStoresWentOnIsRefused() throws Exception {
+    rounds(3, "restored/a");
+    EtcdFolder folder = folder("restored/a");
+    Files.createDirectory(folder.data().resolve("log"));
+    Files.setLastModifiedTime(folder.database(), FileTime.fromMillis(0));
+    folder.reserveForNode();
+    assertThat(folder.copy()).doesNotExist();
+
+    changeDatabase(folder);
+
+    assertThatThrownBy(folder::reserveForNode).hasMessageContaining("etcd has run here too");
+    assertThatThrownBy(folder::requireUsableByNode).hasMessageContaining("etcd has run here too");
+    Files.move(folder.data().resolve("member"), root.resolve("moved"));
+    folder.reserveForNode();
+  }
+
+  @Test
+  void noNodeStartsEmptyBesideEtcdsDataButAnOlderOneOpens() throws Exception {
+    EtcdFolder folder = folder("killed/a");
+    assertThatThrownBy(folder::requireUsableByNode).hasMessageContaining("does not start empty");
+
+    Files.createFile(Files.createDirectory(folder.data().resolve("log")).resolve("segment"));
+    folder.requireUsableByNode();
+  }
+
+  @Test
+  void aMissingOrDamagedPartIsNamed() throws Exception {
+    Path wal = Files.move(folder("killed/a").wal(), root.resolve("wal"));
+    assertThatThrownBy(() -> start("killed/a")).hasMessageContaining("give the wal-dir");
+
+    EtcdFolder onlyLog = new EtcdFolder(root.resolve("empty"), wal);
+    assertThat(onlyLog.hasData()).isTrue();
+    assertThatThrownBy(() -> new Takeover(onlyLog, StoreSizes.STANDARD))
+        .hasMessageContaining("correct data-dir");
+
+    flip(folder("killed/b").wal().resolve(FIRST_FILE), 200);
+    assertThatThrownBy(() -> start("killed/b"))
+        .hasMessageContainingAll("is damaged at byte", "member remove");
+  }
+
+  private EtcdFolder folder(String name) {
+    return new EtcdFolder(root.resolve(name), null);
+  }
+
+  private Takeover start(String name) throws IOException {
+    Takeover member = new Takeover(folder(name), StoreSizes.STANDARD);
+    running.put("127.0.0.1:" + (26_011 + name.charAt(name.length() - 1) - 'a'), member);
+    return member;
+  }
+
+  private void rounds(int count, String... names) throws Exception {
+    for (int i = 0; i < count * names.length; i++) {
+      step(start(names[i % names.length]));
+    }
+  }
+
+  private TakeoverRules.Step step(Takeover member) throws Exception {
+    return member.step(
+        new FormerPeers(
+            reportOf(member).getLog(),
+            (address, request) ->
+                Optional.ofNullable(running.get(address))
+                    .orElseThrow(() -> new IOException("refused"))
+                    .answer(address, request)));
+  }
+
+  private static TakeoverReport reportOf(Takeover member) throws IOException {
+    return TakeoverReport.parseFrom(member.answer("", new byte[0]));
+  }
+
+  private static void changeDatabase(EtcdFolder folder) throws IOException {
+    flip(folder.database(), 1_000);
+    Files.setLastModifiedTime(folder.database(), FileTime.fromMillis(1_000));
+  }
+
+  private static void flip(Path file, int at) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[at] ^= 1;
+    Files.write(file, bytes);
+  }
+}
