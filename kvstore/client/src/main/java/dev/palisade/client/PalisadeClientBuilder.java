@@ -42,7 +42,7 @@ public final class PalisadeClientBuilder {
 
   /**
    * The client ports of some or all nodes, as host:port or as URLs. The client tries the first one
-   * first. With https and without {@link #tls(Path)}, it trusts the CAs of the JVM.
+   * first. With https and without {@link #tls(Path)}, it trusts the CAs of the JVM and the machine.
    */
   public PalisadeClientBuilder endpoints(String... hostsAndPorts) {
     return endpoints(List.of(hostsAndPorts));
@@ -50,7 +50,7 @@ public final class PalisadeClientBuilder {
 
   /**
    * The client ports of some or all nodes, as host:port or as URLs. The client tries the first one
-   * first. With https and without {@link #tls(Path)}, it trusts the CAs of the JVM.
+   * first. With https and without {@link #tls(Path)}, it trusts the CAs of the JVM and the machine.
    */
   public PalisadeClientBuilder endpoints(List<String> hostsAndPorts) {
     hostsAndPorts.forEach(Endpoints::withoutScheme);

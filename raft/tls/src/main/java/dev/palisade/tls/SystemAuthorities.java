@@ -6,13 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The CAs of a program that names none: the machine's bundle, as etcd reads it, or else the JDK's.
+ * The CAs of a program that names none: the JVM's and, unless that has a store of its own, the
+ * machine's bundle, which etcd reads.
  */
 final class SystemAuthorities {
   private SystemAuthorities() {}
@@ -28,9 +30,14 @@ final class SystemAuthorities {
             .map(Path::of)
             .filter(Files::isRegularFile)
             .findFirst();
-    return bundle.isEmpty()
-        ? List.of(Credentials.trusting(null).getAcceptedIssuers())
-        : Pem.certificates(
-            bundle.get().toString(), Files.readString(bundle.get(), StandardCharsets.ISO_8859_1));
+    List<X509Certificate> all =
+        new ArrayList<>(List.of(Credentials.trusting(null).getAcceptedIssuers()));
+    if (bundle.isPresent() && System.getProperty("javax.net.ssl.trustStore") == null) {
+      all.addAll(
+          Pem.certificates(
+              bundle.get().toString(),
+              Files.readString(bundle.get(), StandardCharsets.ISO_8859_1)));
+    }
+    return all;
   }
 }

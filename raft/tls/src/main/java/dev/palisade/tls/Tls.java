@@ -168,7 +168,7 @@ public final class Tls implements AutoCloseable {
     }
   }
 
-  /** The same, without logging: another instance in this program watches the folder too. */
+  /** The same, without logging: another instance in this program watches them too. */
   public void watchQuietly() {
     isQuiet = true;
     watch();
@@ -480,7 +480,7 @@ public final class Tls implements AutoCloseable {
         accepted.drain();
       }
     } catch (IOException unusable) {
-      // The caller logs that the folder is unusable.
+      // The caller logs that the files are unusable.
     }
   }
 

@@ -31,6 +31,7 @@ import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.SetQuotaRequest;
 import dev.palisade.proto.kv.WatchItem;
+import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -415,5 +416,18 @@ class RolesAtTheEdgeTest {
     assertThat(admin.items.getLast().getRevision().getTokensList()).hasSize(1);
     assertThat(eve.items.getLast().getRevision().getEventsList()).hasSize(1);
     assertThat(eve.items.getLast().getRevision().getTokensList()).isEmpty();
+  }
+
+  /** An older replica would deny the entry that the others apply. */
+  @Test
+  void aCommonNameEntersTheLogOnlyOnceAllReplicasKnowSuchCallers() throws IOException {
+    Proof named = new Proof.Certificate("CN=root", "root");
+    enforceRolesOn(OneNode.leadingAt(FeatureLevel.IN_PLACE - 1));
+    assertThat(
+            run(new TestClient(node, named), TestClient.put(0, "a", "1")).getError().getMessage())
+        .contains("feature level");
+
+    enforceRolesOn(OneNode.atTheNewestLevel());
+    assertThat(run(new TestClient(node, named), TestClient.put(0, "a", "1")).hasPut()).isTrue();
   }
 }

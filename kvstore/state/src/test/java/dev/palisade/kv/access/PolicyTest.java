@@ -88,4 +88,29 @@ class PolicyTest {
     assertThat(after.rightsOf(caller).isAdmin()).isFalse();
     assertThat(after.canBeChanged()).isFalse();
   }
+
+  @Test
+  void aCommonNameIsAPrincipalWithoutACredentialButNeverANode() {
+    TreeMap<String, Principal> all = new TreeMap<>();
+    for (String name : List.of("app", "node/1")) {
+      all.put(name, new Principal(name, List.of("root"), List.of()));
+    }
+    all.put(
+        "exact",
+        new Principal("exact", List.of(), List.of(new Credential.Certificate(7, "CN=app,O=B"))));
+    Policy policy = new Policy(true, new TreeMap<>(), all);
+    Caller app = policy.callerOf(new Proof.Certificate("CN=app,O=A", "app"));
+
+    assertThat(policy.rightsOf(app).isAdmin()).isTrue();
+    assertThat(Policy.OPEN.isKnown(app)).as("once it is dropped").isFalse();
+    assertThat(policy.callerOf(new Proof.Certificate("CN=app,O=B", "app")).owner())
+        .isEqualTo("exact");
+    assertThat(
+            List.of(
+                new Proof.Certificate("CN=node/1", "node/1"),
+                new Proof.Certificate("CN=app"),
+                new Proof.Password("app", 0)))
+        .map(policy::callerOf)
+        .containsOnly(Caller.STRANGER);
+  }
 }

@@ -103,27 +103,46 @@ public final class CertificateAuthority {
   /** The same, with at least this serial number, whatever the clock says. */
   Issued issue(Subject subject, Validity validity, BigInteger leastSerial)
       throws GeneralSecurityException {
-    KeyPair pair = newKey();
     boolean isNode = subject.name().kind() == CertificateName.Kind.NODE;
-    byte[] client = Der.id("1.3.6.1.5.5.7.3.2");
-    byte[] uses = isNode ? Der.sequence(Der.id("1.3.6.1.5.5.7.3.1"), client) : Der.sequence(client);
     List<byte[]> names = new ArrayList<>(List.of(uri(subject.name().uri())));
-    for (String host : subject.hosts()) {
-      names.add(host(host));
-    }
+    subject.hosts().forEach(host -> names.add(host(host)));
+    X500Principal named =
+        new X500Principal(
+            "CN=%s %s of Palisade cluster %d"
+                .formatted(
+                    isNode ? "node" : "client", subject.name().name(), subject.name().clusterId()));
+    return certify(named, names, isNode, validity, leastSerial);
+  }
+
+  /** A certificate without a URI, as other CAs issue them. With hosts, it is a server's too. */
+  public Issued issue(X500Principal holder, List<String> hosts, Validity validity)
+      throws GeneralSecurityException {
+    List<byte[]> names = hosts.stream().map(CertificateAuthority::host).toList();
+    return certify(holder, names, !hosts.isEmpty(), validity, BigInteger.ZERO);
+  }
+
+  private Issued certify(
+      X500Principal holder,
+      List<byte[]> names,
+      boolean isServer,
+      Validity validity,
+      BigInteger leastSerial)
+      throws GeneralSecurityException {
+    KeyPair pair = newKey();
+    byte[] client = Der.id("1.3.6.1.5.5.7.3.2");
+    byte[] uses =
+        isServer ? Der.sequence(Der.id("1.3.6.1.5.5.7.3.1"), client) : Der.sequence(client);
     List<byte[]> extensions =
         List.of(
             critical("2.5.29.19", Der.sequence()), // Signs no certificates.
             critical("2.5.29.15", Der.bits(7, (byte) 0x80)), // Signs handshakes.
             extension("2.5.29.37", uses),
-            extension("2.5.29.17", Der.sequence(names.toArray(byte[][]::new))),
+            names.isEmpty()
+                ? new byte[0]
+                : extension("2.5.29.17", Der.sequence(names.toArray(byte[][]::new))),
             extension(
                 "2.5.29.35", Der.sequence(Der.implicit(0, keyId(certificate.getPublicKey())))));
-    X500Principal holder =
-        new X500Principal(
-            "CN=%s %s of Palisade cluster %d"
-                .formatted(
-                    isNode ? "node" : "client", subject.name().name(), subject.name().clusterId()));
+
     return new Issued(
         sign(
             new ToSign(
