@@ -1,6 +1,5 @@
 package dev.palisade.sim;
 
-import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.sim.client.Applications;
 import dev.palisade.sim.client.OutcomeCounts;
@@ -14,6 +13,7 @@ import dev.palisade.sim.fault.Fault.Family;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.GrayFaults;
 import dev.palisade.sim.fault.Hardship;
+import dev.palisade.sim.fault.Installer;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.fault.StuckApplier;
@@ -73,6 +73,9 @@ public final class Simulation {
   /** Only with {@link Profile#APPLICATIONS}. */
   private final @Nullable Applications applications;
 
+  /** Only with {@link Profile#INSTALLER}. */
+  private final @Nullable Installer installer;
+
   private Simulation(Scenario scenario, Plan plan, @Nullable Consumer<String> listener) {
     this.scenario = scenario;
     long seed = scenario.seed();
@@ -90,6 +93,9 @@ public final class Simulation {
     isSlow = profile == Profile.STARVED || profile == Profile.ZONES;
     if (profile == Profile.SPARES) {
       settings = settings.forDetection(settings.nodes(), 2, new DetectorSettings(8, 500, false), 1);
+    }
+    if (profile == Profile.INSTALLER) {
+      settings = settings.forDetection(3, Installer.SPARES, settings.detectors(), 1);
     }
     settings =
         grows ? settings.grownFromOne() : isLong || isSlow ? settings.forLongRuns() : settings;
@@ -129,6 +135,7 @@ public final class Simulation {
       owners.forEach(SimLockUser::chooseLeaseIds);
     }
     applications = profile == Profile.APPLICATIONS ? new Applications(world, counts) : null;
+    installer = profile == Profile.INSTALLER ? new Installer(world) : null;
     beginConditions(profile);
   }
 
@@ -199,12 +206,18 @@ public final class Simulation {
   }
 
   private void live() {
-    for (NodeId voter : world.membership().voters()) {
-      world.node(voter).join();
+    if (installer == null) {
+      world.membership().voters().forEach(voter -> world.node(voter).join());
+    } else {
+      installer.begin(plan.chaosNanos());
     }
     chaos.begin();
     world.scheduler().runUntil(plan.chaosNanos());
     chaos.end();
+    if (installer != null) {
+      await(Oracle.FEATURE_LEVEL, 20 * SECOND, "the level for named members", installer::hasLevel);
+      await(Oracle.MEMBERSHIP, 60 * SECOND, "all names and promotions", installer::settle);
+    }
     if (isSlow) {
       CalmCheck.run(world); // While clients write, its followers always lag.
     } else {

@@ -193,11 +193,19 @@ public record Membership(
 
   @Override
   public String toString() {
+    List<String> names = new ArrayList<>();
+    addresses.forEach(
+        (node, address) -> {
+          if (address.profile() != null && !address.profile().name().isEmpty()) {
+            names.add(node + "=" + address.profile().name());
+          }
+        });
     return "voters "
         + voters
         + (outgoing.isEmpty() ? "" : " outgoing " + outgoing)
         + (learners.isEmpty() ? "" : " learners " + learners)
         + (retired.isEmpty() ? "" : " retired " + retired)
+        + (names.isEmpty() ? "" : " names " + names)
         + (evictions.isEmpty() ? "" : " evictions " + evictions)
         + (featureLevel == FeatureLevel.OLDEST ? "" : " feature level " + featureLevel);
   }

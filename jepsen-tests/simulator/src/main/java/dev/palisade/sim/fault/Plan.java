@@ -84,7 +84,7 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     boolean stormy = profile.families().contains(Family.NETWORK) && rng.chance(0.5);
     Drill drill =
         switch (profile) {
-          case CALM, SPARES, STARVED, ZONES, ARCHIVE -> Drill.NONE;
+          case CALM, SPARES, STARVED, ZONES, ARCHIVE, INSTALLER -> Drill.NONE;
           case GRAY -> Drill.PAUSED_OBSERVER;
           default -> drill(seed, rng);
         };

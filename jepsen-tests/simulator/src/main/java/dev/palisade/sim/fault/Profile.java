@@ -54,6 +54,8 @@ public enum Profile {
   ETCD_OPERATIONS(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Nodes that get their ids from each other, with crashes, lost messages and wiped disks. */
   FOUNDING(EnumSet.noneOf(Family.class)),
+  /** Links and processes, while members come and go by name and URL, as with etcd's tools. */
+  INSTALLER(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
   FORWARDING(EnumSet.allOf(Family.class)),
   /** All faults, in a mix that differs from seed to seed. One seed in ten has etcd's clients. */
@@ -93,7 +95,7 @@ public enum Profile {
   /** The settings without which the profile cannot show what it is for. */
   public Pins needs() {
     return switch (this) {
-      case GRAY, SPARES -> Pins.defaults(Setting.DETECTORS);
+      case GRAY, SPARES, INSTALLER -> Pins.defaults(Setting.DETECTORS);
       case STARVED, ZONES -> Pins.defaults(Setting.DETECTORS, Setting.MAX_ELECTION_TIMEOUT_MILLIS);
       default -> Pins.NONE;
     };

@@ -53,6 +53,7 @@ public final class AppliedLog {
   private final TokenEnds tokenEnds = new TokenEnds();
   private final Claims claims = new Claims(outcomes::tokens);
   private final LoggedEvictions evictions = new LoggedEvictions();
+  private final LoggedMembers members = new LoggedMembers();
   private @Nullable Membership membership;
   private @Nullable BiConsumer<Entry, Outcome> judge;
 
@@ -198,6 +199,7 @@ public final class AppliedLog {
     if (entry.kind() == EntryKind.MEMBERSHIP) {
       membership = MembershipCodec.decode(entry.payload());
       evictions.applied(membership);
+      members.applied(membership);
     }
     boolean isKnownToAll =
         entry.kind() != EntryKind.STATE_MARK && entry.kind() != EntryKind.STATE_VERDICT
@@ -380,6 +382,11 @@ public final class AppliedLog {
   /** The evictions in the applied configurations. */
   public LoggedEvictions evictions() {
     return evictions;
+  }
+
+  /** The named members in the applied configurations. */
+  public LoggedMembers members() {
+    return members;
   }
 
   /** When tokens ended. */

@@ -2,11 +2,13 @@ package dev.palisade.sim.world;
 
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Event.Caution;
 import dev.palisade.raft.core.Event.MembershipRequested;
+import dev.palisade.raft.core.NamedMembers;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.detect.Health;
@@ -19,6 +21,7 @@ import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Silences;
 import dev.palisade.sim.oracle.Violation;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,7 @@ final class ProcessMonitor {
   private final FencePolicy fences;
   private final TreeSet<NodeId> fenced = new TreeSet<>();
   private final Silences silences;
+  private final TreeMap<NodeId, MemberAddress> announced = new TreeMap<>();
   private long canaryNanos;
 
   ProcessMonitor(SimNode node, SimProcess process, Transport links) {
@@ -70,6 +74,7 @@ final class ProcessMonitor {
     if (process.replica().membership().isMember(from)) {
       silences.heard(from, node.world().scheduler().nowNanos());
     }
+    announced.compute(from, (_, _) -> node.world().node(from).ownAddress());
     monitor.received(from, beat);
   }
 
@@ -101,6 +106,7 @@ final class ProcessMonitor {
     }
     replaceDeadVoter();
     stopEvictedNodes();
+    keepNamedMembers();
     start();
   }
 
@@ -113,6 +119,21 @@ final class ProcessMonitor {
     } else if (now - canaryNanos >= CANARY_NANOS) {
       monitor.canaryTimedOut();
       canaryNanos = now;
+    }
+  }
+
+  private void keepNamedMembers() {
+    MemberAddress own = node.ownAddress();
+    if (own == null) {
+      return;
+    }
+    announced.put(node.id(), own);
+    Replica<?> replica = process.replica();
+    MembershipRequested change =
+        NamedMembers.next(replica.status(), replica.membership(), announced);
+    announced.clear();
+    if (change != null) {
+      node.world().change(node, replica, change);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.palisade.sim.world;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.replica.Replica;
@@ -34,6 +35,8 @@ public final class SimNode {
   /** Whether its log was damaged while its process ran, and the process has not restarted since. */
   private boolean unnoticed;
 
+  private @Nullable MemberAddress ownAddress;
+
   SimNode(World world, NodeId id) {
     this.world = world;
     this.id = id;
@@ -54,6 +57,16 @@ public final class SimNode {
   /** The address for clients. */
   public String endpoint() {
     return id + ":1";
+  }
+
+  /** What it announces from its settings; null unless it is a named member. */
+  public @Nullable MemberAddress ownAddress() {
+    return ownAddress;
+  }
+
+  /** Changes that setting; call it while no process runs. */
+  public void ownAddress(MemberAddress now) {
+    ownAddress = now;
   }
 
   World world() {

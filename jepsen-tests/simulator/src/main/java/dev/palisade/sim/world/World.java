@@ -4,6 +4,7 @@ import dev.palisade.checker.causal.Stamp;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig;
@@ -17,6 +18,7 @@ import dev.palisade.sim.oracle.Oracles;
 import dev.palisade.sim.oracle.RestoredRevisions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,7 @@ public final class World {
   private final RestoredRevisions revisions = new RestoredRevisions();
   private Oracles oracles = newOracles();
   private final Network network;
-  private final Membership membership;
+  private Membership membership;
   private final Configurations configurations;
   private final List<SimNode> nodes = new ArrayList<>();
   private final List<Consumer<SimNode>> atNextLeader = new ArrayList<>();
@@ -181,6 +183,11 @@ public final class World {
   /** The voters at the start. */
   public Membership membership() {
     return membership;
+  }
+
+  /** Gives the first voters addresses; call it before the nodes start. */
+  public void addresses(Map<NodeId, MemberAddress> first) {
+    membership = membership.withAddresses(first);
   }
 
   /** The configurations that may be in force now. */

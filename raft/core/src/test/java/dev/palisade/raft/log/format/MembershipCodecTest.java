@@ -7,6 +7,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.Eviction;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.NodeId;
@@ -32,6 +33,29 @@ class MembershipCodecTest {
           nodes(5),
           nodes(3),
           new TreeMap<>(Map.of(new NodeId(4), new MemberAddress("h:10", "h:11"))));
+
+  @Test
+  void aNamedMemberHasTheDocumentedBytesAndNoPartOfThemPasses() {
+    MemberAddress named =
+        MemberAddress.of(new MemberProfile("é", List.of("http://a:1"), List.of("u"), true));
+    ByteBuffer bytes =
+        ByteBuffer.wrap(
+            HexFormat.of()
+                .parseHex(
+                    "80030000613a31"
+                        + "010101"
+                        + "0002c3a9"
+                        + "000a687474703a2f2f613a31"
+                        + "000175"));
+
+    assertThat(MembershipCodec.encodeAddress(named)).isEqualTo(bytes);
+    assertThat(MembershipCodec.decodeAddress(bytes)).isEqualTo(named);
+    for (int length = 0; length < bytes.limit(); length++) {
+      ByteBuffer cut = bytes.slice(0, length);
+      assertThatThrownBy(() -> MembershipCodec.decodeAddress(cut))
+          .isInstanceOf(BadRecordException.class);
+    }
+  }
 
   @Test
   void theExampleInTheDocumentationIsThePayload() throws IOException {
