@@ -26,7 +26,7 @@ public record MemberProfile(
     if (peerUrls.isEmpty()) {
       throw new IllegalArgumentException("a member needs a peer URL");
     }
-    requireShort("name", name);
+    requireStorable("name", name);
     peerUrls = checked("peer URL", peerUrls);
     clientUrls = checked("client URL", clientUrls);
   }
@@ -58,11 +58,15 @@ public record MemberProfile(
           "a member has at most %d %ss, but this one has %d"
               .formatted(MOST_URLS, what, urls.size()));
     }
-    urls.forEach(url -> requireShort(what, url));
+    urls.forEach(url -> requireStorable(what, url));
     return List.copyOf(urls);
   }
 
-  private static void requireShort(String what, String text) {
+  private static void requireStorable(String what, String text) {
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+      throw new IllegalArgumentException(
+          "a %s is not valid Unicode; use another one".formatted(what));
+    }
     if (text.getBytes(StandardCharsets.UTF_8).length > MemberAddress.MAX_BYTES) {
       throw new IllegalArgumentException(
           "the %s that begins with '%s' exceeds %d bytes; use a shorter one"

@@ -50,7 +50,7 @@ public final class SettingsDecoder implements Decoder {
         node-id=1
         cluster-id=77
         data=/var/lib/palisade
-        members=1=10.0.0.1:7000,10.0.0.1:7001;2=[::1]:7000,b.example:7001
+        members=1=10.0.0.1:7000,10.0.0.1:7001;2=[::1]:7000,b.example:7001;3=c%2C,http://c:1,http://c:2
         """;
     String more =
         """

@@ -6,6 +6,7 @@ import dev.palisade.raft.EntryIds;
 import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.HardState;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.NodeId;
@@ -168,7 +169,13 @@ public final class LogDecoder implements Decoder {
             List.of(SELF),
             List.of(new NodeId(3)),
             List.of(new NodeId(4)),
-            new TreeMap<>(Map.of(SELF, new MemberAddress("h:10", "h:11"))));
+            new TreeMap<>(
+                Map.of(
+                    SELF,
+                    new MemberAddress("h:10", "h:11"),
+                    new NodeId(3),
+                    MemberAddress.of(
+                        new MemberProfile("m", List.of("http://m:1"), List.of("u"), true)))));
     ByteBuffer payload = MembershipCodec.encode(membership);
     EntryId id = new EntryId(index, 3);
     return EntryCodec.split(EntryCodec.encode(id, EntryKind.MEMBERSHIP, 800, payload), id.index());

@@ -40,7 +40,8 @@ public enum Oracle {
   QUORUM_WRITES("every applied entry is durable on a majority of the voters"),
   READ_ROUNDS(
       "a replica that confirms a leader answers a request that this leader sent in this term"),
-  MEMBERSHIP("a removed node is not a member, and all members have the last configuration"),
+  MEMBERSHIP(
+      "a removed node is not a member, and all members have the last configuration, which is the one that was asked for"),
   CONTACT("unless forced, a change of voters needs contact to majorities of old and new voters"),
   DAMAGE("a replica that cannot read a record of its log stops using that log"),
   QUARANTINE("a wrong state is found, and its replica serves nothing until it has a new one"),

@@ -109,7 +109,8 @@ public record MemberEndpoints(NodeId id, MemberAddress address) {
   public InetSocketAddress clients() {
     if (address.client().isEmpty()) {
       throw new IllegalArgumentException(
-          id + " has no client URL; give it one of the form http://HOST:PORT or https://HOST:PORT");
+          id
+              + " has no client URL in members; give it one of the form http://HOST:PORT or https://HOST:PORT");
     }
     return endpoint(address.client());
   }

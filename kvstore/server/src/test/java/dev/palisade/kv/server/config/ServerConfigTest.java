@@ -3,10 +3,14 @@ package dev.palisade.kv.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.MemberProfile;
+import dev.palisade.raft.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +22,18 @@ class ServerConfigTest {
       "1=10.0.0.1:7000,10.0.0.1:7001;2=10.0.0.2:7000,10.0.0.2:7001";
 
   @TempDir Path directory;
+
+  @Test
+  void namedMembersKeepAnyNameAndTheirExactUrls() {
+    MemberProfile profile =
+        new MemberProfile("a, b;c=+%", List.of("https://A:1", "https://[::1]:1"), List.of());
+    List<MemberEndpoints> members =
+        List.of(
+            new MemberEndpoints(new NodeId(1), MemberAddress.of(profile)),
+            new MemberEndpoints(new NodeId(2), new MemberAddress("b:1", "b:2")));
+
+    assertThat(MemberEndpoints.parseAll(MemberEndpoints.format(members))).isEqualTo(members);
+  }
 
   @Test
   void flagsComeBeforeTheEnvironmentAndThatBeforeTheFile() throws Exception {
