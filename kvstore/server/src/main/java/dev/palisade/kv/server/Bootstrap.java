@@ -63,7 +63,7 @@ public final class Bootstrap {
       folder.tidy();
       EtcdFolder etcd = new EtcdFolder(config.data(), walDir);
       if (!folder.hasNode() && etcd.hasData()) {
-        takeOver(etcd, folder, initial, config);
+        takeOver(etcd, folder, initial, config, onSilence);
       } else if (!folder.hasNode()) {
         try (var _ = MetricsPort.open(config);
             Founder founder = new Founder(folder, initial, config, false)) {
@@ -85,12 +85,17 @@ public final class Bootstrap {
   }
 
   private static void takeOver(
-      EtcdFolder etcd, NodeFolder folder, InitialCluster initial, ServerConfig config)
+      EtcdFolder etcd,
+      NodeFolder folder,
+      InitialCluster initial,
+      ServerConfig config,
+      Runnable onSilence)
       throws IOException, InterruptedException {
     etcd.requireStopped(); // Otherwise the error would be about its ports.
     try (var _ = MetricsPort.open(config)) {
       Takeover takeover = new Takeover(etcd, config.memory().storeSizes());
       try (Founder founder = new Founder(folder, takeover.corrected(initial), config, true)) {
+        founder.port().onSilence(onSilence);
         takeover.run(founder);
       }
     }
