@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -62,17 +62,14 @@ final class EtcdConfigFile {
 
   /** Only the tree is built, so a tag in the file cannot create an object. */
   private List<Node> documents() throws IOException {
-    LoaderOptions options = new LoaderOptions();
-    options.setMergeOnCompose(true);
+
     List<Node> documents = new ArrayList<>();
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MOST_BYTES + 1);
       if (bytes.length > MOST_BYTES) {
         throw new IOException("it is larger than 1 MiB; check the path");
       }
-      new Yaml(options)
-          .composeAll(new StringReader(SavedText.decode(bytes)))
-          .forEach(documents::add);
+      new Yaml().composeAll(new StringReader(SavedText.decode(bytes))).forEach(documents::add);
     } catch (IOException e) {
       throw Reasons.whileTrying("cannot read the configuration file " + file, e);
     } catch (MarkedYAMLException e) {
@@ -87,8 +84,16 @@ final class EtcdConfigFile {
   }
 
   private void readSection(String section, Node node) {
+    entriesOf(node, new HashSet<>()).forEach((key, entry) -> readEntry(section, key, entry));
+  }
+
+  /** Follows {@code <<} here, because the library never returns from a merge that names itself. */
+  private Map<String, NodeTuple> entriesOf(Node node, Set<Node> merged) {
     if (!(node instanceof MappingNode mapping)) {
       throw invalid(node, "lines of the form KEY: VALUE");
+    }
+    if (!merged.add(node)) {
+      throw invalid(node, "that << names it only once, and not from within");
     }
     Map<String, NodeTuple> entries = new LinkedHashMap<>();
     for (NodeTuple entry : mapping.getValue()) {
@@ -97,7 +102,15 @@ final class EtcdConfigFile {
         warn.accept(sourceOf(entry) + " overrides an earlier line; remove one of them");
       }
     }
-    entries.forEach((key, entry) -> readEntry(section, key, entry));
+    NodeTuple merge = entries.remove("<<");
+    if (merge != null) {
+      List<Node> bases =
+          merge.getValueNode() instanceof SequenceNode list
+              ? list.getValue()
+              : List.of(merge.getValueNode());
+      bases.forEach(base -> entriesOf(base, merged).forEach(entries::putIfAbsent));
+    }
+    return entries;
   }
 
   private void readEntry(String section, String key, NodeTuple entry) {
@@ -147,7 +160,7 @@ final class EtcdConfigFile {
   /** The value as it would be written on the command line. */
   private String textOf(EtcdFlag flag, Node value) {
     if (value instanceof SequenceNode list) {
-      return list.getValue().stream().map(this::scalar).collect(Collectors.joining(","));
+      return list.getValue().stream().distinct().map(this::scalar).collect(Collectors.joining(","));
     }
     String text = scalar(value);
     if (flag.isSwitch() && text.matches("(?i)y|yes|on|n|no|off")) {

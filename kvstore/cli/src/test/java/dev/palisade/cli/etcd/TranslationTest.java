@@ -237,7 +237,7 @@ class TranslationTest {
           name: a\\n---\\nname: b | line 3; expected one document
           name: {a: b} | expected a single value
           name: &loop [*loop] | expected a single value
-          &loop {<<: *loop, name: a} | etcd.yml
+          &loop {<<: *loop, name: a} | not from within
           name: !!java.io.File [a] | invalid YAML
           client-cert-auth: true | move it below client-transport-security
           client-transport-security: {data-dir: d} | move it to the top level
