@@ -165,7 +165,8 @@ final class Host {
         trial.delay(),
         () -> {
           Host other = trial.reach(this, peer);
-          PeerState state = other == null ? new PeerState.Silent("lost") : other.answer(this);
+          PeerState state =
+              other == null ? new PeerState.Silent("lost", false) : other.answer(this);
           after(
               trial.delay(),
               () -> {
@@ -183,7 +184,7 @@ final class Host {
     return isUp && identity != null
         ? new PeerState.Running(
             identity.clusterId(), identity.charter(), members(), List.copyOf(roster))
-        : new PeerState.Silent("down");
+        : new PeerState.Silent("down", false);
   }
 
   private void callMembers() {

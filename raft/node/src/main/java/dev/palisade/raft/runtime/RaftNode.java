@@ -384,7 +384,7 @@ public final class RaftNode<R> implements AutoCloseable {
   private Server buildServer() {
     return config
         .security()
-        .listeningOn(config.listen())
+        .listeningOn(config.listen(), () -> {})
         .bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
         .directExecutor()

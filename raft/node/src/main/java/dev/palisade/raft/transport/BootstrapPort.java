@@ -67,6 +67,7 @@ public final class BootstrapPort implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
   private volatile @Nullable BiFunction<String, byte[], byte[]> exchange;
   private volatile Consumer<String> callers = _ -> {};
+  private volatile boolean wasDialled;
   private volatile Runnable silences = () -> {};
 
   /**
@@ -89,7 +90,7 @@ public final class BootstrapPort implements AutoCloseable {
     service = new Service(hasData);
     server =
         security
-            .listeningOn(listen)
+            .listeningOn(listen, () -> wasDialled = true)
             .bossEventLoopGroup(eventLoops)
             .workerEventLoopGroup(eventLoops)
             .executor(handlers)
@@ -110,6 +111,11 @@ public final class BootstrapPort implements AutoCloseable {
   /** The listener gets the address of each node that calls this one; it must not block. */
   public void onCall(Consumer<String> listener) {
     callers = listener;
+  }
+
+  /** Whether anybody has connected, even if no call has followed. */
+  public boolean wasDialled() {
+    return wasDialled;
   }
 
   /** The listener runs after each call that a peer has not answered. */

@@ -43,6 +43,7 @@ final class PeerConnections extends ServerStreamTracer.Factory {
   private final int most;
   private final long mostPartialBytes;
   private final @Nullable Handshakes handshakes;
+  private volatile Runnable onAccept = () -> {};
   private final LogLimiter closed = new LogLimiter();
   private final Map<SocketAddress, Accepted> open = new ConcurrentHashMap<>();
 
@@ -61,6 +62,11 @@ final class PeerConnections extends ServerStreamTracer.Factory {
     this.most = most;
     this.mostPartialBytes = mostPartialBytes;
     this.handshakes = handshakes;
+  }
+
+  /** The listener runs for each new connection, before its handshake. */
+  void onAccept(Runnable listener) {
+    onAccept = listener;
   }
 
   /** A listening socket whose connections are counted here. */
@@ -117,6 +123,7 @@ final class PeerConnections extends ServerStreamTracer.Factory {
       if (socket == null) {
         return 0;
       }
+      onAccept.run();
       long now = System.nanoTime();
       boolean hasRoom = handshakes == null || handshakes.makeRoom(now);
       if (!hasRoom || open.size() >= most && !closeSilent(now)) {

@@ -48,10 +48,11 @@ public final class PeerSecurity {
   }
 
   /** For the port for peers; {@link CertifiedPeer} compares each call with its certificate. */
-  public void listening(NettyServerBuilder builder) {
+  private void listening(NettyServerBuilder builder, Runnable onAccept) {
     Handshakes handshakes = tls == null ? null : new Handshakes(tls, false);
     PeerConnections connections =
         new PeerConnections(PeerConnections.MOST, PeerConnections.MOST_PARTIAL_BYTES, handshakes);
+    connections.onAccept(onAccept);
     builder.channelFactory(connections::listen).addStreamTracerFactory(connections);
     if (handshakes != null && tls != null) {
       handshakes.limit(builder);
@@ -59,8 +60,8 @@ public final class PeerSecurity {
     }
   }
 
-  /** A server that is {@link #listening} on all these addresses. */
-  public NettyServerBuilder listeningOn(List<InetSocketAddress> addresses) {
+  /** The port for peers on all these addresses; it runs the listener for each new connection. */
+  public NettyServerBuilder listeningOn(List<InetSocketAddress> addresses, Runnable onAccept) {
     List<InetSocketAddress> resolved =
         addresses.stream()
             .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
@@ -68,7 +69,7 @@ public final class PeerSecurity {
             .toList();
     NettyServerBuilder builder = NettyServerBuilder.forAddress(resolved.getFirst());
     resolved.stream().skip(1).forEach(builder::addListenAddress);
-    listening(builder);
+    listening(builder, onAccept);
     return builder;
   }
 }

@@ -22,6 +22,8 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +36,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -166,6 +169,9 @@ public final class Founder implements AutoCloseable {
                     askers.computeIfAbsent(
                         peer, _ -> Thread.ofVirtual().start(() -> keepAsking(peer))));
         long now = System.nanoTime();
+        if (port.wasDialled()) {
+          newcomer.dialled();
+        }
         Decision decision = newcomer.decide(now);
         port.describeAs(newcomer.state());
         if (decision instanceof Decision.Start || now - beganNanos > Newcomer.PATIENCE_NANOS) {
@@ -218,13 +224,17 @@ public final class Founder implements AutoCloseable {
     try {
       return port.ask(peer);
     } catch (IOException e) {
-      Optional<String> etcd =
-          !mayBeEtcd || e.getCause() instanceof ConnectException
-              ? Optional.empty()
-              : etcdVersionAt(peer);
+      boolean mayRun =
+          Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+              .noneMatch(
+                  cause ->
+                      cause instanceof ConnectException
+                          || cause instanceof NoRouteToHostException
+                          || cause instanceof UnknownHostException);
+      Optional<String> etcd = mayRun && mayBeEtcd ? etcdVersionAt(peer) : Optional.empty();
       return etcd.isPresent()
           ? new PeerState.Foreign("etcd " + etcd.get())
-          : new PeerState.Silent(String.valueOf(e.getMessage()));
+          : new PeerState.Silent(String.valueOf(e.getMessage()), mayRun);
     }
   }
 

@@ -39,6 +39,9 @@ public final class Newcomer {
   /** Three times as long as a peer waits at most between two attempts to connect. */
   public static final long PATIENCE_NANOS = 3_000_000_000L;
 
+  /** For a peer that seems to run: on a busy machine, the first handshake takes many seconds. */
+  static final long LONG_PATIENCE_NANOS = 30_000_000_000L;
+
   /** Limits what strangers can make this node remember and dial. */
   private static final int MOST_PEERS = 2 * Membership.MOST_MEMBERS;
 
@@ -56,6 +59,7 @@ public final class Newcomer {
   private final TreeSet<String> peers = new TreeSet<>();
   private final TreeMap<String, PeerState> answers = new TreeMap<>();
   private final TreeMap<String, Long> calledAtNanos = new TreeMap<>();
+  private boolean wasDialled;
   private @Nullable Long majoritySinceNanos;
   private @Nullable Long refusedSinceNanos;
 
@@ -127,6 +131,11 @@ public final class Newcomer {
     }
   }
 
+  /** Somebody has connected to this node, and may still say who it is. */
+  public void dialled() {
+    wasDialled = true;
+  }
+
   /** Call it after each answer, and several times a second. */
   public Decision decide(long nowNanos) {
     if (answers.size() < peers.size()) {
@@ -155,6 +164,10 @@ public final class Newcomer {
             all.add(peer + " " + obstacle);
           }
         });
+    if (agreement != null && listens() && wasDialled && peers.isEmpty()) {
+      all.add(
+          "an unknown program connects to the port for peers; if this node was a member of its cluster, stop the node before it founds an empty one");
+    }
     if (agreement == null && peers.isEmpty()) {
       all.add("initial-cluster-state is 'existing', but initial-cluster names no other member");
     }
@@ -163,7 +176,7 @@ public final class Newcomer {
 
   private @Nullable String obstacleOf(PeerState state) {
     return switch (state) {
-      case Silent(var why) -> "does not answer: " + why;
+      case Silent(var why, _) -> "does not answer: " + why;
       case Foreign(var program) ->
           "is " + program + ", which cannot be in one cluster with Palisade";
       case Preparing(var hasData) ->
@@ -224,7 +237,7 @@ public final class Newcomer {
               .formatted(cluster, own.peer()));
     }
     Membership members = newest.members();
-    if (!hasAskedEnough(answersMajorityOf(members), nowNanos)) {
+    if (!hasAskedEnough(answersMajorityOf(members), PATIENCE_NANOS, nowNanos)) {
       return WAIT;
     }
     if (charter != null && isFounder) {
@@ -257,7 +270,9 @@ public final class Newcomer {
             || vote.promised() > 0
             || founders.stream().anyMatch(each -> each.promised() > 0);
     boolean mayVote = agreement.hasMajorityWith(founders) && (haveAllCome || !needsAll);
-    if (!hasAskedEnough(mayVote && !wouldHideData(nowNanos), nowNanos)) {
+    boolean mayHearMore = (listens() && wasDialled) || all(Silent.class).anyMatch(Silent::mayRun);
+    long patience = mayHearMore && !hasData() ? LONG_PATIENCE_NANOS : PATIENCE_NANOS;
+    if (!hasAskedEnough(mayVote && !wouldHideData(nowNanos), patience, nowNanos)) {
       return WAIT;
     }
     OptionalLong id = agreement.step(founders, nowNanos);
@@ -286,11 +301,15 @@ public final class Newcomer {
   }
 
   /** Keeps N1. */
-  private boolean hasAskedEnough(boolean hasMajority, long nowNanos) {
-    boolean listens = listed.isEmpty() && !hasData();
-    boolean hasHeardAll = !listens && all(Silent.class).findAny().isEmpty();
+  private boolean hasAskedEnough(boolean hasMajority, long patienceNanos, long nowNanos) {
+    boolean hasHeardAll = !listens() && all(Silent.class).findAny().isEmpty();
     majoritySinceNanos = since(hasMajority, majoritySinceNanos, nowNanos);
-    return majoritySinceNanos != null && (hasHeardAll || isLongAgo(majoritySinceNanos, nowNanos));
+    return majoritySinceNanos != null
+        && (hasHeardAll || nowNanos - majoritySinceNanos >= patienceNanos);
+  }
+
+  private boolean listens() {
+    return listed.isEmpty() && !hasData();
   }
 
   private boolean answersMajorityOf(Membership members) {

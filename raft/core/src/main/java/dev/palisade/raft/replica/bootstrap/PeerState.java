@@ -37,6 +37,10 @@ public sealed interface PeerState {
   /** Another store, such as {@code etcd 3.5.30}. */
   record Foreign(String program) implements PeerState {}
 
-  /** The last question got no answer. */
-  record Silent(String why) implements PeerState {}
+  /**
+   * The last question got no answer.
+   *
+   * @param mayRun false if no connection could be made
+   */
+  record Silent(String why, boolean mayRun) implements PeerState {}
 }

@@ -24,7 +24,7 @@ class NewcomerTest {
   private static final Membership THREE = members(1, 2, 3);
   private static final Charter EMPTY = new Charter(THREE, "token", "");
   private static final Charter DATA = new Charter(THREE, "", "a");
-  private static final PeerState DOWN = new Silent("refused");
+  private static final PeerState DOWN = new Silent("refused", false);
   private static final Decision WAIT = new Decision.Wait();
 
   @Test
@@ -88,6 +88,25 @@ class NewcomerTest {
     Newcomer node = founder(EMPTY);
     node.answered("m3:2380", new Running(7, EMPTY, THREE, List.of(N1)));
     assertThat(refusal(decide(node, new Founding(EMPTY, N2), DOWN))).contains("has run before");
+  }
+
+  @Test
+  void anEmptyFounderWaitsLongerForAPeerThatSeemsToRun() {
+    Newcomer alone = founder(new Charter(members(1), "token", ""));
+    alone.dialled();
+    alone.decide(0);
+    assertThat(alone.decide(Newcomer.PATIENCE_NANOS)).isEqualTo(WAIT);
+    assertThat(alone.obstacles())
+        .singleElement()
+        .asString()
+        .contains("an unknown program connects");
+    assertThat(alone.decide(Newcomer.LONG_PATIENCE_NANOS)).isInstanceOf(Decision.Start.class);
+
+    Newcomer node = founder(EMPTY);
+    decide(node, new Founding(EMPTY, N2), new Silent("timed out", true));
+    assertThat(node.state()).isEqualTo(new Founding(EMPTY, N1));
+    node.decide(Newcomer.LONG_PATIENCE_NANOS);
+    assertThat(node.state()).isNotEqualTo(new Founding(EMPTY, N1));
   }
 
   @Test
