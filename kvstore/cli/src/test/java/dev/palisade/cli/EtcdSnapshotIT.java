@@ -74,7 +74,7 @@ class EtcdSnapshotIT {
       assertThat(run(move).err()).contains("the role root");
       assertThat(folder.resolve("backup")).doesNotExist();
       Files.writeString(folder.resolve("login"), "root:secret");
-      assertThat(ok(run(move))).contains("2 users", "authentication is enabled");
+      assertThat(ok(run(move))).contains("users: 2", "authentication is enabled");
 
       Clusters.restore(Run.in(folder), moved.cluster(), "backup", "--keep-revisions");
       LocalClusterStart.startAll(moved.cluster());

@@ -55,7 +55,7 @@ record KeyCensus(
             .formatted(revision, keys, leases, sha256)
         + (users == 0
             ? ""
-            : "with %,d users and their roles; authentication is %s%n"
+            : "users: %,d, with their roles; authentication is %s%n"
                 .formatted(users, isProtected ? "enabled" : "disabled"));
   }
 }

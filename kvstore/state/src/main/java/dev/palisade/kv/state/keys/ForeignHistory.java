@@ -33,6 +33,8 @@ public final class ForeignHistory {
   private final StateHash hash;
   private final long oldestRevision;
   private final PieceWriter pieces;
+  private final LatestVersionCache written =
+      new LatestVersionCache(StateSizes.STANDARD.versionCacheBytes());
 
   /** The newest versions in the batch, without their values. */
   private final TreeMap<byte[], Version> pending = new TreeMap<>(Arrays::compareUnsigned);
@@ -106,10 +108,12 @@ public final class ForeignHistory {
 
   private @Nullable Version find(byte[] key) {
     Version newest = pending.get(key);
+    newest = newest == null ? written.get(key) : newest;
     if (newest != null) {
       return newest.isTombstone() ? null : newest;
     }
-    byte[] latest = store.get(Layout.key(Layout.LATEST, key));
+    // Most keys are new, and this call finds that out faster than a single read.
+    byte[] latest = store.getAll(List.of(Layout.key(Layout.LATEST, key))).getFirst();
     return latest == null ? null : Version.ofLatestRow(key, latest);
   }
 
@@ -172,6 +176,7 @@ public final class ForeignHistory {
 
   private void writeOut() {
     for (Version newest : pending.values()) {
+      written.put(newest);
       byte[] key = Layout.key(Layout.LATEST, newest.key());
       if (newest.isTombstone()) {
         batch.delete(key);
