@@ -121,6 +121,13 @@ class EtcdSnapshotIT {
     }
   }
 
+  @Test
+  void aDataFolderOfEtcdIsNotTakenForAnArchive() throws Exception {
+    Files.createFile(Files.createDirectories(folder.resolve("data/member/snap")).resolve("db"));
+
+    assertThat(run("snapshot", "verify", "data").err()).contains("is a data folder of etcd");
+  }
+
   private String start(TemporaryCluster cluster, String... source) throws Exception {
     Clusters.restore(Run.in(folder), cluster.cluster(), source);
     return Clusters.start(cluster).file().node(1).etcdEndpoint().orElseThrow();

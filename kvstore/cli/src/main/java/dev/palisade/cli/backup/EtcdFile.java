@@ -1,5 +1,7 @@
 package dev.palisade.cli.backup;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.etcddata.EtcdDatabase;
@@ -9,6 +11,7 @@ import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.Store;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A file in etcd's format, as the commands for backups take it. */
@@ -37,6 +40,16 @@ public final class EtcdFile implements AutoCloseable {
   /** A key says that the user expects an encrypted backup, which no other file may stand in for. */
   static boolean isOne(Path file, KeyFile keyFile) throws IOException {
     return !keyFile.isGiven() && EtcdDatabase.recognizes(file);
+  }
+
+  /** Any other folder counts as an archive. */
+  static void refuseDataFolder(Path path) {
+    if (Files.isRegularFile(path.resolve("member/snap/db"))) {
+      throw new CommandFailed(
+          ExitCode.USAGE,
+          path
+              + " is a data folder of etcd; start 'palisade etcd' on it, or name a file from 'etcdctl snapshot save'");
+    }
   }
 
   /** The result of {@link #verify}. */

@@ -292,6 +292,7 @@ public final class SnapshotCommand implements Runnable {
       @Option(names = "--deep", description = "Recompute the hash of the state.") boolean deep,
       @Mixin KeyFile keyFile)
       throws IOException {
+    EtcdFile.refuseDataFolder(options.environment().path(name));
     if (NamedArchive.isOne(options, name)) {
       try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
         archive.verify(deep);
@@ -386,6 +387,7 @@ public final class SnapshotCommand implements Runnable {
       @Mixin KeyFile keyFile)
       throws IOException {
     Path folder = options.environment().path(data);
+    EtcdFile.refuseDataFolder(options.environment().path(name));
     NewCluster cluster = new NewCluster(clusterId, nodeId, members, revisions.continuation());
     revisions.warn(options);
     Restored restored =

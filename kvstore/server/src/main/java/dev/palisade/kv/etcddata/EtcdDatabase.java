@@ -40,6 +40,8 @@ public final class EtcdDatabase implements AutoCloseable {
 
   private static final int ROW_OVERHEAD_BYTES = 64;
 
+  private static final byte[] OWN_MAGIC = "PALIS".getBytes(StandardCharsets.US_ASCII);
+
   private final Path path;
   private final BoltFile file;
   private final boolean hasChecksum;
@@ -52,7 +54,12 @@ public final class EtcdDatabase implements AutoCloseable {
 
   /** Whether {@link #open} reads this file, or knows best what is wrong with it. */
   public static boolean recognizes(Path path) throws IOException {
-    return Files.isRegularFile(path) && (BoltFile.isOne(path) || Packing.of(path).isPresent());
+    // The values in a backup of ours may look like a meta page.
+    return Files.isRegularFile(path)
+        && !MoreFiles.asByteSource(path)
+            .slice(0, OWN_MAGIC.length)
+            .contentEquals(ByteSource.wrap(OWN_MAGIC))
+        && (BoltFile.isOne(path) || Packing.of(path).isPresent());
   }
 
   /** Opens it, and verifies its checksum if it has one. */

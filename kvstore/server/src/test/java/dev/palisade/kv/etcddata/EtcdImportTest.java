@@ -229,6 +229,16 @@ class EtcdImportTest {
     }
   }
 
+  @Test
+  void aBackupThatHoldsAMetaPageIsNotEtcds() throws IOException {
+    byte[] file = resource("etcd-3.5");
+    Arrays.fill(file, 0, 4_096, (byte) 0);
+    assertThat(EtcdDatabase.recognizes(Files.write(folder.resolve("file"), file))).isTrue();
+
+    System.arraycopy("PALISBAK".getBytes(UTF_8), 0, file, 0, 8);
+    assertThat(EtcdDatabase.recognizes(Files.write(folder.resolve("file"), file))).isFalse();
+  }
+
   private static InputStream packed(String name) {
     return requireNonNull(EtcdImportTest.class.getResourceAsStream(name + ".db.gz"));
   }
