@@ -65,6 +65,28 @@ class ToolsOnTheEtcdPortIT {
     assertThat(palisade("top", "--times=1", "--interval=100ms")).contains("locks held 0", "second");
     assertThatTheConsoleShows("second", URI.create(palisade("console", "--print").strip()));
     awaitSuccess("snapshot", "verify", "archive", "--deep");
+
+    callEtcd("user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+    callEtcd("role/add", "{\"name\":\"root\"}");
+    callEtcd("user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+    callEtcd("enable", "{}");
+    Files.writeString(file("login"), "root:secret");
+    assertThat(run("get", "k").err()).contains("principal");
+    assertThat(palisade("get", "k", "--login=login")).contains("new");
+    assertThat(palisade("top", "--times=1", "--interval=100ms", "--login=login"))
+        .contains("locks held 0", "second");
+  }
+
+  private void callEtcd(String method, String json) throws Exception {
+    try (Tls tls =
+            Tls.openForClient(TlsFiles.of(file("ca.crt"), file("ops.crt"), file("ops.key")));
+        HttpClient http = HttpClient.newBuilder().sslContext(tls.toPages()).build()) {
+      HttpRequest call =
+          HttpRequest.newBuilder(URI.create(urls.getFirst() + "/v3/auth/" + method))
+              .POST(HttpRequest.BodyPublishers.ofString(json))
+              .build();
+      assertThat(http.send(call, BodyHandlers.ofString()).body()).contains("\"header\"");
+    }
   }
 
   private void assertThatTheConsoleShows(String text, URI console) throws Exception {
@@ -132,15 +154,18 @@ class ToolsOnTheEtcdPortIT {
         .redirectOutput(ProcessBuilder.Redirect.appendTo(file("log").toFile()));
   }
 
+  private Run run(String... args) {
+    return Run.in(folder)
+        .with("PALISADE_ENDPOINTS", String.join(",", urls))
+        .with("PALISADE_TLS_CA", "ca.crt")
+        .with("PALISADE_TLS_CERT", "ops.crt")
+        .with("PALISADE_TLS_KEY", "ops.key")
+        .palisade(
+            Stream.concat(Stream.of(args), Stream.of("--timeout=30s")).toArray(String[]::new));
+  }
+
   private String palisade(String... args) throws IOException {
-    Run run =
-        Run.in(folder)
-            .with("PALISADE_ENDPOINTS", String.join(",", urls))
-            .with("PALISADE_TLS_CA", "ca.crt")
-            .with("PALISADE_TLS_CERT", "ops.crt")
-            .with("PALISADE_TLS_KEY", "ops.key")
-            .palisade(
-                Stream.concat(Stream.of(args), Stream.of("--timeout=30s")).toArray(String[]::new));
+    Run run = run(args);
     assertThat(run.exitCode()).as("%s%n%s", run, Files.readString(file("log"))).isZero();
     return run.out();
   }
