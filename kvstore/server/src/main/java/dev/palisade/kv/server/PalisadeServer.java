@@ -114,7 +114,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final SpaceWatch space;
   private final SnapshotService snapshots;
   private final ClientPort port;
-  private final EtcdNode etcdNode;
+
   private final EtcdProbes probes;
   private final @Nullable EtcdPort etcd;
   private final ServerFigures figures;
@@ -190,18 +190,28 @@ public final class PalisadeServer implements AutoCloseable {
     anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
     snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
     AccessGuard access = new AccessGuard(this::policy, audit);
-    port =
-        new ClientPort(
-            config.listen().clients(),
-            ClientSecurity.of(tls.clients(), config),
-            eventLoops,
-            accepted,
-            new ClientPort.Served(
-                services(replica, diagnostics),
-                new NativeAccess(access, passwords, this::isCurrent)),
-            edge.limits(),
-            e -> halted("clients", e));
-    etcdNode =
+    port = clientPort(access, accepted, diagnostics);
+    ServerConfig.Etcd ofEtcd = config.listen().etcd();
+    probes = etcdProbes(new StartGate(ofEtcd == null || !ofEtcd.awaitsFirstLeader()));
+    etcd = ofEtcd == null ? null : etcdPort(ofEtcd, access, accepted);
+  }
+
+  private ClientPort clientPort(
+      AccessGuard access, ClientConnections accepted, Diagnostics diagnostics) {
+    return new ClientPort(
+        config.listen().clients(),
+        ClientSecurity.of(tls.clients(), config),
+        eventLoops,
+        accepted,
+        new ClientPort.Served(
+            services(node.replica(), diagnostics),
+            new NativeAccess(access, passwords, this::isCurrent)),
+        edge.limits(),
+        e -> halted("clients", e));
+  }
+
+  private EtcdProbes etcdProbes(StartGate gate) {
+    EtcdNode served =
         new EtcdNode(
             config.clusterId(),
             members::memberId,
@@ -209,14 +219,7 @@ public final class PalisadeServer implements AutoCloseable {
             state::machine,
             leadership,
             new ClientScheduler(eventLoops.next()));
-    ServerConfig.Etcd ofEtcd = config.listen().etcd();
-    probes =
-        new EtcdProbes(
-            etcdNode,
-            replica,
-            figures,
-            new StartGate(ofEtcd == null || !ofEtcd.awaitsFirstLeader()));
-    etcd = ofEtcd == null ? null : etcdPort(ofEtcd, access, accepted);
+    return new EtcdProbes(served, node.replica(), figures, gate);
   }
 
   private EtcdPort etcdPort(
@@ -235,7 +238,8 @@ public final class PalisadeServer implements AutoCloseable {
         config.listen().clients() == null
             ? ofNativeApi
             : new ClientConnections(ofNativeApi.capacity(), connections),
-        new EtcdServices(config, node, storage, snapshots, access, passwords, clients).on(etcdNode),
+        new EtcdServices(config, node, storage, snapshots, access, passwords, clients)
+            .on(probes.node()),
         settings.hasAllPages() ? probes() : probes.basic(),
         probes.gate(),
         edge.limits(),
@@ -517,7 +521,7 @@ public final class PalisadeServer implements AutoCloseable {
     port.start();
     if (etcd != null) {
       etcd.start();
-      probes.gate().openWhenCurrent(etcdNode, this::isPublished);
+      probes.gate().openWhenCurrent(probes.node(), this::isPublished);
       if (!config.own().isNamed()) {
         node.announcements().announce(EtcdServices.urlOf(config));
       }

@@ -145,6 +145,39 @@ class ListenersTest {
   }
 
   @Test
+  void aHandshakeWaitsForTheFirstLeader() throws Exception {
+    members += ";2=" + address() + "," + address();
+    CertificateFolder certificates =
+        new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
+    certificates.create(7);
+    Path first = certificates.issueNode(1, List.of("127.0.0.1"));
+    start(
+        config(
+            1,
+            "tls",
+            first.toString(),
+            "listen-etcd",
+            client,
+            "listen-clients",
+            "etcd",
+            "await-first-leader",
+            "true"));
+
+    try (HttpClient known =
+        HttpClient.newBuilder()
+            .sslContext(Tls.open(first).toPages())
+            .version(Version.HTTP_1_1)
+            .build()) {
+      var health =
+          known.sendAsync(
+              HttpRequest.newBuilder(URI.create("https://" + client + "/health")).build(),
+              BodyHandlers.discarding());
+      start(config(2, "tls", certificates.issueNode(2, List.of("127.0.0.1")).toString()));
+      assertThat(health.get().statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void byDefaultTheEtcdPortShowsNeitherMetricsNorRolesNorTheNativeApi() throws Exception {
     members += ";2=" + address() + "," + address();
     String etcd = address();

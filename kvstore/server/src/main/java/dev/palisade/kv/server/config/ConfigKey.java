@@ -48,7 +48,7 @@ public enum ConfigKey {
   AWAIT_FIRST_LEADER(
       "await-first-leader",
       "false",
-      "true makes gRPC connections to the etcd port wait after a start, until the node has a leader"
+      "true makes gRPC and TLS connections to the etcd port wait after a start, until the node has a leader"
           + " and has caught up, as etcd does; true or false"),
   LISTEN_METRICS(
       "listen-metrics",

@@ -15,6 +15,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.ssl.SslHandler;
@@ -30,7 +31,9 @@ import java.util.List;
  * internal, so {@code EtcdPortTest} must pass with each new version of it.
  */
 final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotiator {
-  /** A client of gRPC sends only its settings before it has those of the server. */
+  /**
+   * Before it hears the server, a client sends only its hello of TLS, or its settings of HTTP/2.
+   */
   private static final int MOST_HELD_BYTES = 4 << 10;
 
   private final ClientSecurity security;
@@ -67,6 +70,23 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
     // It holds nothing.
   }
 
+  /** Handshakes are costly in a new process, and those of its peers must come first. */
+  private void shakeHands(ChannelPipeline pipeline, SslHandler tls) {
+    HeldBytes hello = new HeldBytes();
+    pipeline.addFirst(hello);
+    gate.pass(pipeline.channel(), () -> pipeline.replace(hello, null, tls));
+  }
+
+  /** Keeps what arrives for its successor. It goes on reading, to notice a client that gives up. */
+  private static final class HeldBytes extends ByteToMessageDecoder {
+    @Override
+    protected void decode(ChannelHandlerContext channel, ByteBuf held, List<Object> none) {
+      if (held.readableBytes() > MOST_HELD_BYTES) {
+        channel.channel().unsafe().close(channel.voidPromise());
+      }
+    }
+  }
+
   private final class FirstBytes extends ByteToMessageDecoder {
     private final GrpcHttp2ConnectionHandler grpc;
     private Attributes attributes = Attributes.EMPTY;
@@ -82,7 +102,7 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.channel().remoteAddress())
               .build();
-      security.handshake(channel.alloc()).ifPresent(tls -> channel.pipeline().addFirst(tls));
+      security.handshake(channel.alloc()).ifPresent(tls -> shakeHands(channel.pipeline(), tls));
     }
 
     @Override

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds connections of HTTP/2 back after a start, until the node has applied all that the cluster
- * had committed. Go's client uses other members meanwhile, or waits. If it were served, it would
- * end its watches for good at "no leader", or see a revision below the one that it knows.
+ * Holds connections of TLS or HTTP/2 back after a start, until the node has applied all that the
+ * cluster had committed. Go's client uses other members meanwhile, or waits. If it were served, it
+ * would end its watches for good at "no leader", or see a revision below the one that it knows.
  */
 public final class StartGate {
   private static final long RETRY_MILLIS = 50;
