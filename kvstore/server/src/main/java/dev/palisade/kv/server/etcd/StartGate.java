@@ -2,6 +2,7 @@ package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.auth.CurrentRoles;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.Scheduler;
 import io.netty.channel.Channel;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -48,6 +49,7 @@ public final class StartGate {
   /** Serves a connection now, or when the gate opens; only once, however often it asks before. */
   void pass(Channel connection, Runnable serve) {
     if (isOpen) {
+      held.remove(connection);
       serve.run();
     } else if (held.put(connection, serve) == null) {
       connection.closeFuture().addListener(_ -> held.remove(connection));
@@ -68,16 +70,18 @@ public final class StartGate {
         isCurrent -> {
           if (isCurrent
               && (isPublished.getAsBoolean() || ++readsWithoutName > MOST_READS_WITHOUT_NAME)) {
-            open();
+            isOpen = true;
+            release(node.clients());
           } else {
             retry.run();
           }
         });
   }
 
-  private void open() {
-    isOpen = true;
-    while (!held.isEmpty()) {
+  /** One in each turn of the thread: handshakes that begin together would time out together. */
+  private void release(Scheduler thread) {
+    if (!held.isEmpty()) {
+      thread.schedule(() -> release(thread), 1, TimeUnit.MILLISECONDS);
       held.pollFirstEntry().getValue().run();
     }
   }
