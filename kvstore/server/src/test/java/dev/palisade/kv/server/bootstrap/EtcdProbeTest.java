@@ -18,9 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdProbeTest {
   @Test
   void etcdIsRecognizedThroughThePeersTls(@TempDir Path folder) throws Exception {
-    Path own =
-        new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1))
-            .issueNode(1, List.of("127.0.0.1"));
+    CertificateFolder certificates =
+        new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
+    certificates.create(7);
+    Path own = certificates.issueNode(1, List.of("127.0.0.1"));
     HttpsServer etcd = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     String peer = "127.0.0.1:" + etcd.getAddress().getPort();
     try (Tls tls = Tls.open(own)) {
