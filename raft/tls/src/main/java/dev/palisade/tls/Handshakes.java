@@ -5,6 +5,8 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
@@ -56,6 +58,15 @@ public final class Handshakes extends ServerTransportFilter {
   /** Limits the handshakes of this server; {@link #began} must get its connections. */
   public void limit(NettyServerBuilder builder) {
     builder.handshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).addTransportFilter(this);
+  }
+
+  /**
+   * Lets a port accept one connection in each turn of its thread; the others wait in the kernel,
+   * where their time does not run yet. Netty would begin 16 handshakes a turn, and on a slow
+   * machine all of them would time out half done, again and again.
+   */
+  public static void pace(ServerChannel port) {
+    port.config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
   }
 
   /** Whether there is room for another connection; it may replace an old one. */

@@ -3,14 +3,25 @@ package dev.palisade.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.tls.issue.CertificateFolder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +46,43 @@ class HandshakesTest {
       assertThat(handshakes.makeRoom(SECOND)).isTrue();
       strangers.forEach(EmbeddedChannel::runPendingTasks);
       assertThat(strangers).filteredOn(each -> !each.isOpen()).containsExactly(strangers.get(0));
+    }
+  }
+
+  @Test
+  void connectionsThatWaitTogetherAreAcceptedInSeparateTurns() throws Exception {
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    NioServerSocketChannel port = new NioServerSocketChannel();
+    Handshakes.pace(port);
+    port.config().setAutoRead(false);
+    port.pipeline()
+        .addLast(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelRead(ChannelHandlerContext context, Object accepted) {
+                ((Channel) accepted).unsafe().closeForcibly();
+                events.add("accepted");
+              }
+
+              @Override
+              public void channelReadComplete(ChannelHandlerContext context) {
+                events.add("turn ended");
+              }
+            });
+    try (Socket first = new Socket();
+        Socket second = new Socket()) {
+      loop.register(port).get();
+      port.bind(new InetSocketAddress("127.0.0.1", 0)).get();
+      first.connect(port.localAddress());
+      second.connect(port.localAddress());
+      port.config().setAutoRead(true);
+
+      for (String expected : List.of("accepted", "turn ended", "accepted")) {
+        assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo(expected);
+      }
+    } finally {
+      loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
     }
   }
 

@@ -114,7 +114,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             addresses.own(),
             addresses.featureLevel(),
             () -> folder);
-    shared = new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect);
+    shared =
+        new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect, security.hasTls());
     announcements = new Announcements(addresses.self(), this::isWanted);
     wanted = new TreeSet<>(addresses.peers().keySet());
     addresses.peers().forEach(this::open);

@@ -27,8 +27,16 @@ final class LinkAttempts {
   private static final long MAX_GREETING_MILLIS = 8_000;
 
   private long backoffMillis = MIN_BACKOFF_MILLIS;
-  private long greetingMillis = MIN_GREETING_MILLIS;
+  private long greetingMillis;
   private volatile LinkErrors errors = LinkErrors.NONE;
+
+  /**
+   * @param hasTls the first handshakes of a process are slow, and both sides would still compute
+   *     those that a link has given up
+   */
+  LinkAttempts(boolean hasTls) {
+    greetingMillis = hasTls ? MAX_GREETING_MILLIS : MIN_GREETING_MILLIS;
+  }
 
   /** How long the next attempt waits for the peer's greeting. */
   long greetingMillis() {

@@ -71,7 +71,11 @@ final class PeerConnections extends ServerStreamTracer.Factory {
 
   /** A listening socket whose connections are counted here. */
   NioServerSocketChannel listen() {
-    return new Listening();
+    Listening port = new Listening();
+    if (handshakes != null) {
+      Handshakes.pace(port);
+    }
+    return port;
   }
 
   int count() {

@@ -54,7 +54,8 @@ final class PeerLink {
       Wal wal,
       ScheduledExecutorService timer,
       CatchUpReads catchUp,
-      Consumer<NodeId> broken) {}
+      Consumer<NodeId> broken,
+      boolean hasTls) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
@@ -70,7 +71,7 @@ final class PeerLink {
   private final ArrayDeque<Message> waiting = new ArrayDeque<>();
   private final TraceNotes notes = new TraceNotes();
   private final AtomicLong dropped = new AtomicLong();
-  private final LinkAttempts attempts = new LinkAttempts();
+  private final LinkAttempts attempts;
   private final RoundTrips roundTrips = new RoundTrips();
   private final EarlyPeer early = new EarlyPeer();
 
@@ -103,6 +104,7 @@ final class PeerLink {
     this.kind = kind;
     this.channel = channel;
     this.shared = shared;
+    attempts = new LinkAttempts(shared.hasTls());
   }
 
   synchronized void connect() {

@@ -230,7 +230,7 @@ class PeerLinkTest {
 
   private PeerLink link(ManagedChannel channel) {
     LinkIdentity identity = new LinkIdentity(CLUSTER, SELF, "", 1);
-    PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {});
+    PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, false);
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }
 

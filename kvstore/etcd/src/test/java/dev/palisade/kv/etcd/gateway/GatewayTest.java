@@ -148,7 +148,7 @@ class GatewayTest {
         PUT);
 
     assertThat(metadata.getFirst().keys())
-        .containsExactlyInAnyOrder("authorization", "hasleader", "palisade-fence");
+        .containsExactlyInAnyOrder("authorization", "hasleader", "palisade-fence", "palisade-json");
   }
 
   @Test

@@ -51,7 +51,9 @@ public final class ClientConnections {
   }
 
   NioServerSocketChannel listen(ClientSecurity security, WriteHelper helper) {
-    return new Listening(security, helper);
+    Listening port = new Listening(security, helper);
+    security.pace(port);
+    return port;
   }
 
   /** The connection with these attributes; one without a channel if there is none. */

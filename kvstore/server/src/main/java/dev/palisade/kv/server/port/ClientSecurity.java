@@ -9,6 +9,7 @@ import io.grpc.Attributes;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
@@ -84,6 +85,12 @@ public final class ClientSecurity {
   public void shookHands(Attributes connection) {
     if (handshakes != null) {
       var unused = handshakes.transportReady(connection);
+    }
+  }
+
+  void pace(ServerChannel port) {
+    if (handshakes != null) {
+      Handshakes.pace(port);
     }
   }
 
