@@ -129,6 +129,11 @@ class StartedAsEtcdIT {
         .extracting(Member::getName)
         .containsExactlyInAnyOrder("m1", "m2");
     assertThat(palisade(2, "get", "greeting")).isEqualTo("hello");
+    assertThat(palisade(2, "status", "--endpoints", clients(1) + "," + clients(2)))
+        .contains("NAME", " m1", " m2");
+    assertThat(palisade(2, "member", "list")).contains("NAME", " m1", " m2");
+    assertThat(palisade(2, "member", "add", "http://127.0.0.1:1")).contains("4  learner");
+    assertThat(palisade(2, "member", "remove", "4")).doesNotContain("learner");
   }
 
   @Test

@@ -88,7 +88,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private Set<NodeId> wanted;
 
   /** Their addresses, as of the last {@link #reach}. Guarded by this. */
-  private Map<NodeId, InetSocketAddress> logged = Map.of();
+  private Map<NodeId, InetSocketAddress> logged;
 
   /** Guarded by this. */
   private boolean isConnecting;
@@ -118,6 +118,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect, security.hasTls());
     announcements = new Announcements(addresses.self(), this::isWanted);
     wanted = new TreeSet<>(addresses.peers().keySet());
+    logged = Map.copyOf(addresses.peers());
     addresses.peers().forEach(this::open);
   }
 
@@ -272,7 +273,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return ServerInterceptors.intercept(
         ServerInterceptors.useInputStreamMessages(service.bindService()),
         new PeerGuard(),
-        new CertifiedPeer(channels.security(), node -> isWanted(node) ? addressOf(node) : null));
+        new CertifiedPeer(channels.security(), this::confirmedAddressOf));
   }
 
   private void received(NodeId from, long bytes) {
@@ -305,6 +306,14 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private @Nullable InetSocketAddress addressOf(NodeId node) {
     PeerLinks peer = peers.get(node);
     return peer == null ? null : peer.address();
+  }
+
+  /** Where a member answers, or else its address in the log; null for other nodes. */
+  private synchronized @Nullable InetSocketAddress confirmedAddressOf(NodeId node) {
+    PeerLinks links = peers.get(node);
+    return isWanted(node) && links != null && links.heartbeat().downNanos() == 0
+        ? links.address()
+        : logged.get(node);
   }
 
   boolean isEarly(NodeId node) {
@@ -455,11 +464,17 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         .entrySet()
         .removeIf(
             each -> {
+              PeerLinks links = each.getValue();
+              // A member at its address would refuse each attempt with a warning.
+              boolean isReplaced =
+                  logged.containsValue(links.address())
+                      && links.heartbeat().downNanos() > SILENCE_NANOS;
               boolean isOver =
                   !wanted.contains(each.getKey())
-                      && now - each.getValue().heardAt().get() > STRANGER_NANOS;
+                      && now - links.heardAt().get()
+                          > (isReplaced ? SILENCE_NANOS : STRANGER_NANOS);
               if (isOver) {
-                each.getValue().close();
+                links.close();
               }
               return isOver;
             });
