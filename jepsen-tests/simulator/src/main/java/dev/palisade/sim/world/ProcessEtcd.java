@@ -30,7 +30,13 @@ final class ProcessEtcd implements dev.palisade.kv.etcd.call.Scheduler {
     this.turns = turns;
     EtcdNode served =
         new EtcdNode(
-            node.world().clusterId(), node.id()::value, edge, process::machine, leadership, this);
+            node.world().clusterId(),
+            node.id()::value,
+            node.world()::membership,
+            edge,
+            process::machine,
+            leadership,
+            this);
     List<BindableService> services =
         List.of(
             new EtcdKv(served),

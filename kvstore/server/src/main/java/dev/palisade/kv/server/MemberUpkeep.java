@@ -4,6 +4,7 @@ import dev.palisade.kv.etcd.cluster.MemberIds;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.NamedMembers;
 import dev.palisade.raft.log.format.MembershipCodec;
@@ -40,13 +41,22 @@ final class MemberUpkeep {
     }
   }
 
+  /**
+   * The members in this state. A joint configuration that is committed always ends in its new
+   * voters.
+   */
+  Membership appliedIn(KvStateMachine state) {
+    byte[] payload = state.membership();
+    return payload == null
+        ? node.replica().membership()
+        : MembershipCodec.decode(ByteBuffer.wrap(payload)).left();
+  }
+
   /** Whether this state has the name and the client URLs of this node, if it has any. */
   boolean isPublishedIn(KvStateMachine state) {
-    byte[] applied = state.membership();
     return own.profile() == null
-        || (applied != null
-            && NamedMembers.isPublished(
-                MembershipCodec.decode(ByteBuffer.wrap(applied)), node.replica().self(), own));
+        || (state.membership() != null
+            && NamedMembers.isPublished(appliedIn(state), node.replica().self(), own));
   }
 
   /** The id under which etcd's clients see this node, also before and after it is a member. */

@@ -215,6 +215,7 @@ public final class PalisadeServer implements AutoCloseable {
         new EtcdNode(
             config.clusterId(),
             members::memberId,
+            () -> members.appliedIn(state.machine()),
             edge,
             state::machine,
             leadership,

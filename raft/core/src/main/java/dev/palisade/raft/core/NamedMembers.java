@@ -7,6 +7,7 @@ import dev.palisade.raft.MemberProfile;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,8 @@ public final class NamedMembers {
     List<NodeId> learners = new ArrayList<>(now.learners());
     learners.add(id);
     MemberAddress address = MemberAddress.of(new MemberProfile("", peerUrls, List.of(), asVoter));
-    return new Membership(now.voters(), List.of(), learners).withAddresses(Map.of(id, address));
+    return new Membership(now.voters(), List.of(), learners)
+        .withAddresses(Collections.singletonMap(id, address));
   }
 
   /**
@@ -62,7 +64,7 @@ public final class NamedMembers {
     }
     MemberProfile moved =
         new MemberProfile(old.name(), peerUrls, old.clientUrls(), old.isAddedAsVoter());
-    return with(now, Map.of(node, MemberAddress.of(moved)));
+    return with(now, Collections.singletonMap(node, MemberAddress.of(moved)));
   }
 
   /**
@@ -105,7 +107,7 @@ public final class NamedMembers {
     return Optional.ofNullable(logged)
         .map(each -> merged(node, each, announced))
         .filter(each -> !each.equals(logged))
-        .map(each -> with(now, Map.of(node, each)))
+        .map(each -> with(now, Collections.singletonMap(node, each)))
         .filter(target -> MembershipDefect.of(now, target) == null);
   }
 

@@ -47,6 +47,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** If a peer does not answer for this long, it gets a new connection. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** An address gets this long before another is tried; a busy machine shakes hands slowly. */
+  private static final long OTHER_ADDRESS_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   /** Links to a node that is not a peer are closed this long after its last message. */
   private static final long STRANGER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -161,7 +164,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     if (links == null || announced == null) {
       return inLog;
     }
-    if (links.heartbeat().downNanos() < SILENCE_NANOS) {
+    boolean isRefused = links.heartbeat().errors().cause() == LinkErrors.Cause.REFUSED;
+    if (links.heartbeat().downNanos() < (isRefused ? SILENCE_NANOS : OTHER_ADDRESS_NANOS)) {
       return links.address();
     }
     return links.address().equals(inLog) ? announced : inLog;

@@ -7,6 +7,7 @@ import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.proto.etcd.ResponseHeader;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.Membership;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -17,12 +18,14 @@ import java.util.function.Supplier;
  * The node on which the services run.
  *
  * @param memberId under which clients see it
+ * @param members as of the last applied entry
  * @param state the current state machine, which a snapshot may replace
  * @param clients the thread that serves clients; all calls and their answers run on it
  */
 public record EtcdNode(
     long clusterId,
     LongSupplier memberId,
+    Supplier<Membership> members,
     Edge edge,
     Supplier<KvStateMachine> state,
     Leadership leadership,

@@ -13,13 +13,11 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.WhoRequest;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,7 +60,7 @@ final class LeaderAction<R> {
    * answer rests on a change that may be undone. After any linearizable read, this node has them.
    */
   void withMembers(Consumer<Membership> then) {
-    attempt = () -> call.run(read(), _ -> then.accept(applied()));
+    attempt = () -> call.run(read(), _ -> then.accept(node.members().get()));
     attempt.run();
   }
 
@@ -139,14 +137,6 @@ final class LeaderAction<R> {
     } else {
       retry(EtcdErrors.of(error));
     }
-  }
-
-  /** A joint configuration that is committed always ends in its new voters. */
-  private Membership applied() {
-    byte[] payload = node.state().get().membership();
-    return payload == null
-        ? replica.membership()
-        : MembershipCodec.decode(ByteBuffer.wrap(payload)).left();
   }
 
   private static Operation.Builder read() {
