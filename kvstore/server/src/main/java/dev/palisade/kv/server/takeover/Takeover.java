@@ -36,7 +36,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Takeover {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
-  private static final long ASK_MILLIS = 150;
+  private static final long ASK_MILLIS = 250;
+
+  /** Each attempt may cost a TLS handshake, and a line in the log of an etcd. */
+  private static final long RETRY_MILLIS = 750;
+
   private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -143,9 +147,9 @@ public final class Takeover {
         }
         warnAtNanos = System.nanoTime() + REPEAT_WARNING_NANOS;
       }
-      if (step instanceof TakeoverRules.Missing
-          || step instanceof TakeoverRules.Wait
-          || !report.hasCopy()) {
+      if (step instanceof TakeoverRules.Missing) {
+        Thread.sleep(RETRY_MILLIS);
+      } else if (step instanceof TakeoverRules.Wait || !report.hasCopy()) {
         Thread.sleep(ASK_MILLIS);
       }
     }
