@@ -27,10 +27,10 @@ final class SimOptions {
               + " leases and locks), holders (they keep leases on machines that pause and sleep),"
               + " transactions (they nest transactions, sort ranges and choose lease ids),"
               + " applications (they use the Java client's locks and elections on such machines),"
-              + " founding (nodes get their ids from each other),"
               + " ordinary-life (they come, idle and vanish, and pass small limits many times),"
               + " etcd (they use etcd's API beside the native one), etcd-operations (the same with"
               + " roles, restores and an upgrade),"
+              + " founding (nodes get their ids from each other),"
               + " forwarding (they stay on one node, whichever leads) or"
               + " endurance (they keep thousands of leases for about an hour) (default:"
               + " ${DEFAULT-VALUE}).")
