@@ -9,6 +9,7 @@ import static dev.palisade.kv.server.EtcdUsers.outcomeOf;
 import static dev.palisade.kv.server.EtcdUsers.withHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.server.port.Bcrypt;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthStatusRequest;
 import dev.palisade.proto.etcd.AuthUserAddRequest;
@@ -72,6 +73,24 @@ class EtcdPasswordsTest {
 
   private static String status(Channel channel) {
     return outcomeOf(() -> auth(channel).authStatus(AuthStatusRequest.getDefaultInstance()));
+  }
+
+  @Test
+  void aUserIsAddedWithAHashedPassword(@TempDir Path directory) throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.ofOne(directory)) {
+      Channel channel = cluster.channel();
+      AuthUserAddRequest.Builder root = AuthUserAddRequest.newBuilder().setName("root");
+      assertThat(outcomeOf(() -> auth(channel).userAdd(root.setHashedPassword("$1$").build())))
+          .startsWith("INVALID_ARGUMENT")
+          .contains("bcrypt");
+
+      byte[] hash = Bcrypt.hash("secret", 4).getBytes(StandardCharsets.UTF_8);
+      auth(channel)
+          .userAdd(root.setHashedPassword(Base64.getEncoder().encodeToString(hash)).build());
+      enable(channel);
+      assertThat(status(as(logIn(channel, "root", "secret"), channel))).isEqualTo(OK);
+      assertThat(outcomeOf(() -> logIn(channel, "root", ""))).isEqualTo(WRONG);
+    }
   }
 
   /** Go's client would end its watches for good after a text that begins with "etcdserver". */

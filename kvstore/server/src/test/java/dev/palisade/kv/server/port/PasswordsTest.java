@@ -71,9 +71,43 @@ class PasswordsTest {
     assertThat(passwords.known(ANN)).isNull();
   }
 
+  @Test
+  void aHashOfEtcdWorksBesideOurOwn() throws Exception {
+    var ofEtcd =
+        new Credential.Bcrypt(1, "$2a$10$GYv7MYx9X3jWipL9p7vVLuKweAWfQi0pYdZqw0yHhY5q2Jv6XkENG");
+    store(ofEtcd);
+    assertThat(logIn().get()).isEqualTo(new Proof.Password("ann", 1));
+    assertThat(logIn(new Login("ann", "secret".repeat(20))).get()).isEqualTo(Proof.NOTHING);
+    assertThat(logIn(new Login("nobody", "")).get()).isEqualTo(Proof.NOTHING);
+
+    Principal bob =
+        new Principal("bob", List.of(), List.of(ofJdk("own", new byte[16], 1).withId(2)));
+    policy = policy.with(true, new TreeMap<>(), new TreeMap<>(Map.of("bob", bob)));
+    assertThat(logIn(new Login("bob", "own")).get()).isEqualTo(new Proof.Password("bob", 2));
+    assertThat(logIn(new Login("ann", "own")).get()).isEqualTo(Proof.NOTHING);
+  }
+
+  @Test
+  void bcryptHashesOnlyPasswordsThatItReadsWhole() throws Exception {
+    try (Passwords cheap = new Passwords(() -> policy, Runnable::run, 4)) {
+      for (int bytes : List.of(72, 73)) {
+        Login login = new Login("ann", "x".repeat(bytes));
+        CompletableFuture<Credential.Hashed> hashed = new CompletableFuture<>();
+        cheap.hash(connection, login, hashed::complete);
+        assertThat(hashed.get() instanceof Credential.Bcrypt).isEqualTo(bytes == 72);
+        store(hashed.get());
+        assertThat(logIn(login).get()).isEqualTo(new Proof.Password("ann", 1));
+      }
+    }
+  }
+
   private CompletableFuture<Proof> logIn() {
+    return logIn(ANN);
+  }
+
+  private CompletableFuture<Proof> logIn(Login login) {
     CompletableFuture<Proof> proof = new CompletableFuture<>();
-    passwords.check(connection, ANN, proof::complete);
+    passwords.check(connection, login, proof::complete);
     return proof;
   }
 
