@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.differential.RealEtcd;
 import dev.palisade.cli.local.TemporaryCluster;
+import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
@@ -305,6 +306,41 @@ class TransferIT {
 
       ok(Clusters.run(Run.in(folder).typing(before), temporary.cluster(), "import"));
       assertThat(content("g/")).isEqualTo(Map.of(Bytes.of("g/twice"), Bytes.EMPTY));
+    }
+  }
+
+  @Test
+  void aUserThatMayOnlyReadMovesTheKeysIntoAClosedStore() throws Exception {
+    try (RealEtcd etcd = new RealEtcd(folder, "--bcrypt-cost=4");
+        TemporaryCluster moved = TemporaryCluster.create(1)) {
+      for (String words :
+          List.of(
+              "put k v",
+              "user add root:one",
+              "user add reader:two",
+              "role add all",
+              "role grant-permission all read --prefix ",
+              "user grant-role reader all",
+              "auth enable")) {
+        etcdctl(etcd.address(), words.split(" ", -1));
+      }
+      Files.writeString(folder.resolve("reader"), "reader:two");
+
+      Run move =
+          run(
+              "snapshot",
+              "from-etcd",
+              "read.backup",
+              "--etcd=" + etcd.address(),
+              "--user-file=reader");
+      assertThat(ok(move)).contains("revision 2, 1 keys");
+      assertThat(move.err()).contains("users and roles stay behind");
+
+      Clusters.restore(Run.in(folder), moved.cluster(), "read.backup", "--keep-revisions");
+      LocalClusterStart.startAll(moved.cluster());
+      String now = moved.cluster().file().node(1).etcdEndpoint().orElseThrow();
+      assertThat(etcdctl(now, "--user=reader:two", "get", "k")).endsWith("k\nv\n");
+      assertThatThrownBy(() -> etcdctl(now, "get", "k")).hasMessageContaining("user name is empty");
     }
   }
 

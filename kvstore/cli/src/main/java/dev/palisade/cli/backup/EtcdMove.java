@@ -5,6 +5,8 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.output.Json;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.backup.file.BackupHeader;
 import dev.palisade.kv.backup.file.BackupKey;
@@ -25,8 +27,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +39,7 @@ import picocli.CommandLine.Parameters;
 /** Turns the snapshot of a running etcd into a backup. */
 final class EtcdMove {
   private static final long PROGRESS_BYTES = 64 << 20;
+  private static final Membership ONE_NODE = Membership.ofVoters(List.of(new NodeId(1)));
 
   @Parameters(paramLabel = "FILE", description = "Where to save the backup.")
   private String name = "";
@@ -59,11 +64,8 @@ final class EtcdMove {
         // After this linearizable read, the member has every acknowledged write.
         RangeResponse before = source.count();
         options.progress("reading %,d keys …".formatted(before.getCount()));
-        Path snapshot = scratch.resolve("snapshot.db");
-        source.save(snapshot, bytes -> showProgress(bytes, options));
         Path folder = scratch.resolve("state");
-        convert(snapshot, StateBuilder.in(folder), options);
-        Files.delete(snapshot);
+        copy(source, scratch.resolve("snapshot.db"), StateBuilder.in(folder), options);
         try (RocksState state = RocksState.open(folder)) {
           KeyCensus census = KeyCensus.of(state.store());
           requireEqual(census, before);
@@ -99,6 +101,38 @@ final class EtcdMove {
     }
   }
 
+  private void copy(EtcdSource source, Path snapshot, StateBuilder state, GlobalOptions options)
+      throws IOException {
+    try {
+      source.save(snapshot, bytes -> showProgress(bytes, options));
+    } catch (StatusRuntimeException e) {
+      if (!String.valueOf(e.getMessage()).contains("permission denied")) {
+        throw e;
+      }
+      copyKeys(source, state, options);
+      return;
+    }
+    convert(snapshot, state, options);
+    Files.delete(snapshot);
+  }
+
+  /** The new store must not be open, so it gets the one user whose credential is known. */
+  private void copyKeys(EtcdSource source, StateBuilder state, GlobalOptions options)
+      throws IOException {
+    Principal user = etcd.asAdministrator(source, options.environment());
+    options.warn(
+        "user '%s' lacks the role root, so history, users and roles stay behind; in the new store it is the only user, and may do everything. Give --user-file for root to bring them along"
+            .formatted(user.name()));
+    try (Store store = state.open()) {
+      new EtcdRevision(source)
+          .read(
+              store,
+              new Policy(true, new TreeMap<>(), new TreeMap<>(Map.of(user.name(), user))),
+              options::warn);
+    }
+    state.finish(ONE_NODE, Continuation.SAME_EPOCH);
+  }
+
   private static void convert(Path snapshot, StateBuilder state, GlobalOptions options)
       throws IOException {
     boolean needsJump = false;
@@ -116,9 +150,7 @@ final class EtcdMove {
     if (needsJump) {
       options.warn("this data was in Palisade before; restore it without --keep-revisions");
     }
-    state.finish(
-        Membership.ofVoters(List.of(new NodeId(1))),
-        needsJump ? Continuation.NEW_EPOCH : Continuation.SAME_EPOCH);
+    state.finish(ONE_NODE, needsJump ? Continuation.NEW_EPOCH : Continuation.SAME_EPOCH);
   }
 
   private static void requireEqual(KeyCensus copy, RangeResponse before) throws IOException {
@@ -155,6 +187,9 @@ final class EtcdMove {
   }
 
   private static String adviceFor(StatusRuntimeException refusal) {
+    if (String.valueOf(refusal.getMessage()).contains("compacted")) {
+      return "; stop the programs that write to etcd or compact it, and run the command again";
+    }
     return String.valueOf(refusal.getMessage())
             .matches(".*(user name|user not found|permission denied).*")
         ? "; give --user-file for a user with the role root, since only that role may read the users and roles"

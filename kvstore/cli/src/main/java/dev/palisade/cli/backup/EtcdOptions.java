@@ -2,6 +2,12 @@ package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.SecretFile;
+import dev.palisade.kv.access.Credential;
+import dev.palisade.kv.access.Principal;
+import dev.palisade.kv.access.Role;
+import dev.palisade.kv.server.port.Bcrypt;
+import dev.palisade.proto.etcd.AuthenticateRequest;
+import dev.palisade.tls.HolderNames;
 import dev.palisade.tls.PemKeys;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -12,11 +18,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** How to reach an etcd, with the names that etcdctl uses for its certificates. */
 final class EtcdOptions {
+  /** As in etcd. */
+  private static final int BCRYPT_COST = 10;
+
   @Option(
       names = "--etcd",
       required = true,
@@ -60,6 +74,37 @@ final class EtcdOptions {
         throw new IllegalArgumentException("--user-file " + user + " has no NAME:PASSWORD");
       }
       source.logIn(login[0].strip(), login[1]);
+    }
+  }
+
+  /** The user that etcd has accepted, with the role root. */
+  Principal asAdministrator(EtcdSource source, CommandEnvironment environment) throws IOException {
+    List<String> roles = List.of(Role.ROOT.name());
+    if (source.login() instanceof AuthenticateRequest login) {
+      return new Principal(
+          login.getName(),
+          roles,
+          List.of(new Credential.Bcrypt(1, Bcrypt.hash(login.getPassword(), BCRYPT_COST))));
+    }
+    String name =
+        commonName(environment)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "etcd refuses a snapshot; give --user-file for a user with the role root"));
+    return new Principal(name, roles, List.of(new Credential.Certificate(1, name)));
+  }
+
+  private Optional<String> commonName(CommandEnvironment environment) throws IOException {
+    if (certificate == null) {
+      return Optional.empty();
+    }
+    try (InputStream file = Files.newInputStream(environment.path(certificate))) {
+      var shown =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
+      return HolderNames.commonName(shown.getSubjectX500Principal());
+    } catch (CertificateException e) {
+      throw new IOException("cannot read --cert " + certificate + ": " + e.getMessage(), e);
     }
   }
 

@@ -1,9 +1,16 @@
 package dev.palisade.cli.backup;
 
-import com.google.protobuf.ByteString;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.command.RequestLimits;
+import dev.palisade.kv.state.keys.ForeignHistory;
+import dev.palisade.kv.state.keys.Version;
 import dev.palisade.proto.etcd.AuthGrpc;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.LeaseGrpc;
+import dev.palisade.proto.etcd.LeaseLeasesRequest;
+import dev.palisade.proto.etcd.LeaseStatus;
+import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
 import dev.palisade.proto.etcd.MaintenanceGrpc;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
@@ -25,8 +32,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads a running etcd. Calls throw gRPC's exceptions. Not thread-safe. */
 final class EtcdSource implements AutoCloseable {
   private static final long CALL_SECONDS = 60;
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  private static final int MOST_PAGE_BYTES =
+      EtcdPages.MOST_KEYS * (RequestLimits.ORIGINAL.valueBytes() + 2 * Limits.KEY_BYTES);
   private static final int MOST_LOGINS_OF_A_CALL = 3;
 
   private final ManagedChannel connection;
@@ -42,7 +52,7 @@ final class EtcdSource implements AutoCloseable {
   private @Nullable AuthenticateRequest login;
 
   EtcdSource(ManagedChannelBuilder<?> builder) {
-    connection = builder.build();
+    connection = builder.maxInboundMessageSize(MOST_PAGE_BYTES).build();
     channel = connection;
   }
 
@@ -52,10 +62,19 @@ final class EtcdSource implements AutoCloseable {
     authenticate(login);
   }
 
+  /** Null if the certificate names the user, or nothing does. */
+  @Nullable AuthenticateRequest login() {
+    return login;
+  }
+
   /** The newest revision, and the number of its keys. */
   RangeResponse count() {
     return range(
-        RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setCountOnly(true).build());
+        RangeRequest.newBuilder()
+            .setKey(EtcdPages.ZERO)
+            .setRangeEnd(EtcdPages.ZERO)
+            .setCountOnly(true)
+            .build());
   }
 
   /** Writes the member's snapshot file, and reports how many bytes it has so far. */
@@ -65,6 +84,59 @@ final class EtcdSource implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** Passes on all keys of a revision, ascending. */
+  void scan(long revision, Consumer<Version> each) {
+    EtcdPages pages = new EtcdPages(revision);
+    for (boolean more = true; more; ) {
+      RangeResponse page = next(pages);
+      for (var pair : page.getKvsList()) {
+        each.accept(
+            new Version(
+                pair.getKey().toByteArray(),
+                pair.getValue().toByteArray(),
+                pair.getValue().size(),
+                pair.getModRevision(),
+                0,
+                pair.getCreateRevision(),
+                pair.getVersion(),
+                ForeignHistory.hlcOf(pair.getModRevision()),
+                pair.getLease(),
+                Version.Digest.NONE));
+      }
+      more = pages.advance(page);
+    }
+  }
+
+  List<Long> leases() {
+    return call(() -> leaseCalls().leaseLeases(LeaseLeasesRequest.getDefaultInstance()))
+        .getLeasesList()
+        .stream()
+        .map(LeaseStatus::getID)
+        .toList();
+  }
+
+  /** With which it was granted; 0 once it has ended. */
+  long ttlMillis(long lease) {
+    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+    return 1_000 * call(() -> leaseCalls().leaseTimeToLive(request)).getGrantedTTL();
+  }
+
+  private RangeResponse next(EtcdPages pages) {
+    while (true) {
+      try {
+        return range(pages.request());
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || !pages.shorten()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private LeaseGrpc.LeaseBlockingStub leaseCalls() {
+    return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
   }
 
   /** The whole may take any time, but no piece may. */

@@ -39,7 +39,7 @@ public final class EtcdImport {
 
     private final String[] excesses;
 
-    private ExcessException(List<String> excesses) {
+    public ExcessException(List<String> excesses) {
       super(
           "limits exceeded: %,d; change or delete these in etcd: %s"
               .formatted(
@@ -180,7 +180,11 @@ public final class EtcdImport {
     try {
       return Optional.of(users.toPolicy());
     } catch (IllegalArgumentException e) {
-      excesses.add("users and roles cannot be converted: " + e.getMessage());
+      if (users.isEnabled()) {
+        excesses.add("users and roles cannot be converted: " + e.getMessage());
+      } else {
+        warnings.accept("users and roles are not enabled, and stay behind: " + e.getMessage());
+      }
       return Optional.empty();
     }
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Looks at all changes before any is converted: finds the last revision, the keys that exceed the
  * limits, and the revision from which the history can come along. Not thread-safe.
  */
-final class HistorySurvey {
+public final class HistorySurvey {
   /** Each costs a few bytes in the state, and a restore skips trillions. */
   private static final long MOST_REVISIONS_WITHOUT_CHANGES = 100_000;
 
@@ -31,17 +31,17 @@ final class HistorySurvey {
   private long changes;
   private @Nullable String whyShortened;
 
-  HistorySurvey(long compactedRevision) {
+  public HistorySurvey(long compactedRevision) {
     oldest = Math.max(1, compactedRevision);
     revision = oldest;
   }
 
-  static boolean fits(Version change) {
+  public static boolean fits(Version change) {
     return change.key().length <= Limits.KEY_BYTES
         && change.valueBytes() <= Limits.LARGEST_VALUE_BYTES;
   }
 
-  void add(Version change) {
+  public void add(Version change) {
     changes++;
     if (change.modRevision() > revision) {
       withoutChanges += change.modRevision() - revision - 1;
@@ -102,7 +102,7 @@ final class HistorySurvey {
     return whyShortened;
   }
 
-  List<String> excesses() {
+  public List<String> excesses() {
     List<String> all = new ArrayList<>(excesses.values());
     if (hasTooManyExcesses) {
       all.add("further keys were not checked; compact etcd after deleting these");

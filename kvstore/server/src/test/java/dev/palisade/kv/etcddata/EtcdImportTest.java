@@ -21,6 +21,7 @@ import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.etcd.KeyValue;
+import dev.palisade.proto.etcd.StoredUser;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
@@ -192,6 +193,15 @@ class EtcdImportTest {
     bucket(EtcdSchema.AUTH).put(EtcdSchema.AUTH_ENABLED.getBytes(UTF_8), new byte[] {1});
 
     assertThatThrownBy(this::convert).hasMessageContaining("users and roles cannot be converted");
+  }
+
+  @Test
+  void usersThatAreNotEnabledDoNotStopTheMove() throws IOException {
+    ByteString name = ByteString.copyFromUtf8("system:old");
+    bucket(EtcdSchema.AUTH_USERS)
+        .put(name.toByteArray(), StoredUser.newBuilder().setName(name).build().toByteArray());
+
+    assertThat(convert().policy().principals()).isEmpty();
   }
 
   @Test
