@@ -41,7 +41,7 @@ import sun.misc.Signal;
 @Command(
     name = "etcd",
     description = {
-      "Run one node with etcd's flags, ETCD_ variables or configuration file.",
+      "Run one node with etcd's flags, variables or file.",
       "",
       "PALISADE_ variables give the settings that etcd does not have. --dry-run checks the flags and"
           + " certificates, and prints the settings. --help lists what becomes of each flag."

@@ -56,6 +56,9 @@ final class EtcdConfigFile {
     if (documents.size() > 1) {
       throw reader.invalid(documents.get(1), "one document; remove the --- before this line");
     }
+    if (documents.isEmpty()) {
+      warn.accept("the configuration file %s is empty, so all defaults apply".formatted(file));
+    }
     documents.forEach(document -> reader.readSection(TOP, document));
     return reader.values;
   }

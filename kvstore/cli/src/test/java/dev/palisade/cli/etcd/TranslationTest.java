@@ -253,6 +253,16 @@ class TranslationTest {
   }
 
   @Test
+  void anEmptyFileGetsAWarning() throws IOException {
+    Files.createFile(folder.resolve("etcd.yml"));
+
+    assertThat(translate("--config-file etcd.yml").warnings())
+        .singleElement()
+        .asString()
+        .contains("is empty");
+  }
+
+  @Test
   void aHugeFileIsNotRead() throws IOException {
     Files.writeString(folder.resolve("db"), "#".repeat(2 << 20));
 
