@@ -191,7 +191,7 @@ final class EtcdCommand implements Callable<Integer> {
   }
 
   private void printHelp() {
-    environment.out().println("Usage: palisade etcd [--dry-run | --version | --help] [FLAG]...");
+    printWrapped("", "Usage: palisade etcd [--dry-run | --version | --help] [FLAG]...");
     Stream.of(CommandSpec.forAnnotatedObject(this).usageMessage().description())
         .forEach(line -> printWrapped("", line));
     printRows("Translated", EtcdFlags.TRANSLATED);
@@ -216,6 +216,9 @@ final class EtcdCommand implements Callable<Integer> {
   }
 
   private void printWrapped(String indent, String text) {
-    environment.out().println(text.replaceAll("(.{1,73})(?: |$)", indent + "$1\n").stripTrailing());
+    int columns = Palisade.helpColumns(environment) - indent.length();
+    environment
+        .out()
+        .println(text.replaceAll("(.{1," + columns + "})(?: |$)", indent + "$1\n").stripTrailing());
   }
 }

@@ -238,7 +238,7 @@ public final class Palisade implements Runnable {
   }
 
   /** The width of the terminal or in COLUMNS, limited to a readable one. */
-  private static int helpColumns(CommandEnvironment environment) {
+  static int helpColumns(CommandEnvironment environment) {
     int asked = CommandEnvironment.columnsAskedFor(environment.variables());
     int columns = asked > 0 ? asked : environment.terminalColumns();
     return columns == 0 ? USUAL_HELP_COLUMNS : Math.clamp(columns, 60, MOST_HELP_COLUMNS);
