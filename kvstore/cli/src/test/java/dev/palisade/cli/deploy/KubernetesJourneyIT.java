@@ -46,7 +46,11 @@ class KubernetesJourneyIT {
     Process watch =
         desk.start(
             "watched",
-            "exec " + Kubeadm.KUBECTL + "get configmaps --watch -o jsonpath='" + VERSION + "'");
+            "exec "
+                + Kubeadm.KUBECTL
+                + "get configmaps --watch --chunk-size 0 -o jsonpath='"
+                + VERSION
+                + "'");
     Map<String, Long> before = stored(store);
     assertThat(before).hasSize(OBJECTS);
     patiently().until(() -> watched(desk).equals(before));
