@@ -6,6 +6,7 @@ import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.bootstrap.NodeFolder;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.takeover.EtcdFolder;
 import dev.palisade.kv.server.takeover.Takeover;
@@ -92,7 +93,9 @@ public final class Bootstrap {
       Runnable onSilence)
       throws IOException, InterruptedException {
     etcd.requireStopped(); // Otherwise the error would be about its ports.
-    try (var _ = MetricsPort.open(config)) {
+    // Files that the node cannot read must show while etcd can still start here.
+    try (var _ = NodeTls.forClients(config);
+        var _ = MetricsPort.open(config)) {
       Takeover takeover = new Takeover(etcd, config.memory().storeSizes());
       try (Founder founder = new Founder(folder, takeover.corrected(initial), config, true)) {
         founder.port().onSilence(onSilence);

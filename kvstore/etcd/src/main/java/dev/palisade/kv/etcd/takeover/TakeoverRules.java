@@ -111,7 +111,7 @@ public final class TakeoverRules {
     for (TakeoverReport each : members) {
       if (each.getLog().getRestored()) {
         return nameOf(each.getLog())
-            + " was restored from a snapshot, but etcd has run on this member; restore the same snapshot on all members";
+            + " was restored from a snapshot, but etcd has run on this member, which may have later writes; to keep them, start etcd again where it ran, and save a new snapshot; then restore one snapshot on all members";
       }
     }
     // Keeps T1.

@@ -96,7 +96,15 @@ record Conversion(EtcdFolder folder, EtcdLog log, LogEnd end) {
   private EtcdDatabase openDatabase() throws IOException {
     long index = log.snapshot().getIndex();
     Path received = folder.snap().resolve("%016x.snap.db".formatted(index));
-    return EtcdDatabase.open(Files.exists(received) ? received : folder.database());
+    if (Files.exists(received)) {
+      // A snapshot that the leader sent twice stays behind, while the database goes on.
+      try (EtcdDatabase own = EtcdDatabase.open(folder.database())) {
+        if (own.consistentIndex() < index) {
+          return EtcdDatabase.open(received);
+        }
+      }
+    }
+    return EtcdDatabase.open(folder.database());
   }
 
   private void replay(EtcdDatabase database, Store store) throws IOException {

@@ -36,7 +36,7 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
       This is the data folder of a Palisade node. This file keeps etcd from starting here.
       If any member has a folder 'log' beside this file, etcd's data is outdated: go back
       with 'palisade snapshot to-etcd'. If none has, stop all members, and then delete this
-      file and the folders 'takeover' and 'bootstrap' on each; etcd then starts as before.
+      file and the folders 'takeover', 'bootstrap' and 'state' on each; etcd then starts again.
       """;
 
   /** Whether etcd's data is here, or a part of it. What is unreadable counts as data. */

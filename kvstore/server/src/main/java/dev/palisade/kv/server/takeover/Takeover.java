@@ -21,6 +21,7 @@ import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,11 +81,16 @@ public final class Takeover {
     }
     membersOf(end);
     TakeoverRecord kept = folder.record();
+    boolean isSameData =
+        kept.getReport().getLog().equals(end) && folder.isUnchangedSince(kept.getDatabase());
+    // The copy of a member that has decided is deleted only when its node exists.
+    if (isSameData && kept.getReport().getDecided() && Files.notExists(folder.copy())) {
+      throw new BootstrapException(
+          "a node has gone on from etcd's data in 'member', and its 'log' is missing. That data is outdated, so writes would be lost and revisions would repeat; to begin with it all the same, delete 'takeover' on all members. "
+              + InitialCluster.STEPS_TO_RETURN);
+    }
     boolean goesOn =
-        kept.getReport().getLog().equals(end)
-            && folder.isUnchangedSince(kept.getDatabase())
-            && (folder.isBarred() || !kept.getReport().getBarred())
-            && hasIntactCopy(folder);
+        isSameData && (folder.isBarred() || !kept.getReport().getBarred()) && hasIntactCopy(folder);
     report = goesOn ? kept.getReport() : TakeoverReport.newBuilder().setLog(end).build();
     LOG.info(
         "taking over the data of etcd's {}, whose log ends at {}@{}",

@@ -2,6 +2,7 @@ package dev.palisade.kv.server.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.etcd.takeover.TakeoverRules;
@@ -10,6 +11,9 @@ import dev.palisade.kv.etcdlog.EtcdLog;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StoreSizes;
+import dev.palisade.kv.server.Bootstrap;
+import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.proto.etcd.takeover.FormerMember;
 import dev.palisade.proto.etcd.takeover.LogEnd;
 import dev.palisade.proto.etcd.takeover.TakeoverReport;
@@ -17,6 +21,7 @@ import dev.palisade.proto.etcd.takeover.TakeoverRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +31,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -102,7 +108,7 @@ class TakeoverTest {
   @Test
   void foldersOfDifferentHistoriesAreRefused() throws Exception {
     assertThatThrownBy(() -> rounds(2, "restored/a", "killed/b", "killed/c"))
-        .hasMessageContaining("member a was restored");
+        .hasMessageContainingAll("member a was restored", "save a new snapshot");
 
     EtcdFolder folder = folder("killed/b");
     EtcdLog log = EtcdLog.open(folder.wal(), folder.snap());
@@ -156,6 +162,70 @@ class TakeoverTest {
   }
 
   @Test
+  void aMemberThatHasLostItsNodeDoesNotReturnToEtcdsData() throws Exception {
+    rounds(3, "restored/a");
+    EtcdFolder folder = folder("restored/a");
+    folder.reserveForNode();
+
+    assertThatThrownBy(() -> start("restored/a")).hasMessageContaining("That data is outdated");
+
+    DurableFiles.delete(folder.own());
+    assertThat(step(start("restored/a"))).isInstanceOf(TakeoverRules.Convert.class);
+  }
+
+  @Test
+  void aReceivedSnapshotCountsOnlyIfTheDatabaseIsOlder() throws Exception {
+    EtcdFolder folder = folder("killed/b");
+    Path older = folder("killed/a").database();
+    Path received = Files.copy(older, folder.snap().resolve("0000000000000010.snap.db"));
+    assertThat(fingerprintOf(folder)).startsWith("etcd's revision 16,");
+
+    Files.move(folder.database(), received, StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(older, folder.database());
+    assertThat(fingerprintOf(folder)).startsWith("etcd's revision 16,");
+  }
+
+  @Test
+  @Timeout(60)
+  void anUnreadableCertificateForClientsLeavesTheFolderToEtcd() throws Exception {
+    EtcdFolder folder = folder("restored/a");
+    String broken = Files.writeString(root.resolve("broken.pem"), "no certificate").toString();
+    InitialCluster initial =
+        new InitialCluster("a", "", false, "", List.of("http://127.0.0.1:26011"), List.of());
+    Map<String, String> flags =
+        new TreeMap<>(
+            Map.of(
+                "data",
+                folder.data().toString(),
+                "cert-file",
+                broken,
+                "key-file",
+                broken,
+                "trusted-ca-file",
+                broken,
+                "listen-etcd",
+                "https://127.0.0.1:26001",
+                "listen-clients",
+                "etcd",
+                "listen-peers",
+                "127.0.0.1:26011"));
+
+    assertThatThrownBy(
+            () ->
+                Bootstrap.run(
+                    initial,
+                    null,
+                    ids -> {
+                      flags.putAll(ids);
+                      return assertDoesNotThrow(
+                          () -> ServerConfig.load(flags, Map.of(), Optional.empty()));
+                    }))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("broken.pem");
+    assertThat(folder.isBarred()).isFalse();
+  }
+
+  @Test
   void noNodeStartsEmptyBesideEtcdsDataButAnOlderOneOpens() throws Exception {
     EtcdFolder folder = folder("killed/a");
     assertThatThrownBy(folder::requireUsableByNode).hasMessageContaining("does not start empty");
@@ -203,6 +273,12 @@ class TakeoverTest {
                 Optional.ofNullable(running.get(address))
                     .orElseThrow(() -> new IOException("refused"))
                     .answer(address, request)));
+  }
+
+  private static String fingerprintOf(EtcdFolder folder) throws IOException {
+    folder.clear();
+    EtcdLog log = EtcdLog.open(folder.wal(), folder.snap());
+    return new Conversion(folder, log, log.end()).run(StoreSizes.STANDARD).getFingerprint();
   }
 
   private static TakeoverReport reportOf(Takeover member) throws IOException {
