@@ -11,6 +11,7 @@ import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -29,9 +30,13 @@ import org.jspecify.annotations.Nullable;
  *     without a certificate
  * @param authorities accepts what the authorities have signed; knows nothing of names
  * @param revoked the lists of revoked certificates
+ * @param dropsExpired whether a CA stops to count when it expires; the JDK ignores its dates
  */
 record Credentials(
-    List<CertifiedKey> keys, X509ExtendedTrustManager authorities, List<RevocationList> revoked) {
+    List<CertifiedKey> keys,
+    X509ExtendedTrustManager authorities,
+    List<RevocationList> revoked,
+    boolean dropsExpired) {
 
   /**
    * Checks the contents.
@@ -54,7 +59,8 @@ record Credentials(
       if (files.folder() != null && !keys.isEmpty()) {
         verify(keys.get(0).chain(), anchors);
       }
-      return new Credentials(List.copyOf(keys), trusting(anchors), List.of())
+      boolean isByPath = files.folder() == null && files.authorities() != null;
+      return new Credentials(List.copyOf(keys), trusting(anchors), List.of(), isByPath)
           .alsoRefusing(files, contents);
     } catch (GeneralSecurityException e) {
       throw new IOException("the certificates cannot be used: " + e.getMessage(), e);
@@ -62,12 +68,26 @@ record Credentials(
   }
 
   static Credentials selfSigned(CertifiedKey key) {
-    return new Credentials(List.of(key), trusting(key.chain()), List.of());
+    return new Credentials(List.of(key), trusting(key.chain()), List.of(), false);
   }
 
   /** These credentials, which also trust the own certificate and the CAs in its file. */
   Credentials alsoTrustingItself() {
-    return new Credentials(keys, trusting(both(own().chain(), trusted())), revoked);
+    return new Credentials(keys, trusting(both(own().chain(), trusted())), revoked, dropsExpired);
+  }
+
+  /** The authorities for a handshake at this time. */
+  X509ExtendedTrustManager authoritiesAt(Instant now) throws CertificateException {
+    if (!dropsExpired) {
+      return authorities;
+    }
+    List<X509Certificate> all = trusted();
+    List<X509Certificate> valid =
+        all.stream().filter(each -> !now.isAfter(each.getNotAfter().toInstant())).toList();
+    if (valid.isEmpty()) {
+      throw new CertificateException("every trusted CA has expired");
+    }
+    return valid.size() == all.size() ? authorities : trusting(valid);
   }
 
   CertifiedKey own() {
@@ -97,7 +117,7 @@ record Credentials(
   /** These credentials, which also refuse what the lists in these contents revoke. */
   Credentials alsoRefusing(TlsFiles files, TlsFiles.Contents contents) throws IOException {
     List<RevocationList> lists = RevocationList.read(files, contents, both(chains(), trusted()));
-    return new Credentials(keys, authorities, both(revoked, lists));
+    return new Credentials(keys, authorities, both(revoked, lists), dropsExpired);
   }
 
   /**

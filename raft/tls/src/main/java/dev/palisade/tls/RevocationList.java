@@ -26,6 +26,12 @@ record RevocationList(X509CRL list, boolean isVerified, @Nullable RevokedHolders
   static List<RevocationList> read(
       TlsFiles files, TlsFiles.Contents contents, List<X509Certificate> known) throws IOException {
     String file = files.nameOf(files.revoked());
+    if (files.folder() == null
+        && files.revoked() != null
+        && contents.of(files.revoked()).isBlank()) {
+      // A failed download leaves such a file, and must not lift the revocations.
+      throw new IOException(file + " is empty; expected a revocation list in PEM or DER");
+    }
     List<RevocationList> lists = new ArrayList<>();
     for (X509CRL list : Pem.lists(file, contents.of(files.revoked()))) {
       List<X509Certificate> named = namedBy(list, known);

@@ -3,6 +3,7 @@ package dev.palisade.tls;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -115,7 +116,7 @@ final class Trust extends X509ExtendedTrustManager {
   private void check(X509Certificate[] chain, Check check) throws CertificateException {
     Credentials credentials = current.get();
     try {
-      check.run(credentials.authorities());
+      check.run(credentials.authoritiesAt(Instant.now()));
       credentials.requireNotRevoked(chain);
       rule.check(chain[0]);
     } catch (CertificateException e) {

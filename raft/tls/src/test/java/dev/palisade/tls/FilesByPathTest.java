@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.tls.TlsRules.Allowed;
 import dev.palisade.tls.TlsRules.PeerIdentity;
+import dev.palisade.tls.issue.CertificateAuthority;
+import dev.palisade.tls.issue.CertificateAuthority.Validity;
 import dev.palisade.tls.issue.CertificateFolder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.logging.Logger;
@@ -210,6 +213,39 @@ class FilesByPathTest {
         .hasStackTraceContaining("was revoked");
     assertThatThrownBy(() -> Tls.open(files, TlsRules.STRICT, null))
         .hasMessage(list + " is missing");
+
+    Files.createFile(list);
+    look(server);
+
+    assertThatThrownBy(() -> Handshake.run(lost, server.acceptingClients(7)))
+        .hasStackTraceContaining("was revoked");
+    assertThatThrownBy(() -> Tls.open(files, TlsRules.STRICT, null))
+        .hasMessageContaining(list + " is empty");
+  }
+
+  @Test
+  void anExpiredAuthorityVouchesForNobody() throws Exception {
+    Instant now = Instant.now();
+    var old =
+        CertificateAuthority.create(
+            7, Validity.from(now.minus(Duration.ofDays(9)), Duration.ofDays(1)));
+    var held =
+        old.issue(new X500Principal("CN=root"), List.of(), Validity.from(now, Duration.ofDays(1)));
+    SslContext holder =
+        ordinaryClient("TLSv1.3").keyManager(held.key(), held.certificate()).build();
+    Files.writeString(
+        authorities(node),
+        Files.readString(authorities(node))
+            + "-----BEGIN CERTIFICATE-----\n"
+            + Base64.getMimeEncoder().encodeToString(old.certificate().getEncoded())
+            + "\n-----END CERTIFICATE-----\n");
+    SslContext port = open(node, TlsRules.STRICT).acceptingVisitors(7);
+
+    Handshake.run(ordinaryClient("TLSv1.3").build(), port);
+    assertThatThrownBy(() -> Handshake.run(holder, port)).isInstanceOf(SSLException.class);
+    // A folder keeps the rule of earlier releases.
+    assertThat(Handshake.run(holder, Tls.open(node).acceptingVisitors(7)).getPeerPrincipal())
+        .hasToString("CN=root");
   }
 
   @ParameterizedTest
