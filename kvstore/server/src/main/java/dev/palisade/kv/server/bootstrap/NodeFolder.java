@@ -74,6 +74,7 @@ public final class NodeFolder implements AutoCloseable {
   /** Removes what a bootstrap has left, whether it has finished or was killed. */
   public void tidy() throws IOException {
     if (hasNode()) {
+      requireOwnLog();
       DurableFiles.sync(data);
       Files.deleteIfExists(vote);
     } else if (Files.exists(draft.resolve("log"))) {
@@ -158,6 +159,16 @@ public final class NodeFolder implements AutoCloseable {
     DurableFiles.sync(data);
     Files.move(newLog, log, StandardCopyOption.ATOMIC_MOVE);
     tidy();
+  }
+
+  /** Some operators let etcd write its messages to this name. */
+  private void requireOwnLog() throws IOException {
+    if (!Files.exists(identity)
+        && !Files.exists(state)
+        && (!Files.isDirectory(log) || LogInspection.identityOf(new ReadOnlyDisk(log)) == null)) {
+      throw new BootstrapException(
+          "its entry 'log' is not the log of a node, and a node needs that name; move it out of the folder");
+    }
   }
 
   private static void write(Path file, byte[] content) throws IOException {

@@ -56,6 +56,17 @@ class NodeFolderTest {
   }
 
   @Test
+  void theMessagesOfEtcdAreNotTakenForANode(@TempDir Path data) throws IOException {
+    Path messages =
+        Files.createFile(Files.createDirectory(data.resolve("log")).resolve("etcd.log"));
+
+    try (NodeFolder folder = new NodeFolder(data)) {
+      assertThatThrownBy(folder::tidy).hasMessageContaining("'log' is not the log of a node");
+    }
+    assertThat(messages).exists();
+  }
+
+  @Test
   void noDamagedIdentityIsBelieved(@TempDir Path data) throws IOException {
     try (NodeFolder folder = new NodeFolder(data)) {
       folder.install(IDENTITY);
