@@ -133,12 +133,14 @@ final class EtcdConfigFile {
     EtcdFlag flag =
         EtcdFlags.spelled(spelling).orElseThrow(() -> GivenFlags.unknown(sourceOf(entry), key));
     // etcd skips a misplaced key. To honour it could change the data folder, or who is let in.
-    if (!section.equals(SOCKETS) && !sectionOf(flag).equals(section)) {
+    if (!section.equals(SOCKETS) && !sectionOf(spelling).equals(section)) {
       throw new IllegalArgumentException(
           "%s is misplaced; remove it, or move it %s"
               .formatted(
                   sourceOf(entry),
-                  sectionOf(flag).equals(TOP) ? "to the top level" : "below " + sectionOf(flag)));
+                  sectionOf(spelling).equals(TOP)
+                      ? "to the top level"
+                      : "below " + sectionOf(spelling)));
     }
     values.put(flag.name(), new FlagValue(textOf(flag, value), sourceOf(entry)));
   }
@@ -153,11 +155,15 @@ final class EtcdConfigFile {
     };
   }
 
-  private static String sectionOf(EtcdFlag flag) {
-    if (SecurityFlags.OF_CLIENTS.contains(flag.name())) {
+  private static String sectionOf(String spelling) {
+    if (SecurityFlags.OF_CLIENTS.contains(spelling)) {
       return CLIENTS;
     }
-    return SecurityFlags.OF_PEERS.contains(flag.name()) ? PEERS : TOP;
+    // In etcd 3.6, only the experimental spelling of this flag is at the top level.
+    return SecurityFlags.OF_PEERS.contains(spelling)
+            || spelling.equals("peer-skip-client-san-verification")
+        ? PEERS
+        : TOP;
   }
 
   /** The value as it would be written on the command line. */

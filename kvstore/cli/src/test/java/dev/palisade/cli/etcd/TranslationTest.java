@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.palisade.kv.server.Bootstrap;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
+import dev.palisade.kv.server.config.MemberEndpoints;
+import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.kv.server.memory.ProcessMemory;
+import dev.palisade.raft.MemberAddress;
+import dev.palisade.raft.NodeId;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -129,6 +134,23 @@ class TranslationTest {
   }
 
   @Test
+  void aPlainClientUrlMayNameAServiceOfCompose() throws IOException {
+    Translation flags = translate("--advertise-client-urls=http://my_etcd:4001");
+    InitialCluster initial = flags.initialCluster();
+    var own = new MemberEndpoints(new NodeId(1), initial.ownAt(initial.advertisedPeerUrls()));
+
+    ServerConfig config =
+        flags.config(
+            Map.of(
+                "cluster-id", "1", "node-id", "1", "members", MemberEndpoints.format(List.of(own))),
+            ProcessMemory.STANDARD);
+
+    assertThat(EtcdServices.urlOf(config)).isEqualTo("http://my_etcd:4001");
+    assertThat(config.own().address())
+        .isEqualTo(new MemberAddress("localhost:2380", "localhost:4001", own.address().profile()));
+  }
+
+  @Test
   void theVariablesOfKubesprayNeedNoChange() throws IOException {
     String variables =
         """
@@ -202,6 +224,7 @@ class TranslationTest {
           <<: *tls
           key-file: pk
           allowed-cn: [a, b]
+          skip-client-san-verification: true
         ---
         """
             .replace("\n", "\r\n"),
@@ -218,6 +241,7 @@ class TranslationTest {
             "common-name-is-user=true",
             "peer-cert-file=c",
             "peer-key-file=pk",
+            "peer-identity=ca",
             "peer-cert-allowed-cn=a,b");
     assertThat(translate(line).warnings())
         .singleElement()

@@ -100,7 +100,8 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
       }
       return null;
     }
-    List<PortUrl> advertised = urls(ConfigKey.ADVERTISE_ETCD);
+    List<PortUrl> advertised =
+        list(ConfigKey.ADVERTISE_ETCD, each -> PortUrl.parseAdvertised(each, hasTls));
     if (advertised.isEmpty()) {
       advertised = listen.stream().map(this::reachable).distinct().toList();
     }
@@ -118,15 +119,11 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   }
 
   private List<PortUrl> listeners(ConfigKey key) {
-    List<PortUrl> urls = urls(key);
+    List<PortUrl> urls = list(key, each -> PortUrl.parse(each, hasTls));
     if (!hasTls && urls.stream().anyMatch(PortUrl::hasTls)) {
       throw given.wrong(key, "has an https URL, which needs a certificate; set tls or cert-file");
     }
     return urls;
-  }
-
-  private List<PortUrl> urls(ConfigKey key) {
-    return list(key, each -> PortUrl.parse(each, hasTls));
   }
 
   private <T> List<T> list(ConfigKey key, Function<String, T> parser) {

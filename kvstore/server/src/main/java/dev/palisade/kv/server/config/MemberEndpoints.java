@@ -78,7 +78,7 @@ public record MemberEndpoints(NodeId id, MemberAddress address) {
       String name = URLDecoder.decode(endpoints[0].strip(), StandardCharsets.UTF_8);
       return new MemberEndpoints(
           new NodeId(id(text, text.substring(0, equals).strip())),
-          MemberAddress.of(new MemberProfile(name, urls(endpoints[1]), urls(endpoints[2]))));
+          named(name, urls(endpoints[1]), urls(endpoints[2])));
     }
     if (equals < 1 || endpoints.length != 2) {
       throw new IllegalArgumentException(
@@ -126,6 +126,17 @@ public record MemberEndpoints(NodeId id, MemberAddress address) {
                 URLEncoder.encode(profile.name(), StandardCharsets.UTF_8),
                 String.join(" ", profile.peerUrls()),
                 String.join(" ", profile.clientUrls()));
+  }
+
+  /** If native clients can dial none of the client URLs, they go to the host for peers. */
+  private static MemberAddress named(String name, List<String> peerUrls, List<String> clientUrls) {
+    MemberAddress address = MemberAddress.of(new MemberProfile(name, peerUrls, clientUrls));
+    if (!address.client().isEmpty()) {
+      return address;
+    }
+    List<String> dialable = clientUrls.stream().map(PortUrl::dialable).toList();
+    String client = MemberAddress.of(new MemberProfile(name, peerUrls, dialable)).client();
+    return new MemberAddress(address.peer(), client, address.profile());
   }
 
   private static List<String> urls(String text) {

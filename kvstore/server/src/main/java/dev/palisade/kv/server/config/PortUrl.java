@@ -3,6 +3,8 @@ package dev.palisade.kv.server.config;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -11,6 +13,10 @@ import java.util.stream.Collectors;
  * @param address not resolved
  */
 public record PortUrl(boolean hasTls, InetSocketAddress address) {
+  /** Compose gives services such names. etcd's clients dial them, but gRPC for Java does not. */
+  private static final Pattern WITH_UNDERSCORE =
+      Pattern.compile("^http://((?=[^:]*_)[\\w.-]+)(:\\d+)$");
+
   /**
    * Parses {@code http://HOST:PORT}, {@code https://HOST:PORT} or {@code HOST:PORT}.
    *
@@ -28,6 +34,19 @@ public record PortUrl(boolean hasTls, InetSocketAddress address) {
           "has the scheme '%s'; expected http or https".formatted(parts[0]));
     }
     return new PortUrl(scheme.equals("https"), MemberEndpoints.endpoint(parts[1]));
+  }
+
+  /** As {@link #parse}, for a URL that this node only tells to clients. */
+  static PortUrl parseAdvertised(String text, boolean hasTlsByDefault) {
+    Matcher parts = WITH_UNDERSCORE.matcher(text);
+    return parts.matches()
+        ? parse(dialable(text), false).withHost(parts.group(1))
+        : parse(text, hasTlsByDefault);
+  }
+
+  /** The URL with the wildcard in place of a host with an underscore. */
+  static String dialable(String url) {
+    return WITH_UNDERSCORE.matcher(url).replaceFirst("http://0.0.0.0$2");
   }
 
   /** These URLs, with commas. */
