@@ -22,6 +22,7 @@ import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,29 +107,36 @@ final class EtcdMove {
     try {
       source.save(snapshot, bytes -> showProgress(bytes, options));
     } catch (StatusRuntimeException e) {
-      if (!String.valueOf(e.getMessage()).contains("permission denied")) {
-        throw e;
-      }
-      copyKeys(source, state, options);
+      copyKeys(source, state, policyWithoutSnapshot(e, source, options), options);
       return;
     }
     convert(snapshot, state, options);
     Files.delete(snapshot);
   }
 
-  /** The new store must not be open, so it gets the one user whose credential is known. */
-  private void copyKeys(EtcdSource source, StateBuilder state, GlobalOptions options)
-      throws IOException {
-    Principal user = etcd.asAdministrator(source, options.environment());
+  /** A protected store must not come up open, so it gets the one user whose credential is known. */
+  private Policy policyWithoutSnapshot(
+      StatusRuntimeException refusal, EtcdSource source, GlobalOptions options) throws IOException {
+    boolean isDenied = String.valueOf(refusal.getMessage()).contains("permission denied");
+    if (!isDenied && refusal.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+      throw refusal;
+    }
     options.warn(
-        "user '%s' lacks the role root, so history, users and roles stay behind; in the new store it is the only user, and may do everything. Give --user-file for root to bring them along"
-            .formatted(user.name()));
+        (isDenied ? "this user lacks the role root" : "this server sends no snapshot")
+            + ", so history, users and roles stay behind");
+    if (!isDenied && source.login() == null) {
+      return Policy.OPEN;
+    }
+    Principal user = etcd.asAdministrator(source, options.environment());
+    options.warn("in the new store, '" + user.name() + "' is the only user, and may do everything");
+    return new Policy(true, new TreeMap<>(), new TreeMap<>(Map.of(user.name(), user)));
+  }
+
+  private static void copyKeys(
+      EtcdSource source, StateBuilder state, Policy policy, GlobalOptions options)
+      throws IOException {
     try (Store store = state.open()) {
-      new EtcdRevision(source)
-          .read(
-              store,
-              new Policy(true, new TreeMap<>(), new TreeMap<>(Map.of(user.name(), user))),
-              options::warn);
+      new EtcdRevision(source).read(store, policy, options::warn);
     }
     state.finish(ONE_NODE, Continuation.SAME_EPOCH);
   }
