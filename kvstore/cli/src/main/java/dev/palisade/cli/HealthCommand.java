@@ -77,6 +77,10 @@ final class HealthCommand implements Callable<Integer> {
     SurroundingsView.of(views).warning().ifPresent(options::note);
     headroom.warning().ifPresent(options::note);
     headroom.limitWarnings().forEach(options::note);
+    if (views.stream().anyMatch(view -> view.problem().contains("UNAUTHENTICATED"))) {
+      options.note(
+          "a node that refuses you may be healthy; give --login a file with NAME:PASSWORD or a token");
+    }
     List<String> unready =
         views.stream().filter(view -> !isReady(view)).map(NodeView::endpoint).toList();
     if (unready.isEmpty()) {

@@ -71,7 +71,7 @@ public final class PalisadeBucket {
     return (hasEtcdRun
             ? "this data came to etcd from Palisade: its fences, protected prefixes and quotas of that time apply again"
             : "Palisade wrote this data: it keeps its fences, protected prefixes, quotas and roles")
-        + ", all tokens end, and the revision jumps";
+        + "; a restore ends all tokens, and the revision jumps";
   }
 
   /** Adds its rows to a state that has all of etcd's writes. The caller flushes the store. */

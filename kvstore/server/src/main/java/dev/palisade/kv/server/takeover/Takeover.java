@@ -52,6 +52,7 @@ public final class Takeover {
   private final LogEnd end;
   private volatile TakeoverReport report;
   private String awaited = "";
+  private long failedFetches;
 
   /**
    * Reads etcd's log, and changes nothing.
@@ -199,6 +200,11 @@ public final class Takeover {
     dropCopy();
     if (peers.fetch(member, copy, folder.copy()) && hasIntactCopy(folder)) {
       publish(report.toBuilder().setCopy(copy));
+    } else if (Long.bitCount(++failedFetches) == 1) {
+      LOG.warn(
+          "etcd's data needs attention: {}",
+          "%s has not sent the converted data whole; trying again. It sends only to the peer hosts that its log names. %s"
+              .formatted(TakeoverRules.nameOf(copy.getSource()), wayBack()));
     }
   }
 
