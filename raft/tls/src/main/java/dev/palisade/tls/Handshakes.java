@@ -46,6 +46,11 @@ public final class Handshakes extends ServerTransportFilter {
   /** By remote address, the oldest first. Guarded by this. */
   private final Map<SocketAddress, Begun> begun = new LinkedHashMap<>();
 
+  /** For a port on which a connection without a certificate must log in to stay. */
+  public Handshakes(Tls tls) {
+    this(tls, true);
+  }
+
   /**
    * @param tls ends the connections of this port when its certificates change
    * @param awaitsLogin whether a connection without a certificate must log in to stay

@@ -141,6 +141,15 @@ public final class Tls implements AutoCloseable {
         files, files.folder() == null ? TlsRules.of(Protocols.BOTH) : TlsRules.STRICT, null);
   }
 
+  /**
+   * Reads the one folder of a node, under the strict rules.
+   *
+   * @param host the name or address to which the cluster sends clients for this node
+   */
+  public static Tls openForNode(Path folder, CertificateName name, String host) throws IOException {
+    return open(TlsFiles.ofFolder(folder), TlsRules.STRICT, new NodeIdentity(name, host, host));
+  }
+
   private boolean isSelfSigned() {
     return files.own() == null && !isAnonymous();
   }

@@ -100,10 +100,7 @@ class NodeIdentityTest {
   }
 
   private Tls open(String host) throws IOException {
-    return Tls.open(
-        TlsFiles.ofFolder(folder),
-        TlsRules.STRICT,
-        new NodeIdentity(CertificateName.ofNode(7, 1), host, host));
+    return Tls.openForNode(folder, CertificateName.ofNode(7, 1), host);
   }
 
   private static void look(Tls tls) {
