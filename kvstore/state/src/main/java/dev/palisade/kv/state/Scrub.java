@@ -15,6 +15,7 @@ import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Recomputes the hash of a whole store, and checks that redundant tables agree. The table of latest
  * versions must have the last version of each live key and nothing else. The changes must list each
  * version that was not swept, and the one that it supersedes.
+ *
+ * <p>It reads each table in order, and compares them by sums of digests. Only if those differ does
+ * it look up each row, to name the wrong one.
  */
 public final class Scrub {
   private final Store store;
@@ -45,7 +49,19 @@ public final class Scrub {
   /** Live versions that one of these supersedes. */
   private long superseded;
 
+  /** What the history says about the other tables, less what they have. */
+  private final StateHash balance = new StateHash(0, 0);
+
+  private final AppliedPosition position;
+  private final boolean looksUp;
+
   Scrub(Store store, AppliedPosition position) {
+    this(store, position, false);
+  }
+
+  private Scrub(Store store, AppliedPosition position, boolean looksUp) {
+    this.position = position;
+    this.looksUp = looksUp;
     this.store = store;
     this.revision = position.revision;
     this.sweptRevision = position.sweptRevision;
@@ -88,9 +104,11 @@ public final class Scrub {
   StateHash run() {
     epochs.load(store);
     quotas.load(store);
-    addHistory();
-    checkQuotas();
-    addChanges();
+    if (looksUp) {
+      addVersions();
+    } else if (!addVersionsIfBalanced()) {
+      return new Scrub(store, position, true).run();
+    }
     for (byte[] key :
         List.of(
             Layout.MEMBERSHIP_KEY,
@@ -116,6 +134,36 @@ public final class Scrub {
     return hash;
   }
 
+  private void addVersions() {
+    addHistory();
+    checkQuotas();
+    addChanges();
+  }
+
+  private boolean addVersionsIfBalanced() {
+    try {
+      addVersions();
+      return balance.sum1() == 0 && balance.sum2() == 0;
+    } catch (StateDamagedException vague) {
+      return false;
+    }
+  }
+
+  /** All that a change says about its version. */
+  private static byte[] claimOf(
+      long hlc, @Nullable Digest ofTombstone, ChangeRow.@Nullable Superseded before) {
+    ByteBuffer claim = ByteBuffer.allocate(7 * Long.BYTES + 1).putLong(hlc);
+    claim.put((byte) ((ofTombstone == null ? 0 : 1) + (before == null ? 0 : 2)));
+    if (ofTombstone != null) {
+      claim.putLong(ofTombstone.first()).putLong(ofTombstone.second());
+    }
+    if (before != null) {
+      claim.putLong(before.revision()).putLong(before.sub());
+      claim.putLong(before.digest().first()).putLong(before.digest().second());
+    }
+    return claim.array();
+  }
+
   private void addRows(byte table) {
     try (Store.Cursor rows = scan(table)) {
       for (; rows.valid(); rows.next()) {
@@ -135,18 +183,26 @@ public final class Scrub {
         byte[] row = history.value();
         boolean isUnswept = Layout.revisionOfHistory(key) > sweptRevision;
         unswept += isUnswept ? 1 : 0;
+        ChangeRow.Superseded replaced = null;
         if (before != null && !Layout.isSameKey(before, key)) {
           live += checkLatest(last);
         } else if (last != null && isUnswept && !last.isTombstone()) {
           superseded++;
+          replaced = new ChangeRow.Superseded(last.modRevision(), last.sub(), last.digest());
         }
         hash.add(Layout.HISTORY, key, row);
         last = Version.ofHistoryRow(key, row).head(lastDigest(hash));
+        if (isUnswept) {
+          balance.add(
+              Layout.CHANGES,
+              key,
+              claimOf(last.hlc(), last.isTombstone() ? last.digest() : null, replaced));
+        }
         before = key;
       }
       live += checkLatest(last);
     }
-    long latest = count(Layout.LATEST);
+    long latest = subtractLatest();
     if (latest != live) {
       throw RowDamage.contradiction(
           String.format(
@@ -159,12 +215,12 @@ public final class Scrub {
     if (last == null) {
       return 0;
     }
-    byte[] latest = store.get(Layout.key(Layout.LATEST, last.key()));
-    boolean agrees =
-        last.isTombstone()
-            ? latest == null
-            : latest != null && Arrays.equals(latest, last.latestRow());
-    if (!agrees) {
+    byte[] key = Layout.key(Layout.LATEST, last.key());
+    byte[] expected = last.isTombstone() ? null : last.latestRow();
+    if (expected != null) {
+      balance.add(Layout.LATEST, key, expected);
+    }
+    if (looksUp && !Arrays.equals(store.get(key), expected)) {
       throw LatestVersionsCheck.differ(last.key());
     }
     quotas.add(last.key(), Quota.bytesOf(last), quotaBytes);
@@ -234,6 +290,12 @@ public final class Scrub {
     for (int sub = 0; sub < changes.size(); sub++) {
       ChangeRow.Change change = changes.get(sub);
       byte[] key = Layout.historyKey(change.key(), at, sub);
+      if (!looksUp) {
+        Digest ofTombstone = change.isTombstone() ? change.digest() : null;
+        balance.subtract(
+            Layout.CHANGES, key, claimOf(row.hlcOf(at), ofTombstone, change.superseded()));
+        continue;
+      }
       byte[] version = versionOf(key, change.key(), at, sub);
       if (change.isTombstone() != Version.isTombstoneRow(version)
           || row.hlcOf(at) != Version.hlcOfHistoryRow(version)) {
@@ -286,10 +348,12 @@ public final class Scrub {
     return new Digest(hash.lastElement1(), hash.lastElement2());
   }
 
-  private long count(byte table) {
+  /** Returns their number. */
+  private long subtractLatest() {
     long count = 0;
-    try (Store.Cursor rows = scan(table)) {
+    try (Store.Cursor rows = scan(Layout.LATEST)) {
       for (; rows.valid(); rows.next()) {
+        balance.subtract(Layout.LATEST, rows.key(), rows.value());
         count++;
       }
     }
