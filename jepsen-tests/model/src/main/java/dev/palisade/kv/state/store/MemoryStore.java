@@ -47,6 +47,14 @@ public final class MemoryStore implements Store {
     return new TreeCursor(root, from, toExclusive, direction);
   }
 
+  /** It leaves out about half of the values that it may. */
+  @Override
+  public Cursor skim(byte[] from, byte[] toExclusive, Direction direction) {
+    TreeCursor rows = new TreeCursor(root, from, toExclusive, direction);
+    rows.skims = true;
+    return rows;
+  }
+
   @Override
   public Store snapshot() {
     MemoryStore now = new MemoryStore();
@@ -151,6 +159,7 @@ public final class MemoryStore implements Store {
     private final byte[] toExclusive;
     private final boolean ascending;
     private final @Nullable Node root;
+    private boolean skims;
 
     TreeCursor(@Nullable Node root, byte[] from, byte[] toExclusive, Direction direction) {
       this.root = root;
@@ -185,7 +194,10 @@ public final class MemoryStore implements Store {
 
     @Override
     public byte[] value() {
-      return path.element().value.clone();
+      Node node = path.element();
+      return skims && node.value.length > SKIMMED_BYTES && node.priority % 2 == 0
+          ? new byte[0]
+          : node.value.clone();
     }
 
     @Override

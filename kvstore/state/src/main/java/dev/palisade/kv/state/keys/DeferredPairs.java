@@ -75,17 +75,14 @@ public final class DeferredPairs {
 
   /** The next pairs: a piece, one larger pair, or none if this step has found none. */
   public List<KeyValue> read() {
-    List<KeyValue> piece = new ArrayList<>();
+    List<Version> piece = new ArrayList<>();
     stepBytes = 0;
     step(
         version -> {
           stepBytes += AnswerBudget.bytesOf(version, answeredBytes(version));
-          return (piece.isEmpty() || stepBytes <= pieceBytes)
-              && piece.add(
-                  version.pair(
-                      answeredBytes(version) == 0 ? Version.NO_VALUE : cursor.valueOf(version)));
+          return (piece.isEmpty() || stepBytes <= pieceBytes) && piece.add(cursor.shaped(version));
         });
-    return piece;
+    return source.keyspace().pairsOf(piece);
   }
 
   /** Whether this pass is complete. */

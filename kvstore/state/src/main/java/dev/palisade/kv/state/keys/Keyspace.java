@@ -166,6 +166,18 @@ public final class Keyspace {
         : version.withValue(null);
   }
 
+  /** The same as {@link #pairOf} for each. It is cheapest for neighbours in ascending order. */
+  List<KeyValue> pairsOf(List<Version> versions) {
+    List<KeyValue> pairs = new ArrayList<>(versions.size());
+    try (ValuesInOrder stored = new ValuesInOrder(store, versions)) {
+      for (Version version : versions) {
+        byte[] value = version.value() == null ? stored.next(version) : null;
+        pairs.add(version.pair(value == null ? valueOf(version) : value));
+      }
+    }
+    return pairs;
+  }
+
   public KeyValue pairOf(Version version) {
     return version.pair(valueOf(version));
   }
@@ -177,7 +189,7 @@ public final class Keyspace {
   public VersionScan scan(KeyRange range, Store.Direction direction) {
     NavigableMap<byte[], Version> part = pendingIn(range);
     var inOrder = direction == Store.Direction.ASCENDING ? part : part.descendingMap();
-    return new NewestScan(this, store, range, direction, inOrder.values(), hidden);
+    return new NewestScan(store, range, direction, inOrder.values(), hidden);
   }
 
   /** The changes of the current batch in the range; a tombstone for each deletion. */
@@ -232,7 +244,6 @@ public final class Keyspace {
         keys,
         () ->
             new NewestScan(
-                this,
                 store,
                 range,
                 Store.Direction.ASCENDING,

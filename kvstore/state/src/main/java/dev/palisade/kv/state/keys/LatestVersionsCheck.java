@@ -36,19 +36,20 @@ public final class LatestVersionsCheck implements AutoCloseable {
   }
 
   /**
-   * Checks the newest row in the history of the next key that has any.
+   * Checks the newest row in the history of the next key that has any, and returns its latest
+   * version; null if it is deleted.
    *
    * @throws StateDamagedException if it is not the latest version of its key, or if an earlier key
    *     has a latest version but no history
    */
-  void newest(byte[] historyKey, byte[] row) {
+  @Nullable Version newest(byte[] historyKey, boolean isTombstone) {
     byte[] key = Layout.userKeyOfHistory(historyKey);
-    if (rows == null && Version.isTombstoneRow(row)) {
+    if (rows == null && isTombstone) {
       lastDeleted = key;
-      return;
+      return null;
     }
     Store.Cursor latest = rows();
-    boolean isLatest = false;
+    Version version = null;
     if (latest.valid()) {
       byte[] latestKey = Layout.rest(latest.key());
       int order = Arrays.compareUnsigned(latestKey, key);
@@ -56,8 +57,8 @@ public final class LatestVersionsCheck implements AutoCloseable {
         throw differ(latestKey);
       }
       if (order == 0) {
-        Version version = Version.ofLatestRow(key, latest.value());
-        isLatest =
+        version = Version.ofLatestRow(key, latest.value());
+        boolean isLatest =
             version.modRevision() == Layout.revisionOfHistory(historyKey)
                 && version.sub() == Layout.subOfHistory(historyKey);
         if (!isLatest) {
@@ -66,9 +67,10 @@ public final class LatestVersionsCheck implements AutoCloseable {
         latest.next();
       }
     }
-    if (isLatest == Version.isTombstoneRow(row)) {
+    if ((version != null) == isTombstone) {
       throw differ(key);
     }
+    return version;
   }
 
   /**

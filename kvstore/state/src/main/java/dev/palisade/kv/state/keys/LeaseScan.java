@@ -34,11 +34,6 @@ final class LeaseScan implements VersionScan {
   }
 
   @Override
-  public byte[] valueOf(Version version) {
-    return Version.storedValue(store, version);
-  }
-
-  @Override
   public void close() {}
 
   private void readSome() {

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges the latest versions in the store with those of the current batch, which win. */
 final class NewestScan implements VersionScan {
-  private final Keyspace keyspace;
+
   private final Store.Cursor stored;
   private final Iterator<Version> pending;
-  private final ValuesInOrder values;
+
   private final boolean ascending;
   private final KeyRange range;
   private final List<KeyRange> hidden;
@@ -25,7 +25,6 @@ final class NewestScan implements VersionScan {
    * @param hidden where the stored keys are deleted
    */
   NewestScan(
-      Keyspace keyspace,
       Store store,
       KeyRange range,
       Store.Direction direction,
@@ -33,8 +32,7 @@ final class NewestScan implements VersionScan {
       List<KeyRange> hidden) {
     this.range = range;
     this.hidden = hidden.isEmpty() ? List.of() : overlapping(hidden, range);
-    this.keyspace = keyspace;
-    values = new ValuesInOrder(store, range);
+
     this.ascending = direction == Store.Direction.ASCENDING;
     stored = VersionScan.latestRows(store, range, direction);
     pending = ofBatch.iterator();
@@ -67,15 +65,8 @@ final class NewestScan implements VersionScan {
   }
 
   @Override
-  public byte[] valueOf(Version version) {
-    byte[] value = ascending && version.value() == null ? values.next(version) : null;
-    return value == null ? keyspace.valueOf(version) : value;
-  }
-
-  @Override
   public void close() {
     stored.close();
-    values.close();
   }
 
   private int order(Version one, Version other) {

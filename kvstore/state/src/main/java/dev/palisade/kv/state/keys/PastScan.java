@@ -5,15 +5,18 @@ import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.Store;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the versions of a range that were the newest at a revision. It reads the whole history of
+ * Finds the versions of a range that were the newest at a revision. It skims the whole history of
  * the range, so the cost grows with the number of versions. It also reads the latest versions, to
  * notice missing rows. A key that was absent comes as a tombstone, so that a reader can pause among
  * any number of them.
  */
 final class PastScan implements VersionScan {
+  private final Store store;
   private final Store.Cursor history;
   private final LatestVersionsCheck latest;
   private final long atRevision;
@@ -22,11 +25,12 @@ final class PastScan implements VersionScan {
 
   /** Of the changes of that revision, it sees those with a lower sub-number. */
   PastScan(Store store, KeyRange range, long atRevision, int beforeSub, Store.Direction direction) {
+    this.store = store;
     this.beforeSub = beforeSub;
     this.atRevision = atRevision;
     this.ascending = direction == Store.Direction.ASCENDING;
     history =
-        store.scan(Layout.historyFrom(range.from()), VersionScan.historyEnd(range), direction);
+        store.skim(Layout.historyFrom(range.from()), VersionScan.historyEnd(range), direction);
     latest = new LatestVersionsCheck(store, range, direction);
   }
 
@@ -51,7 +55,7 @@ final class PastScan implements VersionScan {
         Store.Cursor later = store.scan(split, end, Store.Direction.ASCENDING)) {
       byte[] visible = upTo.valid() ? upTo.value() : null;
       if (later.valid()) {
-        requireSuccessor(key, visible, later.value());
+        requireNumber(key, visible, Version.numberBeforeHistoryRow(later.value()));
       } else if (latest != null || (visible != null && !Version.isTombstoneRow(visible))) {
         throw LatestVersionsCheck.differ(key);
       }
@@ -61,10 +65,10 @@ final class PastScan implements VersionScan {
     }
   }
 
-  /** Checks that a version directly follows the visible one; null if there is none. */
-  private static void requireSuccessor(byte[] key, byte @Nullable [] visible, byte[] successor) {
+  /** Checks that the visible version, or null, is the one that the next version follows. */
+  private static void requireNumber(byte[] key, byte @Nullable [] visible, long expected) {
     long before = visible == null ? 0 : Version.numberOfHistoryRow(visible);
-    long expected = Version.numberBeforeHistoryRow(successor);
+
     if (before != expected) {
       throw RowDamage.missing(
           "a version of key " + Keys.show(key),
@@ -79,12 +83,6 @@ final class PastScan implements VersionScan {
     }
     latest.end();
     return null;
-  }
-
-  @Override
-  public byte[] valueOf(Version version) {
-    byte[] value = version.value();
-    return value == null ? Version.NO_VALUE : value;
   }
 
   @Override
@@ -107,14 +105,29 @@ final class PastScan implements VersionScan {
         successor = !ascending || successor == null ? row : successor;
       }
     }
-    latest.newest(newest.key, newest.value);
-    if (successor != null) {
-      requireSuccessor(
-          Layout.userKeyOfHistory(first), visible == null ? null : visible.value, successor.value);
+    Version live =
+        latest.newest(newest.key, !newest.isSkimmed() && Version.isTombstoneRow(newest.value));
+    if (successor == null && live != null && newest.isSkimmed()) {
+      return live;
     }
-    return visible == null
-        ? Version.absent(Layout.userKeyOfHistory(first))
-        : Version.ofHistoryRow(visible.key, visible.value);
+    byte[] key = Layout.userKeyOfHistory(first);
+    byte[] row = visible == null ? null : valueOf(visible);
+    if (successor != null) {
+      boolean isNewest = successor.isSkimmed() && Arrays.equals(successor.key, newest.key);
+      requireNumber(
+          key,
+          row,
+          live != null && isNewest
+              ? live.version() - 1
+              : Version.numberBeforeHistoryRow(valueOf(successor)));
+    }
+    return visible == null || row == null
+        ? Version.absent(key)
+        : Version.ofHistoryRow(visible.key, row);
+  }
+
+  private byte[] valueOf(Row row) {
+    return row.isSkimmed() ? Objects.requireNonNull(store.get(row.key)) : row.value;
   }
 
   private boolean isVisible(Row row) {
@@ -130,5 +143,10 @@ final class PastScan implements VersionScan {
         : null;
   }
 
-  private record Row(byte[] key, byte[] value) {}
+  private record Row(byte[] key, byte[] value) {
+    /** No row is empty, and that of a tombstone is too short to be left out. */
+    boolean isSkimmed() {
+      return value.length == 0;
+    }
+  }
 }

@@ -52,19 +52,25 @@ final class RangeCursor {
     }
   }
 
+  /** Of values that are read for an answer; a short one costs as much as the least. */
+  private static final int BYTES_BETWEEN_PAUSES = 1 << 20;
+
+  private static final int LEAST_VALUE_BYTES = 512;
+
   private final Source source;
   private final AnswerBudget budget;
   private final RangeQuery query;
   private final long revision;
   private final int beforeSub;
+
+  /** Their values are read last, so an answer that is refused or deferred reads none. */
+  private final List<Version> answered = new ArrayList<>();
+
   private final List<KeyValue> pairs = new ArrayList<>();
 
   /** In any order but that of keys, the best versions so far; the last of them is on top. */
   private final PriorityQueue<Version> best =
       new PriorityQueue<>(1, (one, other) -> compare(other, one));
-
-  /** Set only during a call. */
-  private @Nullable VersionScan scan;
 
   private @Nullable RangeCount count;
   private byte @Nullable [] lastKey;
@@ -102,6 +108,7 @@ final class RangeCursor {
     if (budget.isExceeded() || !answerBest() || budget.deferral().isDeferred()) {
       return null;
     }
+    readValues();
     if (query.isPage() && !isCount) {
       return new RangeResult(pairs, -1, hasMore);
     }
@@ -136,9 +143,9 @@ final class RangeCursor {
         && query.created().contains(version.createRevision());
   }
 
-  /** The value of a version; it is cheapest for the one that is being visited. */
-  byte[] valueOf(Version version) {
-    return scan == null ? source.valueOf(version) : scan.valueOf(version);
+  /** The version as its answer shows it. The value may still have to be read. */
+  Version shaped(Version version) {
+    return answeredBytes(version) == 0 ? version.withValue(Version.NO_VALUE) : version;
   }
 
   /** How many live keys lie behind the cursor. */
@@ -198,10 +205,10 @@ final class RangeCursor {
         isNewest
             ? source.keyspace().scan(rest, direction())
             : source.past().scan(rest, revision, beforeSub, direction())) {
-      scan = versions;
+
       for (Version version = versions.next(); version != null; version = versions.next()) {
         source.pace().nextRow();
-        source.pace().addBytes(isNewest ? 0 : version.valueBytes());
+        source.pace().addBytes(isNewest || version.value() == null ? 0 : version.valueBytes());
         if (version.isTombstone()) {
           lastKey = version.key();
         } else if ((paysForEachKey && !budget.takeKey()) || !pass(version, visitor)) {
@@ -209,8 +216,6 @@ final class RangeCursor {
         }
       }
       return true;
-    } finally {
-      scan = null;
     }
   }
 
@@ -243,13 +248,13 @@ final class RangeCursor {
 
   /** Never before the first pair: a client that continues after the last one must make progress. */
   private boolean endsBefore(Version version) {
-    if (pairs.isEmpty()) {
+    if (answered.isEmpty()) {
       return false;
     }
     int mostBytes = query.extent().mostBytes();
     long bytes = AnswerBudget.bytesOf(version, answeredBytes(version));
     boolean isFull = source.isInLog() ? budget.cutsBefore(bytes) : pairBytes + bytes > mostBytes;
-    return pairs.size() == query.limit() || (mostBytes > 0 && isFull);
+    return answered.size() == query.limit() || (mostBytes > 0 && isFull);
   }
 
   private int answeredBytes(Version version) {
@@ -260,10 +265,27 @@ final class RangeCursor {
     if (!budget.take(version, answeredBytes(version))) {
       return false;
     }
-    byte[] value = query.shape() == Shape.PAIRS ? valueOf(version) : Version.NO_VALUE;
-    pairs.add(version.pair(value));
-    pairBytes += AnswerBudget.bytesOf(version, value.length);
+    answered.add(shaped(version));
+    pairBytes += AnswerBudget.bytesOf(version, answeredBytes(version));
     return true;
+  }
+
+  private void readValues() {
+    while (pairs.size() < answered.size()) {
+
+      int end = pairs.size();
+      for (long bytes = 0; end < answered.size() && bytes < BYTES_BETWEEN_PAUSES; end++) {
+        bytes +=
+            answered.get(end).value() == null
+                ? Math.max(LEAST_VALUE_BYTES, answered.get(end).valueBytes())
+                : 0;
+      }
+      pairs.addAll(source.keyspace().pairsOf(answered.subList(pairs.size(), end)));
+      if (end < answered.size()) {
+        source.pace().addRows(ReadPace.ROWS_BETWEEN_PAUSES);
+        source.pace().nextRow();
+      }
+    }
   }
 
   /** Values are read only for the answer, unless they decide the order. */

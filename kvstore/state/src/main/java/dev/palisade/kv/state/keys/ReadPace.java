@@ -2,7 +2,7 @@ package dev.palisade.kv.state.keys;
 
 /** Measures the work of a read in rows, and lets it pause at regular intervals. Not thread-safe. */
 final class ReadPace {
-  private static final int ROWS_BETWEEN_PAUSES = 1_024;
+  static final int ROWS_BETWEEN_PAUSES = 1_024;
 
   /** So many bytes of values cost about as much as a row. */
   private static final int BYTES_A_ROW = 4_096;

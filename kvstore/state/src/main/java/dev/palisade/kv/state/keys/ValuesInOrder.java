@@ -1,43 +1,61 @@
 package dev.palisade.kv.state.keys;
 
-import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the values of ascending keys by walking through the history, which has the same order. A
- * step costs a fraction of a search. Where keys have many old versions, it gives up. Not
+ * step costs a fraction of a search. Where keys have many other versions, it gives up. Not
  * thread-safe.
  */
 final class ValuesInOrder implements AutoCloseable {
   /** Opening a cursor costs several searches, so short ranges do without. */
-  private static final int FEW_VALUES = 32;
+  private static final int FEW_VALUES = 16;
 
   /** A search costs about as much as this many steps. */
-  private static final int STEPS_A_VALUE = 4;
+  private static final int STEPS_A_VALUE = 3;
 
-  private final Store store;
-  private final KeyRange range;
+  /** A step reads its value, so one over a longer value costs as much as a search. */
+  private static final int MOST_VALUE_BYTES = 8 << 10;
+
   private Store.@Nullable Cursor history;
-  private long values;
-  private long steps;
+  private long stepsLeft = FEW_VALUES;
 
-  ValuesInOrder(Store store, KeyRange range) {
-    this.store = store;
-    this.range = range;
+  ValuesInOrder(Store store, List<Version> versions) {
+    if (versions.size() >= FEW_VALUES && isWorthAWalk(versions)) {
+      Version last = versions.getLast();
+      history =
+          store.scan(
+              rowOf(versions.getFirst()),
+              Layout.historyKey(last.key(), last.modRevision() + 1, 0),
+              Store.Direction.ASCENDING);
+    }
   }
 
-  /** The value of a stored version; null if the caller must search for it. */
+  private static boolean isWorthAWalk(List<Version> versions) {
+    long bytes = 0;
+    byte[] before = {};
+    for (Version version : versions) {
+      if (Arrays.compareUnsigned(before, version.key()) > 0) {
+        return false;
+      }
+      before = version.key();
+      bytes += version.value() == null ? version.valueBytes() : 0;
+    }
+    return bytes > 0 && bytes / versions.size() <= MOST_VALUE_BYTES;
+  }
+
+  /** The value of the next stored version; null if the caller must search for it. */
   byte @Nullable [] next(Version version) {
-    if (++values != FEW_VALUES && history == null) {
+    Store.Cursor rows = history;
+    if (rows == null) {
       return null;
     }
-    byte[] wanted = Layout.historyKey(version.key(), version.modRevision(), version.sub());
-    Store.Cursor rows = history == null ? open(wanted) : history;
-    history = rows;
-    for (; rows.valid() && steps < STEPS_A_VALUE * values; steps++) {
+    byte[] wanted = rowOf(version);
+    for (stepsLeft += STEPS_A_VALUE; rows.valid() && stepsLeft > 0; stepsLeft--) {
       if (Arrays.equals(rows.key(), wanted)) {
         return Version.valueOfHistoryRow(rows.value());
       }
@@ -47,8 +65,8 @@ final class ValuesInOrder implements AutoCloseable {
     return null;
   }
 
-  private Store.Cursor open(byte[] from) {
-    return store.scan(from, VersionScan.historyEnd(range), Store.Direction.ASCENDING);
+  private static byte[] rowOf(Version version) {
+    return Layout.historyKey(version.key(), version.modRevision(), version.sub());
   }
 
   @Override

@@ -33,9 +33,6 @@ public interface VersionScan extends AutoCloseable {
     }
   }
 
-  /** The value of a version from this scan. */
-  byte[] valueOf(Version version);
-
   @Override
   void close();
 }

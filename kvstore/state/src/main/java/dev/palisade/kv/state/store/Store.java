@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * may read. A read sees only complete batches.
  */
 public interface Store extends AutoCloseable {
+  int SKIMMED_BYTES = 33;
+
   /** The value, or null. The caller owns the array. */
   byte @Nullable [] get(byte[] key);
 
@@ -22,6 +24,17 @@ public interface Store extends AutoCloseable {
 
   /** The current pairs of [from, toExclusive), ascending or descending. */
   Cursor scan(byte[] from, byte[] toExclusive, Direction direction);
+
+  /**
+   * The same, but a value of more than {@link #SKIMMED_BYTES} may come as an empty one, if it would
+   * cost a read of its own.
+   */
+  default Cursor skim(byte[] from, byte[] toExclusive, Direction direction) {
+    return scan(from, toExclusive, direction);
+  }
+
+  /** Every member of the cluster can read blob files, so this store may write them from now on. */
+  default void allowBlobFiles() {}
 
   /**
    * A view of the current pairs, which any one thread can read while this store continues to

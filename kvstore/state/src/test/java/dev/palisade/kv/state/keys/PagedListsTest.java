@@ -397,7 +397,9 @@ class PagedListsTest {
             .<Command>mapToObj(i -> TestMachine.put(keyOf(i), "v".repeat(1_000_000)))
             .toList());
 
+    rowsWithValues = 0;
     assertThat(read(keyOf(0), 5, machine.revision())).isInstanceOf(Query.Answer.Refused.class);
+    assertThat(rowsWithValues).as("values read in vain").isZero();
     assertThat(page(keyOf(0), 4, machine.revision()).count()).isEqualTo(5);
   }
 
