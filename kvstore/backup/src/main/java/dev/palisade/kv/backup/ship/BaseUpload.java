@@ -18,6 +18,7 @@ final class BaseUpload {
   private final Base.Contents contents;
   private final ArrayDeque<Base.StoredFile> unsent = new ArrayDeque<>();
   private final CRC32C crc = new CRC32C();
+  private final List<Base.StoredFile> broken;
   private int chunk;
 
   /**
@@ -26,6 +27,7 @@ final class BaseUpload {
    */
   BaseUpload(Source.Held held, List<Base.StoredFile> previous, List<Base.StoredFile> broken) {
     this.held = held;
+    this.broken = List.copyOf(broken);
     broken.stream().filter(file -> held.parts().contains(file.part())).forEach(unsent::add);
     List<Base.StoredFile> files = new ArrayList<>();
     for (Part part : held.parts()) {
@@ -55,9 +57,14 @@ final class BaseUpload {
   boolean sendNext(Source source, Archive archive, Damage damage) throws IOException {
     Part part = unsent.getFirst().part();
     List<String> names = unsent.getFirst().chunks();
+    if (chunk == 0 && broken.contains(unsent.getFirst()) && !isIntact(source, part)) {
+      return false; // Its bytes would replace chunks that earlier bases need.
+    }
     Optional<ByteBuffer> read =
         source.readFile(held, part.name(), (long) chunk * Base.CHUNK_BYTES, Base.CHUNK_BYTES);
     if (read.isEmpty()) {
+      names.subList(0, chunk).forEach(damage::spoil); // No checksum has covered them.
+
       return false;
     }
     byte[] bytes = new byte[read.get().remaining()];
@@ -73,6 +80,14 @@ final class BaseUpload {
     chunk = 0;
     crc.reset();
     return isIntact;
+  }
+
+  private boolean isIntact(Source source, Part part) throws IOException {
+    CRC32C found = new CRC32C();
+    for (long at = 0; at < part.bytes(); at += Base.CHUNK_BYTES) {
+      source.readFile(held, part.name(), at, Base.CHUNK_BYTES).ifPresent(found::update);
+    }
+    return (int) found.getValue() == part.crc32c();
   }
 
   void release() {

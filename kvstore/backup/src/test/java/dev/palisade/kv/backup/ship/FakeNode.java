@@ -40,6 +40,7 @@ final class FakeNode implements Source, LastSeen.Memory {
   Keeper keeper;
   LagWatch lag;
   boolean leads;
+  boolean hasFiles = true;
   boolean knowsLeader = true;
   long aheadMillis;
 
@@ -159,7 +160,7 @@ final class FakeNode implements Source, LastSeen.Memory {
 
   @Override
   public Optional<ByteBuffer> readFile(Source.Held held, String file, long offset, int maxBytes) {
-    return Optional.of(StandardCharsets.UTF_8.encode(file));
+    return hasFiles ? Optional.of(StandardCharsets.UTF_8.encode(file)) : Optional.empty();
   }
 
   @Override
