@@ -16,6 +16,7 @@ package dev.palisade.raft;
  *   <li>6: {@link #ONE_HISTORY}
  *   <li>7: {@link #ANY_SIZE}
  *   <li>8: {@link #IN_PLACE}
+ *   <li>9: {@link #BLOB_FILES}
  * </ul>
  */
 public final class FeatureLevel {
@@ -58,7 +59,10 @@ public final class FeatureLevel {
    */
   public static final int IN_PLACE = 8;
 
-  private static final int NEWEST = 8;
+  /** From this level on, a state and its snapshots may keep long values in files of their own. */
+  public static final int BLOB_FILES = 9;
+
+  private static final int NEWEST = 9;
 
   private FeatureLevel() {}
 

@@ -1,6 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -134,8 +135,9 @@ public final class DurableFiles {
    */
   static int crc32c(Path file, Runnable betweenChunks) throws IOException {
     CRC32C crc = new CRC32C();
-    ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        Arena memory = Arena.ofConfined()) {
+      ByteBuffer chunk = memory.allocate(CHUNK_BYTES).asByteBuffer();
       while (channel.read(chunk.clear()) >= 0) {
         crc.update(chunk.flip());
         betweenChunks.run();

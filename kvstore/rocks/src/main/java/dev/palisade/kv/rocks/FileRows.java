@@ -27,14 +27,18 @@ final class FileRows extends RowSource {
   private final byte[] shortValue = new byte[256];
   private boolean isOnRow;
 
-  FileRows(RocksDB db, Bounds bounds, @Nullable Snapshot moment, Failures failures) {
+  /**
+   * @param skims whether values in blob files come as empty ones
+   */
+  FileRows(RocksDB db, Bounds bounds, @Nullable Snapshot moment, boolean skims, Failures failures) {
     super(0);
     this.failures = failures;
     keys = new byte[64];
     ascending = bounds.ascending();
     lower = new Slice(bounds.from());
     upper = new Slice(bounds.toExclusive());
-    options = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
+    options = skims ? SkimOptions.create() : new ReadOptions();
+    options.setIterateLowerBound(lower).setIterateUpperBound(upper);
     if (moment != null) {
       options.setSnapshot(moment);
     }

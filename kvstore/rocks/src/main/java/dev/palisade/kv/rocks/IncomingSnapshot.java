@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,9 +27,16 @@ import org.slf4j.LoggerFactory;
 final class IncomingSnapshot implements Incoming {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.snapshots");
 
+  /**
+   * Such a part is checked when it has arrived. At the end, that could take so long that the sender
+   * drops the log after the snapshot.
+   */
+  private static final long LONG_PART_BYTES = 1 << 20;
+
   private final SnapshotFolder snapshots;
   private final Path folder;
   private final SnapshotManifest wanted;
+  private final List<Part> unchecked;
   private int part;
   private long offset;
 
@@ -36,6 +44,7 @@ final class IncomingSnapshot implements Incoming {
     this.snapshots = snapshots;
     this.folder = folder;
     this.wanted = wanted;
+    unchecked = new ArrayList<>(wanted.parts());
   }
 
   /**
@@ -132,6 +141,10 @@ final class IncomingSnapshot implements Incoming {
         current.bytes());
     if (offset == current.bytes()) {
       DurableFiles.sync(file(current));
+      if (current.bytes() >= LONG_PART_BYTES
+          && SnapshotFiles.defect(folder, List.of(current)) == null) {
+        unchecked.remove(current);
+      }
       part++;
       offset = 0;
       skipWhole();
@@ -157,7 +170,7 @@ final class IncomingSnapshot implements Incoming {
         "only a complete snapshot is finished: %d of %d parts",
         part,
         wanted.parts().size());
-    String defect = SnapshotFiles.defect(folder, wanted.parts());
+    String defect = SnapshotFiles.defect(folder, unchecked);
     SnapshotManifest whole = defect == null ? whole() : null;
     if (whole == null) {
       LOG.error(

@@ -66,6 +66,9 @@ final class Memtable {
   /** Where the next entry begins; only the thread that adds uses it. */
   private int next = FIRST;
 
+  /** Only the thread that adds uses it. */
+  private int changes;
+
   /** Everything below is complete. */
   private volatile int end = FIRST;
 
@@ -100,6 +103,10 @@ final class Memtable {
     return end - FIRST;
   }
 
+  int changes() {
+    return changes;
+  }
+
   boolean hasRoomFor(long bytes) {
     return bytes <= entries.length - next;
   }
@@ -112,6 +119,7 @@ final class Memtable {
         case Batch.Change.Delete(var key) -> add(key, null);
       }
     }
+    changes += batch.changes().size();
     end = next;
   }
 
@@ -295,6 +303,7 @@ final class Memtable {
         order.clear();
       }
     }
+    changes = 0;
     next = FIRST;
     end = FIRST;
   }

@@ -24,6 +24,12 @@ final class Memtables {
    */
   static final int WORTH_A_FILE_BYTES = 4 << 20;
 
+  /**
+   * The time of that replay depends on the number of changes, more than on their size. A put makes
+   * two.
+   */
+  static final int MOST_CHANGES = 60_000;
+
   private static final long LOOK_MILLIS = 1_000;
 
   /** What {@link #get} returns for a key that was deleted. */
@@ -73,7 +79,8 @@ final class Memtables {
   synchronized void write(Batch batch) {
     requireWorking();
     long bytes = Memtable.bytesOf(batch);
-    if (!tables[0].hasRoomFor(bytes)) {
+    if (!tables[0].hasRoomFor(bytes)
+        || (tables.length == 1 && tables[0].changes() >= MOST_CHANGES)) {
       begin(bytes);
     }
     tables[0].add(batch);

@@ -1,5 +1,6 @@
 package dev.palisade.kv.rocks;
 
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -13,7 +14,9 @@ final class MergeTurns {
   static final int FILES_IN_TURN = 6;
 
   /** So many are merged at any time, before they slow down writes. */
-  static final int FILES_OUT_OF_TURN = 16;
+  static final int FILES_OUT_OF_TURN = 24;
+
+  private static final long LEAST_LEVEL_BYTES = 64 << 20;
 
   private final RocksDB db;
   private int trigger;
@@ -30,8 +33,25 @@ final class MergeTurns {
     int wanted = isDue ? FILES_IN_TURN : FILES_OUT_OF_TURN;
     if (wanted != trigger && files >= FILES_IN_TURN / 2) { // A change writes a file.
       db.setOptions(
-          MutableColumnFamilyOptions.builder().setLevel0FileNumCompactionTrigger(wanted).build());
+          MutableColumnFamilyOptions.builder()
+              .setLevel0FileNumCompactionTrigger(wanted)
+              .setMaxBytesForLevelBase(nextLevelBytes())
+              .build());
       trigger = wanted;
     }
+  }
+
+  /**
+   * Each merge of new files rewrites the whole next level, so that should be about as large as they
+   * are. With long values, they are a tenth of their memtables.
+   */
+  private long nextLevelBytes() {
+    long largest =
+        db.getLiveFilesMetaData().stream()
+            .filter(file -> file.level() == 0)
+            .mapToLong(LiveFileMetaData::size)
+            .max()
+            .orElse(0);
+    return Math.max(LEAST_LEVEL_BYTES, FILES_OUT_OF_TURN * largest);
   }
 }

@@ -45,6 +45,11 @@ record PausingStore(Store store, Runnable pause) implements Store {
   }
 
   @Override
+  public void allowBlobFiles() {
+    store.allowBlobFiles();
+  }
+
+  @Override
   public void flush() {
     store.flush();
   }

@@ -18,8 +18,8 @@ import org.rocksdb.RocksDB;
  *
  * <p>Each block of a table has a checksum. RocksDB checks it whenever it reads the block from the
  * disk, in lookups, scans and compactions. With paranoid checks, damage is an error of the read and
- * not a gap in its result, and RocksDB reads the output of a flush or a compaction again before it
- * uses it. A block in the cache was checked when it was loaded.
+ * not a gap in its result. Each value in a blob file has a checksum too. A block in the cache was
+ * checked when it was loaded.
  */
 final class RocksOptions implements AutoCloseable {
   static {
@@ -33,6 +33,9 @@ final class RocksOptions implements AutoCloseable {
   private static final int CACHE_SHARD_BITS = 2;
 
   private static final int BLOCK_BYTES = 8 << 10;
+
+  /** A shorter row costs less in every merge than its own read from a file would. */
+  static final int LEAST_BLOB_BYTES = 1 << 10;
 
   /** About one per cent of the lookups of a missing key read a block for nothing. */
   private static final double BLOOM_BITS_PER_KEY = 10;
@@ -63,7 +66,7 @@ final class RocksOptions implements AutoCloseable {
             // Partitioned, so that a file with few lookups takes little room in the cache.
             .setIndexType(IndexType.kTwoLevelIndexSearch)
             .setPartitionFilters(true)
-            .setMetadataBlockSize(BLOCK_BYTES)
+            .setMetadataBlockSize(Math.clamp(cacheBytes >> 12, BLOCK_BYTES, 8 * BLOCK_BYTES))
             .setPinTopLevelIndexAndFilter(true)
             // Indexes and filters are kept in the cache; otherwise their memory would grow with the
             // data.
@@ -73,7 +76,6 @@ final class RocksOptions implements AutoCloseable {
     options
         .setCreateIfMissing(true)
         .setParanoidChecks(true)
-        .setParanoidFileChecks(true)
         .setForceConsistencyChecks(true)
         .setTableFormatConfig(tables)
         // The memtables of the store decide what is written when. In the order of keys, one thread
@@ -81,12 +83,21 @@ final class RocksOptions implements AutoCloseable {
         .setWriteBufferSize(TableFiles.RESERVED_BYTES)
         .setArenaBlockSize(TableFiles.CHUNK_BYTES)
         .setAllowConcurrentMemtableWrite(false)
+        .setMinBlobSize(LEAST_BLOB_BYTES)
+        .setBlobFileSize(64L << 20)
+        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+        // BlobGarbage decides when values move.
+        .setBlobGarbageCollectionAgeCutoff(0)
+        .setBlobGarbageCollectionForceThreshold(0)
         .setCompressionPerLevel(COMPRESSION)
         .setLevelCompactionDynamicLevelBytes(true)
         .setLevel0FileNumCompactionTrigger(8)
-        .setLevel0SlowdownWritesTrigger(32)
+        .setLevel0SlowdownWritesTrigger(40)
+        .setLevel0StopWritesTrigger(48)
+        // A list reads each blob file in order, so the kernel should read ahead.
+        .setAdviseRandomOnOpen(false)
         .setMaxBackgroundJobs(2)
-        .setMaxOpenFiles(512)
+        .setMaxOpenFiles(StoreSizes.LEAST_OPEN_FILES)
         // Files are written to the disk evenly. Bursts would delay the syncs of the log.
         .setBytesPerSync(1 << 20)
         // The store flushes explicitly when it closes; a crash that a test simulates must not
@@ -103,6 +114,9 @@ final class RocksOptions implements AutoCloseable {
     RocksOptions live = new RocksOptions(sizes.blockCacheBytes());
     // A level that is smaller than one merge of new files would only pass them on.
     live.options.setMaxBytesForLevelBase(64L * sizes.memtableBytes() / 3);
+    live.options.setMaxOpenFiles(sizes.openFiles());
+    // Otherwise a start would begin with the merge that was waiting for its turn.
+    live.options.setLevel0FileNumCompactionTrigger(MergeTurns.FILES_OUT_OF_TURN);
     return live;
   }
 

@@ -19,9 +19,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class RocksState implements StateStorage, SnapshotStore, AutoCloseable {
   private static final String RECEIVING = "receiving";
 
-  /** The time between two checks of all rows. In addition, each snapshot reads all bytes. */
+  /** The time between two checks of all rows. */
   private static final Duration SCRUB_EVERY = Duration.ofHours(1);
 
   /**
@@ -219,15 +221,25 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
 
   @Override
   public Snapshot take(Membership initial) throws IOException {
+    return take(initial, () -> new BackgroundThrottle()::rest);
+  }
+
+  /** The same with these pauses between the files, for each of its passes. */
+  Snapshot take(Membership initial, Supplier<Runnable> pauses) throws IOException {
     long began = System.nanoTime();
     Path draft = snapshots.draft("taking");
     try {
       synchronized (replacing) {
         store.checkpoint(draft);
       }
-      store.verifyTables(draft);
-      scrubIfDue(draft);
-      Snapshot taken = snapshots.add(snapshots.survey(draft, initial), draft);
+      Map<String, Part> known = snapshots.knownIn(draft);
+      boolean isScrubDue = System.nanoTime() - scrubbedNanos >= scrubEvery.toNanos();
+      store.verify(draft, isScrubDue ? Set.of() : known.keySet(), pauses.get());
+      if (isScrubDue) {
+        scrub(draft);
+      }
+      Snapshot taken =
+          snapshots.add(SnapshotFolder.survey(draft, known, initial, pauses.get()), draft);
       snapshots.deleteUnreadable();
       DurableFiles.delete(Quarantine.in(folder));
       snapshotTimes.record(System.nanoTime() - began);
@@ -243,10 +255,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
    * Finds damage that RocksDB cannot detect, because it happened before RocksDB computed the
    * checksums.
    */
-  private void scrubIfDue(Path checkpoint) {
-    if (System.nanoTime() - scrubbedNanos < scrubEvery.toNanos()) {
-      return;
-    }
+  private void scrub(Path checkpoint) {
     scrubbedNanos = System.nanoTime();
     try (RocksStore view = RocksStore.view(checkpoint)) {
       String defect = Scrub.defectOf(view);
@@ -277,8 +286,11 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
       long there = Math.max(0, channel.size() - offset);
       ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(maxBytes, there));
       while (bytes.hasRemaining() && channel.read(bytes, offset + bytes.position()) >= 0) {}
-      return Optional.of(bytes.flip());
+      return snapshots.maySend(reference, part, offset, bytes.flip())
+          ? Optional.of(bytes)
+          : Optional.empty();
     } catch (NoSuchFileException e) {
+      snapshots.doubt(reference);
       return Optional.empty();
     }
   }
@@ -291,6 +303,13 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   @Override
   public void deleteOld(Set<String> lent) throws IOException {
     snapshots.deleteOld(lent);
+    synchronized (replacing) {
+      try {
+        store.collectGarbage();
+      } catch (StoreException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
   }
 
   @Override
@@ -316,7 +335,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
             .manifest(name)
             .orElseThrow(
                 () -> new IOException("the snapshot " + name + " no longer exists on this node"));
-    if (!snapshots.verifyOrDelete(name)) {
+    if (!snapshots.mayRestore(name)) {
       throw new IOException("the snapshot " + name + " is damaged, and was deleted; start again");
     }
     synchronized (replacing) {
@@ -347,8 +366,8 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     Files.createDirectory(fresh);
     steps.done("created " + nameOf(fresh));
     for (Part part : manifest.parts()) {
-      // Only tables never change; RocksDB writes to the others.
-      if (SstFiles.isTable(part.name())) {
+
+      if (FileChecks.neverChanges(part.name())) {
         DurableFiles.linkOrCopy(source.resolve(part.name()), fresh.resolve(part.name()));
       } else {
         DurableFiles.copy(source.resolve(part.name()), fresh.resolve(part.name()));

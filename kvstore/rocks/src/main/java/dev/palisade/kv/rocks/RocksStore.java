@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -30,7 +31,7 @@ public final class RocksStore implements Store {
   private final Path directory;
   private final RocksOptions options;
   private static final Pattern FILE =
-      Pattern.compile("CURRENT|IDENTITY|LOCK|MANIFEST-.*|OPTIONS-.*|.*\\.(sst|log)");
+      Pattern.compile("CURRENT|IDENTITY|LOCK|MANIFEST-.*|OPTIONS-.*|.*\\.(sst|blob|log)");
 
   private final RocksDB db;
   private final boolean isView;
@@ -41,6 +42,10 @@ public final class RocksStore implements Store {
   private final ScratchFiles scratch;
   private final SpaceReclaim reclaim;
   private final MergeTurns merges;
+  private final BlobGarbage garbage;
+  private final BatchReads batchReads;
+  private final AbsentKeys absent;
+  private final FileChecks checks = new FileChecks();
   private @Nullable StagedFiles staged;
 
   /**
@@ -80,8 +85,15 @@ public final class RocksStore implements Store {
     memtables =
         new Memtables(
             Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes), moments);
-    reclaim = new SpaceReclaim(db, files);
+    garbage = new BlobGarbage(db, directory);
+    batchReads = new BatchReads(db, key -> read(key, null));
+    reclaim = new SpaceReclaim(db, files, garbage);
     merges = new MergeTurns(db);
+    absent =
+        new AbsentKeys(
+            this::snapshot,
+            Math.max(Long.BYTES, memtableBytes / 12),
+            work -> Thread.ofPlatform().daemon().name("key-filter").start(work));
   }
 
   /** Opens it with little memory, whatever the size of the node. */
@@ -132,8 +144,21 @@ public final class RocksStore implements Store {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
+    byte[] recent = inMemory(key);
+    return recent == null ? searched(key, read(key, null)) : valueOf(recent);
+  }
+
+  /** As {@link Memtables#get}. */
+  private byte @Nullable [] inMemory(byte[] key) {
     byte[] recent = memtables.get(key);
-    return recent == null ? read(key, null) : valueOf(recent);
+    return recent == null && absent.isAbsent(key) ? Memtables.DELETED : recent;
+  }
+
+  private byte @Nullable [] searched(byte[] key, byte @Nullable [] found) {
+    if (found == null) {
+      absent.missed(key);
+    }
+    return found;
   }
 
   private static byte @Nullable [] valueOf(byte[] recent) {
@@ -153,41 +178,26 @@ public final class RocksStore implements Store {
     List<byte @Nullable []> values = new ArrayList<>(keys.size());
     List<byte[]> others = new ArrayList<>();
     for (byte[] key : keys) {
-      byte[] recent = memtables.get(key);
+      byte[] recent = inMemory(key);
       values.add(recent);
       if (recent == null) {
         others.add(key);
       }
     }
     Iterator<byte @Nullable []> found = readAll(others).iterator();
-    values.replaceAll(recent -> recent == null ? found.next() : valueOf(recent));
+    for (int i = 0; i < values.size(); i++) {
+      byte[] recent = values.get(i);
+      values.set(i, recent == null ? searched(keys.get(i), found.next()) : valueOf(recent));
+    }
     return values;
   }
 
-  /**
-   * RocksJava returns null for a key that it failed to read, as for one that does not exist. So a
-   * single read, which does report failures, confirms each null.
-   */
   private List<byte @Nullable []> readAll(List<byte[]> keys) {
-    List<byte @Nullable []> values = new ArrayList<>(keys.size());
-    // New keys come in runs. This test reads no file, and says no only if the cache proves it.
-    while (values.size() < keys.size() && !db.keyMayExist(keys.get(values.size()), null)) {
-      values.add(null);
-    }
-    int absent = values.size();
     try {
-      if (absent < keys.size()) {
-        values.addAll(db.multiGetAsList(keys.subList(absent, keys.size())));
-      }
+      return batchReads.read(keys);
     } catch (RocksDBException failure) {
       throw failed("read", failure);
     }
-    for (int i = absent; i < values.size(); i++) {
-      if (values.get(i) == null && db.keyMayExist(keys.get(i), null)) {
-        values.set(i, read(keys.get(i), null));
-      }
-    }
-    return values;
   }
 
   @Override
@@ -195,7 +205,7 @@ public final class RocksStore implements Store {
     RowSource.Bounds bounds = boundsOf(from, toExclusive, direction);
     while (true) {
       Memtables.View recent = memtables.view();
-      FileRows rows = new FileRows(db, bounds, null, failure -> failed("scan", failure));
+      FileRows rows = new FileRows(db, bounds, null, false, failure -> failed("scan", failure));
       if (recent.fitsFiles()) {
         return merged(rows, recent, bounds, () -> {}, recent::close);
       }
@@ -230,6 +240,12 @@ public final class RocksStore implements Store {
   @Override
   public void write(Batch batch) {
     memtables.write(batch);
+    absent.written(batch);
+  }
+
+  @Override
+  public void allowBlobFiles() {
+    files.allowBlobs();
   }
 
   @Override
@@ -265,11 +281,27 @@ public final class RocksStore implements Store {
     }
   }
 
+  /**
+   * Begins to free the space of dropped values, if there are many; returns whether that is under
+   * way. Call it when a snapshot has let go of old files.
+   */
+  boolean collectGarbage() {
+    snapshots.begin();
+    try {
+      return garbage.collect(BlobGarbage.Need.USUAL, directory.toFile().getUsableSpace());
+    } catch (RocksDBException failure) {
+      throw failed("free the space of", failure);
+    } finally {
+      snapshots.ended();
+    }
+  }
+
   /** See {@link MergeTurns#look}. Any one thread; closing the store waits for it. */
   void mergeInTurn(boolean isInTurn) {
     snapshots.begin();
     try {
       merges.look(isInTurn);
+      garbage.look();
     } catch (RocksDBException failure) {
       throw failed("schedule the merges of", failure);
     } finally {
@@ -287,6 +319,11 @@ public final class RocksStore implements Store {
     return files;
   }
 
+  /** For tests. */
+  AbsentKeys absentKeys() {
+    return absent;
+  }
+
   /** What frees the space of deleted rows. */
   SpaceReclaim reclaim() {
     return reclaim;
@@ -295,7 +332,7 @@ public final class RocksStore implements Store {
   /** Its figures, for observers. The store must be open. */
   RocksFigures figures() {
     return new RocksFigures(
-        figure("total-sst-files-size"),
+        figure("total-sst-files-size") + figure("total-blob-file-size"),
         figure("estimate-live-data-size"),
         memtables.bytes(),
         figure("block-cache-usage"),
@@ -339,25 +376,20 @@ public final class RocksStore implements Store {
   }
 
   /**
-   * Reads all blocks of all tables in a checkpoint of this store, with pauses; the files are the
+   * Reads all tables and blob files in a checkpoint of this store, with pauses; the files are the
    * same as the store's. Any thread.
    *
    * @throws StateDamagedException if a block differs from what was written
    * @throws StoreException if the disk fails
    */
   public void verifyTables(Path checkpoint) throws IOException {
-    BackgroundThrottle pace = new BackgroundThrottle();
-    for (String name : DurableFiles.names(checkpoint)) {
-      if (SstFiles.isTable(name)) {
-        verifyTable(checkpoint.resolve(name));
-        pace.rest();
-      }
-    }
+    verify(checkpoint, Set.of(), new BackgroundThrottle()::rest);
   }
 
-  private void verifyTable(Path file) {
+  /** The same, but of the files that were checked before only a few. One thread at a time. */
+  void verify(Path checkpoint, Set<String> checkedBefore, Runnable pause) throws IOException {
     try {
-      SstFiles.verify(file);
+      checks.run(checkpoint, checkedBefore, pause);
     } catch (RocksDBException failure) {
       throw failed("verify", failure);
     }
@@ -403,6 +435,7 @@ public final class RocksStore implements Store {
         staged = null;
         memtables.flush(meanwhile); // Their rows are older, but would hide those of the files.
         files.ingest(paths, meanwhile);
+        absent.forget();
         DurableFiles.delete(directory.resolve(StagedFiles.FOLDER));
       } catch (RocksDBException | IOException failure) {
         throw failed("write to", failure);
@@ -440,9 +473,18 @@ public final class RocksStore implements Store {
 
     @Override
     public Cursor scan(byte[] from, byte[] toExclusive, Direction direction) {
+      return open(boundsOf(from, toExclusive, direction), false);
+    }
+
+    @Override
+    public Cursor skim(byte[] from, byte[] toExclusive, Direction direction) {
+      return open(boundsOf(from, toExclusive, direction), true);
+    }
+
+    private Cursor open(RowSource.Bounds bounds, boolean skims) {
       Moments.Rows then = toRead();
-      RowSource.Bounds bounds = boundsOf(from, toExclusive, direction);
-      FileRows rows = new FileRows(db, bounds, then.ofFiles(), failure -> failed("scan", failure));
+      FileRows rows =
+          new FileRows(db, bounds, then.ofFiles(), skims, failure -> failed("scan", failure));
       return merged(rows, then.recent(), bounds, snapshots::requireOpen, () -> {});
     }
 

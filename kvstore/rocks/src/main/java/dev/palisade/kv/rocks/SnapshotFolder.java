@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,21 +41,39 @@ final class SnapshotFolder {
   /** A node that waits for the parts asks for them repeatedly; they are not read each time. */
   private static final long TRUSTED_NANOS = 60_000_000_000L;
 
+  /** Nobody waits until a larger snapshot is read: it is checked while it is sent. */
+  static final long LARGE_BYTES = FileChecks.AGAIN_BYTES;
+
   /** A complete snapshot, and when its bytes were last checked, if ever. */
   private static final class Kept {
     final SnapshotManifest manifest;
     final Path folder;
     volatile @Nullable Long checkedNanos;
+    volatile boolean isDoubtful;
+    final SentParts sent;
     int pins;
 
     Kept(SnapshotManifest manifest, Path folder) {
       this.manifest = manifest;
       this.folder = folder;
+      sent = new SentParts(manifest.parts());
+    }
+
+    boolean isLarge() {
+      return manifest.totalBytes() > LARGE_BYTES;
+    }
+
+    boolean wasJustChecked() {
+      Long checked = checkedNanos;
+      return checked != null && System.nanoTime() - checked < TRUSTED_NANOS;
     }
   }
 
   private final Path folder;
   private final TreeMap<Long, Kept> kept = new TreeMap<>();
+
+  /** The live database shares its files, so the next snapshot must check them all. */
+  private final AtomicBoolean hasFoundDamage = new AtomicBoolean();
 
   private SnapshotFolder(Path folder) {
     this.folder = folder;
@@ -125,23 +144,38 @@ final class SnapshotFolder {
     return folder.resolve(manifest.snapshot().reference());
   }
 
+  /**
+   * The files of a draft that an earlier snapshot has too, by name; none after one was found
+   * damaged.
+   */
+  Map<String, Part> knownIn(Path draft) throws IOException {
+    Map<Object, Part> earlier = hasFoundDamage.getAndSet(false) ? Map.of() : knownFiles();
+    Map<String, Part> known = new HashMap<>();
+    for (String name : DurableFiles.names(draft)) {
+      BasicFileAttributes attributes =
+          Files.readAttributes(draft.resolve(name), BasicFileAttributes.class);
+      Part same = attributes.fileKey() == null ? null : earlier.get(attributes.fileKey());
+      if (same != null && same.name().equals(name) && same.bytes() == attributes.size()) {
+        known.put(name, same);
+      }
+    }
+    return known;
+  }
+
   /** Creates the manifest for the files in a draft and the state in them. */
-  SnapshotManifest survey(Path draft, Membership initial) throws IOException {
-    Map<Object, Part> known = knownFiles();
+  static SnapshotManifest survey(
+      Path draft, Map<String, Part> known, Membership initial, Runnable pause) throws IOException {
     List<Part> parts = new ArrayList<>();
-    BackgroundThrottle pace = new BackgroundThrottle();
     for (String name : DurableFiles.names(draft)) {
       Path file = draft.resolve(name);
-      BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-      Part same = attributes.fileKey() == null ? null : known.get(attributes.fileKey());
-      if (same != null && same.name().equals(name) && same.bytes() == attributes.size()) {
-        parts.add(same); // Such a file never changes.
+      if (known.get(name) instanceof Part same) {
+        parts.add(same);
         continue;
       }
-      if (!SstFiles.isTable(name)) {
+      if (!FileChecks.neverChanges(name)) {
         DurableFiles.sync(file); // RocksDB syncs each table before it uses it.
       }
-      parts.add(new Part(name, attributes.size(), DurableFiles.crc32c(file, pace::rest)));
+      parts.add(new Part(name, Files.size(file), DurableFiles.crc32c(file, pause)));
     }
     DurableFiles.sync(draft);
     StateSummary summary = SnapshotFiles.summary(draft);
@@ -170,23 +204,54 @@ final class SnapshotFolder {
     DurableFiles.rename(draft, target);
     Kept added = new Kept(manifest, target);
     added.checkedNanos =
-        System.nanoTime(); // Its bytes were checked just now, or when they arrived.
+        System.nanoTime(); // Its new bytes were checked just now, or when they arrived.
     synchronized (this) {
       kept.put(manifest.snapshot().index(), added);
     }
     return manifest.snapshot();
   }
 
-  /** Whether a snapshot exists and is intact. Reads all of it, unless that was done recently. */
+  /**
+   * Whether a snapshot exists and may be sent. Reads all of a small one, unless that was done
+   * recently.
+   */
   boolean isWhole(String reference) throws IOException {
     Kept found = lookUp(reference);
-    Long checked = found == null ? null : found.checkedNanos;
-    return (checked != null && System.nanoTime() - checked < TRUSTED_NANOS)
+    return (found != null && !found.isDoubtful && (found.isLarge() || found.wasJustChecked()))
         || verifyOrDelete(reference);
   }
 
+  /**
+   * Whether a snapshot exists and is intact. Reads all of it, unless it is large and has just
+   * arrived.
+   */
+  boolean mayRestore(String reference) throws IOException {
+    Kept found = lookUp(reference);
+    return (found != null && !found.isDoubtful && found.isLarge() && found.wasJustChecked())
+        || verifyOrDelete(reference);
+  }
+
+  /** Returns false if these bytes show that their part is damaged. */
+  boolean maySend(String reference, String part, long offset, ByteBuffer bytes) {
+    Kept found = lookUp(reference);
+    if (found == null || found.sent.add(part, offset, bytes)) {
+      return true;
+    }
+    doubt(reference);
+    return false;
+  }
+
+  /** Has this snapshot read before it is sent again. */
+  void doubt(String reference) {
+    Kept found = lookUp(reference);
+    if (found != null) {
+      found.isDoubtful = true;
+      hasFoundDamage.set(true);
+    }
+  }
+
   /** Whether a snapshot exists and is intact. Reads all of it, and deletes it if it is damaged. */
-  boolean verifyOrDelete(String reference) throws IOException {
+  private boolean verifyOrDelete(String reference) throws IOException {
     Kept found = lookUp(reference);
     if (found == null) {
       return false;
@@ -194,8 +259,10 @@ final class SnapshotFolder {
     String defect = SnapshotFiles.defect(found.folder, found.manifest.parts());
     if (defect == null) {
       found.checkedNanos = System.nanoTime();
+      found.isDoubtful = false;
       return true;
     }
+    hasFoundDamage.set(true);
     LOG.error("deleting snapshot {}, which is damaged: {}", reference, defect);
     remove(found);
     return false;
@@ -292,7 +359,7 @@ final class SnapshotFolder {
             Files.exists(file)
                 ? Files.readAttributes(file, BasicFileAttributes.class).fileKey()
                 : null;
-        if (key != null && SstFiles.isTable(part.name())) {
+        if (key != null && FileChecks.neverChanges(part.name())) {
           known.put(key, part);
         }
       }

@@ -34,6 +34,7 @@ final class SpaceReclaim {
 
   private final RocksDB db;
   private final TableFiles files;
+  private final BlobGarbage garbage;
   private final AtomicBoolean isWished = new AtomicBoolean();
 
   /** Whether the pass that is under way is no longer needed. */
@@ -45,7 +46,13 @@ final class SpaceReclaim {
   /** Whether the last round had no room for its first piece. */
   private boolean wasStuck;
 
-  SpaceReclaim(RocksDB db, TableFiles files) {
+  /** Whether the pass has ended in the tables, and goes on in the blob files. */
+  private volatile boolean isCollecting;
+
+  private boolean hadNoBatch;
+
+  SpaceReclaim(RocksDB db, TableFiles files, BlobGarbage garbage) {
+    this.garbage = garbage;
     this.db = db;
     this.files = files;
   }
@@ -63,7 +70,7 @@ final class SpaceReclaim {
 
   /** Whether another round has work. */
   boolean isUnderWay() {
-    return isWished.get() || (next != null && !isCancelled);
+    return isWished.get() || ((next != null || isCollecting) && !isCancelled);
   }
 
   /**
@@ -74,6 +81,7 @@ final class SpaceReclaim {
   void round(LongSupplier freeBytes) throws RocksDBException {
     if (isCancelled) {
       isCancelled = false;
+      isCollecting = false;
       next = null;
     }
     if (next == null && isWished.getAndSet(false)) {
@@ -95,19 +103,31 @@ final class SpaceReclaim {
       files.between(() -> db.compactRange(first, last));
       next = last == null ? null : Arrays.copyOf(last, last.length + 1);
       wasStuck = false;
+      isCollecting = true;
+      hadNoBatch = false;
+    }
+    if (next == null && isCollecting) {
+      boolean hasBatch = garbage.collect(BlobGarbage.Need.URGENT, freeBytes.getAsLong());
+      // The snapshot after this round may free the room for one.
+      isCollecting = hasBatch || (!hadNoBatch && garbage.isWorthIt(BlobGarbage.Need.URGENT));
+      hadNoBatch = !hasBatch;
     }
   }
 
   /** The snapshot after this round may free enough; if it does not, the pass ends. */
   private void stuck(long neededBytes, long freeBytes) {
     if (wasStuck) {
-      LOG.warn(
-          "cannot free the space of deleted data: that needs {} free bytes, and the disk has {}",
-          neededBytes,
-          freeBytes);
+      warnOfRoom(neededBytes, freeBytes);
       next = null;
     }
     wasStuck = !wasStuck;
+  }
+
+  static void warnOfRoom(long neededBytes, long freeBytes) {
+    LOG.warn(
+        "cannot free the space of deleted data: that needs {} free bytes, and the disk has {}",
+        neededBytes,
+        freeBytes);
   }
 
   /** The last key of the next file in the deepest level; null for the last piece. */

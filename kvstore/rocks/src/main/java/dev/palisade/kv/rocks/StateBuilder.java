@@ -196,7 +196,7 @@ public final class StateBuilder {
       }
       machine.forgetMembership();
       machine.continueIn(continuation);
-      return state.take(members);
+      return state.take(members, () -> pause == null ? () -> {} : pause);
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -1,6 +1,7 @@
 package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.StateSummary;
+import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.kv.state.store.TableCensus;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
@@ -73,7 +74,7 @@ public final class StateInspection {
     List<String> problems = new ArrayList<>();
     List<TableFile> files = new ArrayList<>();
     for (String name : DurableFiles.names(folder)) {
-      if (SstFiles.isTable(name)) {
+      if (FileChecks.neverChanges(name)) {
         TableFile file = tableFile(folder.resolve(name));
         files.add(file);
         if (file.defect() != null) {
@@ -105,9 +106,9 @@ public final class StateInspection {
   private static TableFile tableFile(Path file) throws IOException {
     String name = String.valueOf(file.getFileName());
     try {
-      long entries = SstFiles.verify(file);
+      long entries = FileChecks.verify(file);
       return new TableFile(name, Files.size(file), entries, null);
-    } catch (RocksDBException e) {
+    } catch (RocksDBException | StateDamagedException e) {
       return new TableFile(name, Files.size(file), -1, String.valueOf(e.getMessage()));
     }
   }

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -35,8 +36,16 @@ final class TableFiles implements AutoCloseable {
   private final FlushOptions whole =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(false);
 
+  private volatile boolean mayWriteBlobs;
+  private boolean writesBlobs;
+
   TableFiles(RocksDB db) {
     this.db = db;
+  }
+
+  /** From the next memtable on, long values go to blob files, also in merges. */
+  void allowBlobs() {
+    mayWriteBlobs = true;
   }
 
   /** Adds the newest change of each key, deletions included. */
@@ -56,6 +65,10 @@ final class TableFiles implements AutoCloseable {
 
   private void addInStages(Memtable table, int[] limits, IntConsumer reached)
       throws RocksDBException {
+    if (mayWriteBlobs && !writesBlobs) {
+      db.setOptions(MutableColumnFamilyOptions.builder().setEnableBlobFiles(true).build());
+      writesBlobs = true;
+    }
     BatchRep rows = new BatchRep(CHUNK_BYTES);
     List<IntStream.Builder> stages = stagesOf(table, limits);
     for (int i = 0; i < limits.length; i++) {

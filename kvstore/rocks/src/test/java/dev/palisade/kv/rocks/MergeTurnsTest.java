@@ -42,6 +42,18 @@ class MergeTurnsTest {
     }
   }
 
+  @Test
+  void aMemtableWithManyChangesIsWrittenBeforeItIsFull() {
+    try (RocksStore store = new RocksStore(folder)) {
+      for (int i = 0; i <= Memtables.MOST_CHANGES; i++) {
+        put(store, 0);
+      }
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> store.figures().memoryTableBytes() < 100);
+    }
+  }
+
   private static void put(RocksStore store, int bytes) {
     Batch batch = new Batch();
     batch.put(new byte[] {1}, new byte[bytes]);

@@ -48,6 +48,7 @@ class ModelOverRocksTest {
 
     @Override
     public Store store() {
+      store.allowBlobFiles();
       return store;
     }
 

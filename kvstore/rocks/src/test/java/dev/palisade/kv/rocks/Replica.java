@@ -48,7 +48,10 @@ final class Replica implements AutoCloseable {
     for (Want want = incoming.next(); want != null && left > 0; want = incoming.next()) {
       int chunk = (int) Math.min(10_000, Math.min(want.bytes(), left));
       ByteBuffer bytes =
-          from.kept.read(snapshot.reference(), want.part(), want.offset(), chunk).orElseThrow();
+          from.kept.read(snapshot.reference(), want.part(), want.offset(), chunk).orElse(null);
+      if (bytes == null) {
+        return false;
+      }
       left -= bytes.remaining();
       incoming.write(bytes);
     }

@@ -59,10 +59,10 @@ final class StateMetrics {
   private static void store(RocksFigures rocks, Exposition into) {
     memory("memtables", rocks.memoryTableBytes(), into);
     memory("block_cache", rocks.cacheBytes(), into);
-    into.gauge("palisade_store_file_bytes", "Size of RocksDB's tables.", rocks.fileBytes());
+    into.gauge("palisade_store_file_bytes", "Size of RocksDB's files.", rocks.fileBytes());
     into.gauge(
         "palisade_store_live_bytes",
-        "Estimate of how much of RocksDB's tables the newest data takes.",
+        "Estimate of how much of RocksDB's files the newest data takes.",
         rocks.liveBytes());
     into.gauge(
         "palisade_store_compaction_debt_bytes",

@@ -24,9 +24,13 @@ final class Chores {
    */
   private static final int TURNS_A_MERGE = 4;
 
+  /** For so long, the replay and the first clients need the processors. */
+  private static final long LOOKS_OF_A_START = 20_000 / EVERY_MILLIS;
+
   private final Replica<?> replica;
   private final StateStorage storage;
   private long round;
+  private long looks;
 
   Chores(Replica<?> replica, StateStorage storage) {
     this.replica = replica;
@@ -44,7 +48,7 @@ final class Chores {
         storage.flushIfSoonFull();
         replica.snapshotter().takeIfSoonDue();
       }
-      storage.mergeInTurn(mayMerge(rank, wallMillis));
+      storage.mergeInTurn(++looks > LOOKS_OF_A_START && mayMerge(rank, wallMillis));
     } catch (StoreException e) {
       LOG.debug("the state misses its turn: {}", e.getMessage()); // Its next write reports more.
     }

@@ -8,6 +8,7 @@ import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.LogTail;
+import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.service.NodeStorage;
 import dev.palisade.kv.server.takeover.EtcdFolder;
 import dev.palisade.kv.state.store.StateFormatException;
@@ -206,7 +207,9 @@ public final class NodeSupervisor {
   }
 
   private void run() throws IOException {
-    RocksState state = RocksState.open(stateFolder, config.memory().storeSizes());
+    long spareFiles = ClientCapacity.spareFiles(config.memory().clientLimits());
+    RocksState state =
+        RocksState.open(stateFolder, config.memory().storeSizes().withSpareFiles(spareFiles));
     PalisadeServer server = null;
     try {
       server = PalisadeServer.start(config, new NodeStorage(state, state), halt, diagnostics);

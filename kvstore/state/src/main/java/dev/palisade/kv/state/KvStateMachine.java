@@ -681,6 +681,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     sessions.write(batch, position.appliedIndex);
     batch.put(Layout.POSITION_KEY, position.row(hash));
     pieces.write(batch);
+    if (featureLevel() >= FeatureLevel.BLOB_FILES) {
+      store.allowBlobFiles();
+    }
     batch = new Batch();
     keyspace.written();
   }

@@ -39,10 +39,7 @@ public final class ClientCapacity {
 
   /** These limits, or fewer connections and a warning if this process may not open enough files. */
   public static ClientCapacity of(ClientLimits limits) {
-    long files =
-        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-            ? system.getMaxFileDescriptorCount()
-            : -1;
+    long files = mostFiles();
     int connections = connectionsWithin(files, limits.connections());
     if (files >= 0 && files < limits.connections() + OTHER_FILES) {
       LOG.warn(
@@ -53,6 +50,19 @@ public final class ClientCapacity {
           limits.connections() + OTHER_FILES);
     }
     return new ClientCapacity(connections, limits.calls());
+  }
+
+  /**
+   * The file descriptors that neither the node nor its clients need; negative if they lack some.
+   */
+  public static long spareFiles(ClientLimits limits) {
+    return mostFiles() - limits.connections() - OTHER_FILES;
+  }
+
+  private static long mostFiles() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+        ? system.getMaxFileDescriptorCount()
+        : -1;
   }
 
   /**
