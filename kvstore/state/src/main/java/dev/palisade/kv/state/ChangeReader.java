@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ public final class ChangeReader {
   // Of the current part.
   private long bytes;
   private long mostBytes;
+  private long enoughBytes;
   private int passed;
   private long wideRevision;
 
@@ -89,6 +91,11 @@ public final class ChangeReader {
    * @throws StateDamagedException if rows are missing or unreadable
    */
   public Part read(long fromRevision, Wanted wanted, long partBytes, Runnable check) {
+    return read(fromRevision, wanted, partBytes, partBytes, check);
+  }
+
+  /** The same, but the part ends with the revision that takes it to {@code enough} bytes. */
+  public Part read(long fromRevision, Wanted wanted, long partBytes, long enough, Runnable check) {
     Invariant.check(
         fromRevision > position.compactedRevision,
         "changes are read after the compacted revision: from %d, compacted %d",
@@ -98,6 +105,7 @@ public final class ChangeReader {
     bytes = 0;
     passed = 0;
     mostBytes = partBytes;
+    enoughBytes = Math.min(enough, partBytes);
     wideRevision = 0;
     long expected = epochs.following(Math.max(fromRevision - 1, 1));
     if (expected > position.revision) {
@@ -170,7 +178,7 @@ public final class ChangeReader {
   }
 
   private boolean isFull(long revisions) {
-    return bytes >= mostBytes || passed >= MOST_CHANGES || revisions >= MOST_REVISIONS;
+    return bytes >= enoughBytes || passed >= MOST_CHANGES || revisions >= MOST_REVISIONS;
   }
 
   /** Reads a row from a revision on; returns the last revision that was read. */
@@ -264,6 +272,7 @@ public final class ChangeReader {
           String.format(Locale.ROOT, "version %d.%d of key %s", revision, sub, Keys.show(key)),
           "the changes name it");
     }
-    return Version.ofHistoryRow(historyKey, row).pair(Version.valueOfHistoryRow(row));
+    Version version = Version.ofHistoryRow(historyKey, row);
+    return version.pair(Objects.requireNonNull(version.value()));
   }
 }

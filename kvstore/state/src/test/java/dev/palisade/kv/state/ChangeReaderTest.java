@@ -63,6 +63,24 @@ class ChangeReaderTest {
   }
 
   @Test
+  void aPartThatHasEnoughEndsAfterAWholeRevision() {
+    kv.runTogether(
+        put("a", "1"),
+        put("b", "2"),
+        new Command.Delete(new KeyRange(new byte[] {'a'}, null), List.of(), false),
+        put("c", "3"));
+
+    try (StateView view = kv.machine.view()) {
+      Part part = view.changes().read(4, _ -> Wish.CHANGE, 1 << 20, 1, () -> {});
+
+      assertThat(part.revisions().getFirst().changes()).hasSize(2);
+      assertThat(part)
+          .extracting(Part::throughRevision, Part::wideRevision)
+          .containsExactly(4L, 0L);
+    }
+  }
+
+  @Test
   void aPartEndsBeforeAWideRevisionWhoseChangesAreReadOneByOne() {
     kv.runTogether(
         put("a", "1"),

@@ -14,8 +14,9 @@ public interface RangeReader {
   void run(Connection connection, StateView view, LongRead read);
 
   /**
-   * The same for a step of a {@link LongAnswer}, from any thread. Steps are short and few, so they
-   * run one after the other, wait for no other reads, and are refused only if the node stops.
+   * The same for a step of a {@link LongAnswer} or of a read for watches, from any thread. Steps
+   * are short and few, so they run one after the other, wait for no other reads, and are refused
+   * only if the node stops.
    */
   default void runStep(Connection connection, StateView view, LongRead step) {
     run(connection, view, step);

@@ -107,7 +107,7 @@ final class StoreReads {
     void begin() {
       KvStateMachine machine = state.get();
       if (read.prepare(machine)) {
-        reader.run(own, machine.view(), this);
+        reader.runStep(own, machine.view(), this);
       } else {
         tryLater();
       }

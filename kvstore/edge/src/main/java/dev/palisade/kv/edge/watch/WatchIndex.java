@@ -61,6 +61,7 @@ final class WatchIndex {
 
   private InterestTree<Group> groups;
   private int size;
+  private int interests;
 
   /**
    * An empty index.
@@ -79,10 +80,16 @@ final class WatchIndex {
     return size;
   }
 
+  /** How many different things its watches ask for. */
+  int interests() {
+    return interests;
+  }
+
   /** Adds a watch that it does not have. */
   void add(Watch watch) {
     Group group = groups.get(watch.interest());
     if (group == null) {
+      interests++;
       groups = groups.with(watch.interest(), new Group(watch));
     } else {
       group.add(watch);
@@ -94,6 +101,7 @@ final class WatchIndex {
     Group group = groups.get(watch.interest());
     if (group != null && group.remove(watch)) {
       size--;
+      interests -= group.isEmpty() ? 1 : 0;
       groups = group.isEmpty() ? groups.without(group.interest) : groups;
     }
   }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchReading implements StoreReads.Read {
   private final long fromRevision;
   private final ChangeReader.Wanted wanted;
+  private final long enoughBytes;
   private final List<Watch> checked;
   private final RefusedReads refusedReads;
   private final WatchSizes sizes;
@@ -22,18 +23,20 @@ final class WatchReading implements StoreReads.Read {
   private boolean crossesRestore;
 
   /**
-   * Will read what is wanted.
+   * Will read what the present watches of the index want.
    *
    * @param checked the watches for which {@link #refusalOf} will be called
    */
   WatchReading(
       long fromRevision,
-      ChangeReader.Wanted wanted,
+      WatchIndex watches,
       List<Watch> checked,
       RefusedReads refusedReads,
       WatchSizes sizes) {
     this.fromRevision = fromRevision;
-    this.wanted = wanted;
+    wanted = watches.wanted();
+    // What a stream does not take at once would be read again.
+    enoughBytes = Math.max(1, watches.interests()) * WatchStream.MOST_WAITING_BYTES;
     this.checked = checked;
     this.refusedReads = refusedReads;
     this.sizes = sizes;
@@ -62,7 +65,7 @@ final class WatchReading implements StoreReads.Read {
   public boolean step(ChangeReader changes, Runnable pause) {
     compactedRevision = changes.compactedRevision();
     long from = Math.max(fromRevision, compactedRevision + 1);
-    part = changes.read(from, wanted, sizes.readBytes(), pause);
+    part = changes.read(from, wanted, sizes.readBytes(), enoughBytes, pause);
     return true;
   }
 

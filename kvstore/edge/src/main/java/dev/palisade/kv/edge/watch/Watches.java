@@ -475,8 +475,7 @@ public final class Watches {
 
   /** Reads revisions that are not in memory. The watches that they do not concern cost nothing. */
   private void readShared(long newest) {
-    WatchReading read =
-        new WatchReading(position + 1, current.wanted(), List.of(), refusedReads, sizes);
+    WatchReading read = new WatchReading(position + 1, current, List.of(), refusedReads, sizes);
     share(
         read,
         () -> {
@@ -680,7 +679,7 @@ public final class Watches {
       index.add(watch);
     }
     reading = true;
-    WatchReading read = new WatchReading(from, index.wanted(), group, refusedReads, sizes);
+    WatchReading read = new WatchReading(from, index, group, refusedReads, sizes);
     reads.add(read, () -> wasRead(read, index));
   }
 

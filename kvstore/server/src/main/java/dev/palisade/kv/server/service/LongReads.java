@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * ones: each read first runs for at most 2 ms on the first thread. If that is not enough, it
  * continues on the second, which has a low priority. The number of waiting reads is limited, in
  * total and for each connection, so that no client keeps the others from reading. A third thread
- * runs the steps of long answers. Thread-safe.
+ * runs the steps of long answers and of watches that catch up. Thread-safe.
  */
 public final class LongReads implements RangeReader, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
