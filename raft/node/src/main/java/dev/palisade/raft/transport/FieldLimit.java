@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -56,7 +57,7 @@ public final class FieldLimit {
       if (stream instanceof KnownLength && stream.available() < LEAST_CHECKED_BYTES) {
         return message;
       }
-      byte[] bytes = stream.readAllBytes();
+      byte[] bytes = stream instanceof KnownLength ? readKnown(stream) : stream.readAllBytes();
       if (bytes.length >= LEAST_CHECKED_BYTES) {
         Descriptor type = schema.getMethodDescriptor().getInputType();
         if (count(CodedInputStream.newInstance(bytes), type, MOST_FIELDS, MOST_DEPTH) < 0) {
@@ -69,6 +70,12 @@ public final class FieldLimit {
     } catch (IOException e) {
       throw Status.INTERNAL.withCause(e).withDescription("unreadable").asRuntimeException();
     }
+  }
+
+  private static byte[] readKnown(InputStream stream) throws IOException {
+    byte[] bytes = new byte[stream.available()];
+    new DataInputStream(stream).readFully(bytes);
+    return bytes;
   }
 
   /**

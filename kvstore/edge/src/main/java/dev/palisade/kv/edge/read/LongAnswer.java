@@ -48,6 +48,11 @@ public final class LongAnswer {
     return all.pieceBytes();
   }
 
+  /** Whether the next step may begin while a piece of this size has not left. */
+  public boolean mayReadAhead(int heldBytes) {
+    return heldBytes <= pieceBytes() && all.mayReadAhead();
+  }
+
   /** A reader, which only steps may advance. */
   public DeferredPairs pairs(PairSource source) {
     return view.pairs(source, pieceBytes());

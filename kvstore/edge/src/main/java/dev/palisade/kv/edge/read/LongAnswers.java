@@ -27,6 +27,8 @@ public final class LongAnswers {
   /** Each range of a transaction has a reader in the heap, so this many count as another answer. */
   private static final int SOURCES_AN_ANSWER = 64;
 
+  private static final int MOST_READING_AHEAD = 2;
+
   private final ClientLimits.LongAnswers limits;
   private final AnswerMemory memory;
   private final RangeReader reader;
@@ -71,6 +73,14 @@ public final class LongAnswers {
     LongAnswer answer = new LongAnswer(connection, view, sources, this, reader, turns);
     open.put(answer, 0L);
     return answer;
+  }
+
+  /**
+   * Whether an answer may hold a second piece, which no budget counts. That gains only while the
+   * reader is often idle.
+   */
+  synchronized boolean mayReadAhead() {
+    return open.size() <= MOST_READING_AHEAD;
   }
 
   /** How many are under way, and the limit. */

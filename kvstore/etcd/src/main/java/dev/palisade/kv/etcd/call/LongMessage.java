@@ -23,7 +23,10 @@ public interface LongMessage {
     /** The next bytes; there may be none yet. */
     void piece(ByteString bytes);
 
-    /** Ends the call. After the first piece, a client may see only that the message broke off. */
+    /**
+     * Ends the call, also between two pulls. After the first piece, a client may see only that the
+     * message broke off.
+     */
     void fail(StatusRuntimeException error);
   }
 

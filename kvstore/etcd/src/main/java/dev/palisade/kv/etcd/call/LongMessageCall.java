@@ -22,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  * thread that serves clients.
  */
 public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-  /** The most that a call writes in one turn, and that waits in the buffers of its connection. */
+  /** The most that a call writes at once, and that waits in the buffers of its connection. */
   public static final int WRITE_BYTES = 64 << 10;
+
+  /**
+   * After so many, the thread reads all sockets. With fewer, busy neighbours would starve a list.
+   */
+  private static final int WRITES_IN_A_ROW = 4;
 
   /** A client that reads nothing for this long is considered gone. */
   public static final long STALL_SECONDS = 30;
@@ -147,6 +152,7 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
     private final int length;
     private ByteString unwritten = ByteString.EMPTY;
     private long pulledBytes;
+    private int writes;
     private Scheduler.@Nullable Timer stallCheck;
     private long writingSinceNanos;
     private boolean hasBegun;
@@ -184,6 +190,7 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
             "a message of %,d bytes has produced %,d".formatted(length, pulledBytes));
       }
       unwritten = piece;
+      writes = 0;
       if (piece.isEmpty() && length > 0) {
         afterOthers(this::pull);
       } else if (hasBegun) {
@@ -202,7 +209,8 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
       unwritten = unwritten.substring(next.size());
       isWriting = true;
       writingSinceNanos = thread.nowNanos();
-      sink.write(next, () -> afterOthers(this::written));
+      boolean endsTurn = unwritten.isEmpty() || ++writes % WRITES_IN_A_ROW == 0;
+      sink.write(next, endsTurn ? () -> afterOthers(this::written) : () -> later(this::written));
     }
 
     private void written() {

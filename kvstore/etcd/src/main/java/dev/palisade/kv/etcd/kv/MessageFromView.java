@@ -27,6 +27,12 @@ public final class MessageFromView implements LongMessage {
   private int readParts;
   private long readOfPart;
 
+  // Only for the thread that serves clients.
+  private @Nullable Receiver receiver;
+  private @Nullable ByteString ahead;
+  private boolean isReading;
+  private long passedBytes;
+
   private MessageFromView(
       EtcdCall<?> call, LongAnswer answer, List<MessagePart> parts, boolean isOfWrite) {
     this.call = call;
@@ -48,8 +54,39 @@ public final class MessageFromView implements LongMessage {
   }
 
   @Override
-  public void pull(Receiver receiver) {
-    answer.step(this::read, ByteString::size, receiver::piece, why -> receiver.fail(errorOf(why)));
+  public void pull(Receiver next) {
+    receiver = next;
+    ByteString piece = ahead;
+    ahead = null;
+    if (piece != null) {
+      pass(piece, next);
+    } else if (!isReading) {
+      readNext(next);
+    }
+  }
+
+  private void readNext(Receiver last) {
+    isReading = true;
+    answer.step(this::read, ByteString::size, this::wasRead, why -> last.fail(errorOf(why)));
+  }
+
+  private void wasRead(ByteString piece) {
+    isReading = false;
+    if (receiver == null) {
+      ahead = piece;
+    } else {
+      pass(piece, receiver);
+    }
+  }
+
+  /** The next piece is read while this one is written. */
+  private void pass(ByteString piece, Receiver to) {
+    receiver = null;
+    passedBytes += piece.size();
+    if (passedBytes < length && answer.mayReadAhead(piece.size())) {
+      readNext(to);
+    }
+    to.piece(piece);
   }
 
   @Override
