@@ -67,6 +67,7 @@ final class CoreDriver<R> {
   private final StageTimes stages;
 
   private final PacedApplying applying;
+  private final PacedProposing proposing;
   private final boolean isPaced;
   private boolean isPatient;
   private final CoreConfig.Timeouts timeouts;
@@ -107,6 +108,7 @@ final class CoreDriver<R> {
     this.pending = pending;
     applier = actors.applier();
     applying = new PacedApplying(parts.config().timeouts().paceNanos(), applier::committed);
+    proposing = new PacedProposing(parts.config().timeouts().paceNanos());
     isPaced = parts.config().timeouts().paceNanos() > 0;
     timeouts = parts.config().timeouts();
     logWriter = actors.logWriter();
@@ -166,7 +168,9 @@ final class CoreDriver<R> {
   }
 
   long nextDeadlineNanos() {
-    return Math.min(Math.min(core.nextDeadlineNanos(), audit.deadlineNanos()), applying.dueNanos());
+    return Math.min(
+        Math.min(core.nextDeadlineNanos(), audit.deadlineNanos()),
+        Math.min(applying.dueNanos(), proposing.dueNanos()));
   }
 
   /**
@@ -324,6 +328,10 @@ final class CoreDriver<R> {
   }
 
   private boolean proposeWaiting() {
+    if (!inbox.hasCalls()
+        || !proposing.allows(inbox.fillsProposal(), core.commitIndex(), time.monotonicNanos())) {
+      return false;
+    }
     List<PendingProposal<R>> calls = inbox.takeCalls(time.monotonicNanos());
     if (calls.isEmpty()) {
       return false;
@@ -467,6 +475,7 @@ final class CoreDriver<R> {
             count,
             proposedCalls.size());
         entries.make(firstIndex, term, proposedCalls);
+        proposing.proposedThrough(firstIndex + count - 1);
         EntryId first = new EntryId(firstIndex, term);
         ProposalStages reached = stages.accepted(first, proposedCalls, membership.members());
         proposedCalls.forEach(call -> call.proposed(term, reached));
@@ -513,6 +522,7 @@ final class CoreDriver<R> {
       notedAheadMillis = 0;
       pending.leadershipLost(status.commitIndex());
       stages.leadershipLost();
+      proposing.leadershipLost();
     }
     listener.roleChanged(change);
   }

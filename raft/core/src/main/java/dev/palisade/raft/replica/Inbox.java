@@ -152,6 +152,15 @@ final class Inbox<R> {
     return new ReplicaFigures.Queue(incoming.taken(), MAX_INCOMING_BYTES);
   }
 
+  boolean hasCalls() {
+    return !calls.isEmpty();
+  }
+
+  /** Whether the waiting calls are so long that further ones would not make them cheaper. */
+  boolean fillsProposal() {
+    return waitingCallBytes.get() >= MAX_PROPOSAL_BYTES / 4;
+  }
+
   /** Removes the calls of the next proposal, and ends those whose deadline has passed. */
   List<PendingProposal<R>> takeCalls(long nowNanos) {
     List<PendingProposal<R>> taken = new ArrayList<>();
