@@ -180,6 +180,17 @@ public final class NodeStatus {
         .findFirst();
   }
 
+  /**
+   * How many percent of a snapshot this leader has sent to a node; empty unless that is fetching
+   * one.
+   */
+  public OptionalInt snapshotPercentOf(int node) {
+    return response.getPeersList().stream()
+        .filter(peer -> peer.getNode() == node && peer.getSnapshotBytes() > 0)
+        .mapToInt(peer -> (int) (100 * peer.getSentSnapshotBytes() / peer.getSnapshotBytes()))
+        .findFirst();
+  }
+
   static List<Member> members(List<dev.palisade.proto.kv.Member> members) {
     return members.stream()
         .map(

@@ -259,7 +259,7 @@ public final class MemberCommand implements Runnable {
         .map(
             peer ->
                 peer.state().equals("snapshotting")
-                    ? "fetching a snapshot"
+                    ? Members.fetching(leader, node)
                     : String.format(Locale.ROOT, "%,d", leader.lastIndex() - peer.matchIndex()))
         .findFirst()
         .orElse("?");

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -223,6 +224,7 @@ public final class Members implements AutoCloseable {
       throws InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();
     String told = "";
+    int fetchedPercent = 0;
     UnknownOutcomeException mayYetApply = null;
     try {
       while (true) {
@@ -238,6 +240,11 @@ public final class Members implements AutoCloseable {
           }
           if (System.nanoTime() - deadline >= 0 || !isMember(leader, learner)) {
             throw notYet;
+          }
+          int percent = leader.snapshotPercentOf(learner).orElse(0);
+          if (percent > fetchedPercent) { // A large snapshot may take longer, as long as it moves.
+            fetchedPercent = percent;
+            deadline = System.nanoTime() + patience.toNanos();
           }
           String now = behind(leader, learner);
           if (!now.equals(told)) {
@@ -296,10 +303,15 @@ public final class Members implements AutoCloseable {
         .map(
             peer ->
                 peer.state().equals("snapshotting")
-                    ? "node " + node + " is fetching a snapshot …"
+                    ? "node " + node + " is " + fetching(leader, node) + " …"
                     : "node %d is %,d entries behind …"
                         .formatted(node, leader.lastIndex() - peer.matchIndex()))
         .orElse("the leader does not know node " + node + " yet …");
+  }
+
+  static String fetching(NodeStatus leader, int node) {
+    OptionalInt percent = leader.snapshotPercentOf(node);
+    return "fetching a snapshot" + (percent.isPresent() ? ": " + percent.getAsInt() + " %" : "");
   }
 
   private String endpointOf(NodeStatus leader) {

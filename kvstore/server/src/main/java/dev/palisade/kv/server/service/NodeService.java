@@ -43,6 +43,7 @@ import dev.palisade.raft.Shares;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
+import dev.palisade.raft.replica.snapshot.SentSnapshots;
 import dev.palisade.raft.replica.spi.StateComparison;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -307,15 +308,22 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         .setFeatureLevel(membership.featureLevel())
         .setSupportedFeatureLevel(FeatureLevel.newest())
         .addAllRetired(membership.retired().stream().map(NodeId::value).toList());
-    for (Status.Peer peer : status.peers()) {
-      response.addPeers(
-          PeerProgress.newBuilder()
-              .setNode(peer.node().value())
-              .setState(peer.progress())
-              .setMatchIndex(peer.matchIndex())
-              .setNextIndex(peer.nextIndex()));
-    }
+    status.peers().forEach(peer -> response.addPeers(progressOf(peer)));
     return response.build();
+  }
+
+  private PeerProgress.Builder progressOf(Status.Peer peer) {
+    PeerProgress.Builder progress =
+        PeerProgress.newBuilder()
+            .setNode(peer.node().value())
+            .setState(peer.progress())
+            .setMatchIndex(peer.matchIndex())
+            .setNextIndex(peer.nextIndex());
+    if (peer.progress().equals("snapshotting")) {
+      SentSnapshots.Progress fetch = replica.snapshotter().sent().of(peer.node());
+      progress.setSnapshotBytes(fetch.allBytes()).setSentSnapshotBytes(fetch.sentBytes());
+    }
+    return progress;
   }
 
   private static ComparedStates wire(StateComparison compared) {

@@ -62,6 +62,7 @@ public final class Snapshotter {
 
   private final SnapshotRetention retention = new SnapshotRetention();
 
+  private final SentSnapshots sent = new SentSnapshots();
   private final AtomicInteger waitingOfPeers = new AtomicInteger();
 
   /** How much the entries count that were applied since the last snapshot. */
@@ -135,6 +136,10 @@ public final class Snapshotter {
   /** The requests and answers of peers that wait for a turn. */
   public QueueUse queue() {
     return new QueueUse("snapshot_messages", waitingOfPeers.get(), MOST_WAITING_OF_PEERS);
+  }
+
+  public SentSnapshots sent() {
+    return sent;
   }
 
   /** When a turn is due even without input, in monotonic nanoseconds. */
@@ -246,7 +251,9 @@ public final class Snapshotter {
       }
       case Input.Asked(var by, var question) -> {
         retention.asked(question.reference(), time.monotonicNanos());
-        transport.answer(by, answer(question));
+        SnapshotMessage.Answer answer = answer(question);
+        sent.answered(by, answer);
+        transport.answer(by, answer);
       }
       case Input.Answered(var by, var answer) -> {
         if (fetch != null) {
