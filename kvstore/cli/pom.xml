@@ -153,7 +153,7 @@
                   <directory>${project.build.directory}</directory>
                   <includes>
                     <include>lib/**</include>
-                    <include>palisade.aot</include>
+                    <include>*.aot</include>
                   </includes>
                 </fileset>
               </filesets>

@@ -10,80 +10,140 @@ import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
+import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;
 
-/** The part of the {@link WarmUp} that calls etcd's API on every node, as Kubernetes does. */
+/**
+ * The part of the {@link WarmUp} that calls etcd's API on every node, as Kubernetes does, with and
+ * without TLS. The JVM records a method as hot only after thousands of calls, so this counts calls,
+ * and many are in flight.
+ */
 final class EtcdWarmUp {
-  private static final int CALLERS_OF_A_NODE = 4;
-  private static final long SECONDS = 4;
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[512]);
+  private static final int CALLS = 15_000;
+  private static final int IN_FLIGHT = 96;
+  private static final int KEYS = 5_003;
+  private static final int CALLS_BETWEEN_LISTS = 3_001;
+  private static final long MOST_SECONDS = 12;
+  private static final ByteString FROM = ByteString.copyFromUtf8("/registry/");
+  private static final ByteString TO = ByteString.copyFromUtf8("/registry0");
+  private static final ByteString SHORT = ByteString.copyFrom(new byte[128]);
+  private static final ByteString LONG = ByteString.copyFrom(new byte[2_048]);
+
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final AtomicInteger begun = new AtomicInteger();
+  private final CountDownLatch callers = new CountDownLatch(IN_FLIGHT);
 
   private EtcdWarmUp() {}
 
-  static void run(List<Integer> ports) {
-    List<ManagedChannel> channels = ports.stream().map(EtcdWarmUp::connect).toList();
-    try (ExecutorService callers = Executors.newCachedThreadPool()) {
-      for (int caller = 0; caller < CALLERS_OF_A_NODE * channels.size(); caller++) {
-        ManagedChannel channel = channels.get(caller % channels.size());
-        ByteString key = ByteString.copyFromUtf8("/registry/" + caller);
-        callers.execute(() -> call(channel, key));
-      }
-    } finally {
-      channels.forEach(ManagedChannel::shutdownNow);
-    }
-  }
-
-  private static ManagedChannel connect(int port) {
-    return Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
-        .directExecutor()
-        .build();
-  }
-
-  private static void call(ManagedChannel channel, ByteString key) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
-    var kv = KVGrpc.newBlockingV2Stub(channel).withDeadlineAfter(3 * SECONDS, TimeUnit.SECONDS);
-    var watch =
-        WatchGrpc.newBlockingV2Stub(channel)
-            .withDeadlineAfter(3 * SECONDS, TimeUnit.SECONDS)
-            .watch();
-    PutRequest put = PutRequest.newBuilder().setKey(key).setValue(VALUE).build();
-    RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
+  static void run(List<String> plain, List<String> secure, Tls tls) {
+    EtcdWarmUp load = new EtcdWarmUp();
     try {
-      watch.write(
-          WatchRequest.newBuilder()
-              .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key).setPrevKv(true))
-              .build());
-      watch.read();
-      while (System.nanoTime() - end < 0) {
-        kv.put(put);
-        watch.read();
-        kv.txn(update(put, get, kv.range(get).getKvs(0).getModRevision()));
-        watch.read();
+      plain.forEach(each -> load.connect(NettyChannelBuilder.forTarget(each).usePlaintext()));
+      secure.forEach(
+          each -> load.connect(NettyChannelBuilder.forTarget(each).sslContext(tls.toServers())));
+      load.channels.subList(0, plain.size()).forEach(EtcdWarmUp::watch);
+      for (int caller = 0; caller < IN_FLIGHT; caller++) {
+        load.callNext();
       }
-    } catch (StatusException e) {
-      LoggerFactory.getLogger(EtcdWarmUp.class).warn("a caller of the warm-up ends early", e);
+      var unused = load.callers.await(MOST_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } finally {
+      LoggerFactory.getLogger(EtcdWarmUp.class)
+          .info("the warm-up has made {} calls", load.begun.getAndSet(CALLS));
+      load.channels.forEach(ManagedChannel::shutdownNow);
     }
   }
 
-  private static TxnRequest update(PutRequest put, RangeRequest get, long revision) {
+  private void connect(NettyChannelBuilder builder) {
+    channels.add(
+        builder.directExecutor().disableRetry().maxInboundMessageSize(Integer.MAX_VALUE).build());
+  }
+
+  /** It gets about a fifth of the changes. */
+  private static void watch(ManagedChannel channel) {
+    WatchCreateRequest.Builder some =
+        WatchCreateRequest.newBuilder().setKey(keyOf(1)).setRangeEnd(keyOf(2)).setPrevKv(true);
+    WatchGrpc.newStub(channel)
+        .watch(new Ignored<>(() -> {}, () -> {}))
+        .onNext(WatchRequest.newBuilder().setCreateRequest(some).build());
+  }
+
+  private void callNext() {
+    int number = begun.getAndIncrement();
+    if (number >= CALLS) {
+      callers.countDown();
+      return;
+    }
+    KVGrpc.KVStub kv = KVGrpc.newStub(channels.get(number % channels.size()));
+    kv = number % 7 < 3 ? kv : kv.withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS);
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(keyOf(number % KEYS));
+    RangeRequest.Builder get = RangeRequest.newBuilder().setKey(put.getKey());
+    if (number % CALLS_BETWEEN_LISTS == 0) {
+      // Every other list is of an earlier revision; most calls make one.
+      kv.range(
+          get.setKey(FROM)
+              .setRangeEnd(TO)
+              .setLimit(KEYS - 1)
+              .setRevision(number % 2 * (number / 2L))
+              .build(),
+          thenNext());
+    } else if (number % 5 < 2) {
+      kv.put(put.setValue(SHORT).build(), thenNext());
+    } else if (number % 5 < 4) {
+      kv.txn(
+          update(
+              put.setValue(LONG),
+              get,
+              number % 11 == 0 ? Compare.CompareResult.EQUAL : Compare.CompareResult.NOT_EQUAL),
+          thenNext());
+    } else {
+      kv.range(get.build(), thenNext());
+    }
+  }
+
+  private <T> StreamObserver<T> thenNext() {
+    return new Ignored<>(this::callNext, callers::countDown);
+  }
+
+  private static ByteString keyOf(int number) {
+    return FROM.concat(ByteString.copyFromUtf8(Integer.toString(number)));
+  }
+
+  private static TxnRequest update(
+      PutRequest.Builder put, RangeRequest.Builder get, Compare.CompareResult result) {
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()
                 .setKey(put.getKey())
                 .setTarget(Compare.CompareTarget.MOD)
-                .setModRevision(revision))
+                .setResult(result)
+                .setModRevision(1))
         .addSuccess(RequestOp.newBuilder().setRequestPut(put))
         .addFailure(RequestOp.newBuilder().setRequestRange(get))
         .build();
+  }
+
+  private record Ignored<T>(Runnable completed, Runnable failed) implements StreamObserver<T> {
+    @Override
+    public void onNext(T answer) {}
+
+    @Override
+    public void onError(Throwable error) {
+      failed.run();
+    }
+
+    @Override
+    public void onCompleted() {
+      completed.run();
+    }
   }
 }

@@ -1,15 +1,13 @@
 package dev.palisade.cli;
 
 import dev.palisade.cli.base.CommandEnvironment;
-import dev.palisade.cli.base.Logging;
-import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.local.FileTree;
 import dev.palisade.cli.local.FreePorts;
-import dev.palisade.kv.rocks.RocksState;
-import dev.palisade.kv.server.PalisadeServer;
+import dev.palisade.cli.local.LocalCertificates;
+import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.service.NodeStorage;
-import dev.palisade.raft.runtime.ProcessHalt;
+import dev.palisade.tls.Tls;
+import dev.palisade.tls.issue.CertificateFolder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,13 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -37,6 +36,7 @@ import org.rocksdb.util.Environment;
  */
 public final class WarmUp {
   private static final int NODES = 3;
+  private static final String HOST = "127.0.0.1";
 
   private WarmUp() {}
 
@@ -71,99 +71,75 @@ public final class WarmUp {
   }
 
   private static void run(Path folder) throws IOException {
-    List<Integer> ports = FreePorts.choose(3 * NODES, ThreadLocalRandom.current());
-    List<String> members = new ArrayList<>();
-    List<String> clients = new ArrayList<>();
-    for (int node = 0; node < NODES; node++) {
-      String endpoint = "127.0.0.1:" + ports.get(2 * node + 1);
-      clients.add(endpoint);
-      members.add((node + 1) + "=127.0.0.1:" + ports.get(2 * node) + "," + endpoint);
-    }
-    Deque<AutoCloseable> running = new ArrayDeque<>();
-    try {
-      for (int node = 1; node <= NODES; node++) {
-        int etcdPort = ports.get(2 * NODES + node - 1);
-        start(node, folder.resolve("node-" + node), String.join(";", members), etcdPort, running);
+    List<Integer> ports = FreePorts.choose(4 * NODES, ThreadLocalRandom.current());
+    List<String> all = ports.stream().map(port -> HOST + ":" + port).toList();
+    List<String> clients = all.subList(NODES, 2 * NODES);
+    List<String> plain = all.subList(2 * NODES, 3 * NODES);
+    List<String> secure = all.subList(3 * NODES, 4 * NODES);
+    String members =
+        IntStream.range(0, NODES)
+            .mapToObj(i -> (i + 1) + "=" + all.get(i) + "," + clients.get(i))
+            .collect(Collectors.joining(";"));
+    CertificateFolder certificates = LocalCertificates.in(folder, LocalCertificates.LIFE);
+    certificates.create(1);
+    Path identity = certificates.issueClient("warm-up");
+    List<NodeSupervisor> running = new ArrayList<>();
+    try (Tls tls = Tls.openForClient(identity)) {
+      for (int i = 0; i < NODES; i++) {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("node-id", Integer.toString(i + 1));
+        settings.put("cluster-id", "1");
+        settings.put("members", members);
+        settings.put("data", folder.resolve("node-" + (i + 1)).toString());
+        settings.put("listen-etcd", "http://" + plain.get(i) + ",https://" + secure.get(i));
+        settings.put("tls", certificates.issueNode(i + 1, List.of(HOST)).toString());
+        start(settings, running);
       }
-      commands(folder, "--endpoints=" + String.join(",", clients));
-      EtcdWarmUp.run(ports.subList(2 * NODES, 3 * NODES));
+      Map<String, String> variables =
+          Map.of(
+              "PALISADE_ENDPOINTS", String.join(",", clients), "PALISADE_TLS", identity.toString());
+      CommandWarmUp.record(folder.resolveSibling("commands.aot"), variables);
+      commands(folder, variables);
+      EtcdWarmUp.run(plain, secure, tls);
     } finally {
-      for (AutoCloseable each : running) {
-        close(each);
-      }
+      running.forEach(NodeSupervisor::stop);
     }
   }
 
-  /**
-   * Starts a node as {@code palisade server} does, and records what must be closed, the last first.
-   */
-  private static void start(
-      int id, Path data, String members, int etcdPort, Deque<AutoCloseable> running)
+  /** Starts a node as {@code palisade server} does. */
+  private static void start(Map<String, String> settings, List<NodeSupervisor> running)
       throws IOException {
-    Files.createDirectories(data);
-    ServerConfig config =
-        ServerConfig.load(
-            Map.of(
-                "node-id",
-                Integer.toString(id),
-                "cluster-id",
-                "1",
-                "data",
-                data.toString(),
-                "listen-etcd",
-                "127.0.0.1:" + etcdPort,
-                "members",
-                members),
-            Map.of(),
-            Optional.empty());
+    NodeProcess process = new NodeProcess(Map.of());
+    ServerConfig config = ServerConfig.load(settings, Map.of(), Optional.empty(), process.memory());
     if (running.isEmpty()) {
-      Logging.forServer(config.logs());
+      process.begin(config, List.of());
     }
-    RocksState state = RocksState.open(data.resolve("state"));
-    running.addFirst(state::close);
-    PalisadeServer server =
-        PalisadeServer.start(config, new NodeStorage(state, state), new ProcessHalt());
-    running.addFirst(server::close);
+    running.add(process.start(config));
   }
 
-  private static void close(AutoCloseable running) throws IOException {
-    try {
-      running.close();
-    } catch (IOException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IOException("the warm-up cluster did not stop: " + Reasons.of(e), e);
-    }
-  }
-
-  private static void commands(Path folder, String endpoints) {
+  private static void commands(Path folder, Map<String, String> variables) {
     PrintStream nothing =
         new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
     CommandEnvironment environment =
         new CommandEnvironment(
-            new ByteArrayInputStream(new byte[0]), nothing, nothing, false, Map.of(), folder);
+            new ByteArrayInputStream(new byte[0]), nothing, nothing, false, variables, folder);
     Palisade.run(environment, "--help");
-    Palisade.run(environment, "put", "a", "1", endpoints);
-    Palisade.run(environment, "get", "a", "-o", "table", endpoints);
-    Palisade.run(environment, "range", "-o", "json", endpoints);
-    Palisade.run(environment, "txn", "--if", "value(a) = 1", "--then", "del a", endpoints);
-    Palisade.run(environment, "fence", "grant", "f", endpoints);
-    Palisade.run(environment, "put", "a", "1", "--fence", "f:1", endpoints);
-    Palisade.run(environment, "fence", "list", endpoints);
-    Palisade.run(environment, "status", endpoints);
+    Palisade.run(environment, "server", "--help");
+    CommandWarmUp.run(environment);
+    Palisade.run(environment, "fence", "grant", "f");
+    Palisade.run(environment, "put", "a", "1", "--fence", "f:1");
+    Palisade.run(environment, "fence", "list");
+    Palisade.run(environment, "status");
     Palisade.run(environment, "cluster", "status", "--dir", folder.toString());
     for (String operation : List.of("put", "get")) {
-      load(environment, endpoints, operation, "--in-flight=1,64,256");
-      load(environment, endpoints, operation, "--in-flight=64", "--unary");
+      load(environment, operation, "--in-flight=64,256");
     }
   }
 
   /** A second of load at each level: long enough for the JVM to see which methods are hot. */
-  private static void load(
-      CommandEnvironment environment, String endpoints, String operation, String... options) {
+  private static void load(CommandEnvironment environment, String operation, String... options) {
     List<String> words =
-        new ArrayList<>(
-            List.of("bench", operation, endpoints, "--seconds=1", "--warm-up=0", "--keys=20000"));
+        new ArrayList<>(List.of("bench", operation, "--seconds=1", "--warm-up=0", "--keys=20000"));
     words.addAll(List.of(options));
     Palisade.run(environment, words.toArray(String[]::new));
   }

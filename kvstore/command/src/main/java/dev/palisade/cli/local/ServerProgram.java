@@ -47,6 +47,21 @@ public final class ServerProgram {
     return command(SERVER_OPTIONS, fromHome(ServerProgram::productAndTools), main.getName());
   }
 
+  /**
+   * The command line for a main class that runs as short commands do, and records their classes in
+   * this cache.
+   */
+  public static List<String> recording(Class<?> main, Path cache) throws IOException {
+    List<String> from =
+        List.of(
+            "-XX:AOTCacheOutput=" + cache,
+            "-Xlog:aot=off",
+            "-Xlog:cds=off",
+            "-cp",
+            System.getProperty("java.class.path", ""));
+    return command("client.options", from, main.getName());
+  }
+
   /** The command line for a main class, with the JVM options of a load generator. */
   public static List<String> loading(Class<?> main) throws IOException {
     return command(LOAD_OPTIONS, fromHome(ServerProgram::productAndTools), main.getName());

@@ -35,9 +35,10 @@ public final class DebugReport implements AutoCloseable {
   private static final int MOST_RECORDING_BYTES = 2 << 20;
 
   /**
-   * The flight recorder starts this long after the node, so that it does not slow down the start.
+   * The flight recorder starts this long after the node, so that it does not slow down the start
+   * and the first clients.
    */
-  private static final long RECORDER_MILLIS = 10_000;
+  private static final long RECORDER_MILLIS = 120_000;
 
   private static final JsonFormat.Printer JSON =
       JsonFormat.printer().omittingInsignificantWhitespace();
