@@ -180,7 +180,7 @@ final class IncomingSnapshot implements Incoming {
       DurableFiles.delete(folder);
       return false;
     }
-    snapshots.add(whole, folder);
+    snapshots.add(whole, folder, true);
     return true;
   }
 

@@ -239,7 +239,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
         scrub(draft);
       }
       Snapshot taken =
-          snapshots.add(SnapshotFolder.survey(draft, known, initial, pauses.get()), draft);
+          snapshots.add(SnapshotFolder.survey(draft, known, initial, pauses.get()), draft, false);
       snapshots.deleteUnreadable();
       DurableFiles.delete(Quarantine.in(folder));
       snapshotTimes.record(System.nanoTime() - began);

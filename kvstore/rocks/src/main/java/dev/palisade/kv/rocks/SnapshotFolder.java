@@ -50,6 +50,10 @@ final class SnapshotFolder {
     final Path folder;
     volatile @Nullable Long checkedNanos;
     volatile boolean isDoubtful;
+
+    /** Of a snapshot that was taken here, only the new files were checked. */
+    boolean wasFetched;
+
     final SentParts sent;
     int pins;
 
@@ -190,7 +194,7 @@ final class SnapshotFolder {
    * Adds a draft whose parts are durable to the complete snapshots. If there already is a snapshot
    * of the same entry, this keeps it and deletes the draft.
    */
-  Snapshot add(SnapshotManifest manifest, Path draft) throws IOException {
+  Snapshot add(SnapshotManifest manifest, Path draft, boolean wasFetched) throws IOException {
     Path target = folder(manifest);
     synchronized (this) {
       Kept same = find(manifest.snapshot().reference());
@@ -203,6 +207,7 @@ final class SnapshotFolder {
     DurableFiles.replace(draft.resolve(SnapshotManifest.NAME), manifest.encode());
     DurableFiles.rename(draft, target);
     Kept added = new Kept(manifest, target);
+    added.wasFetched = wasFetched;
     added.checkedNanos =
         System.nanoTime(); // Its new bytes were checked just now, or when they arrived.
     synchronized (this) {
@@ -227,7 +232,11 @@ final class SnapshotFolder {
    */
   boolean mayRestore(String reference) throws IOException {
     Kept found = lookUp(reference);
-    return (found != null && !found.isDoubtful && found.isLarge() && found.wasJustChecked())
+    return (found != null
+            && !found.isDoubtful
+            && found.isLarge()
+            && found.wasFetched
+            && found.wasJustChecked())
         || verifyOrDelete(reference);
   }
 

@@ -51,6 +51,17 @@ class LargeSnapshotsTest {
     }
   }
 
+  @Test
+  void aNodeReadsAllOfItsOwnSnapshotBeforeItRestoresIt() throws Exception {
+    try (Replica replica = filled()) {
+      flip(replica, take(replica));
+      Snapshot unchecked = take(replica);
+
+      assertThatThrownBy(() -> replica.kept.restore(unchecked)).hasMessageContaining("damaged");
+      assertThat(replica.kept.parts(unchecked.reference())).isEmpty();
+    }
+  }
+
   private Replica filled() {
     Replica replica = new Replica(folder);
     replica.kept.store().allowBlobFiles();
