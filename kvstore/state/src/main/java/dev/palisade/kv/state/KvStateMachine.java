@@ -414,13 +414,13 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /** The state after the last batch, for another thread. Called by the applying thread. */
   public StateView view() {
-    return StateView.of(store, log.recent(), counts, LiveTokens.NONE);
+    return StateView.of(store, epochs, log.recent(), counts, LiveTokens.NONE);
   }
 
   /** The same for this query; the view knows of no other live tokens than those that it names. */
   public StateView view(Query.Scan query) {
     return query instanceof Query.Txn(var root)
-        ? StateView.of(store, log.recent(), counts, executor.liveTokens().copyFor(root))
+        ? StateView.of(store, epochs, log.recent(), counts, executor.liveTokens().copyFor(root))
         : view();
   }
 

@@ -46,7 +46,11 @@ public final class StateView implements AutoCloseable {
   private @Nullable KeyReader interrupted;
 
   private StateView(
-      Store snapshot, RecentRevisions recent, KnownCounts counts, LiveTokens liveTokens) {
+      Store snapshot,
+      Epochs epochs,
+      RecentRevisions recent,
+      KnownCounts counts,
+      LiveTokens liveTokens) {
 
     this.snapshot = snapshot;
     this.recent = recent;
@@ -56,8 +60,7 @@ public final class StateView implements AutoCloseable {
       position.readRow(row);
     }
     StateHash unused = new StateHash(0, 0);
-    epochs = new Epochs(unused);
-    epochs.load(snapshot);
+    this.epochs = epochs.copy(unused);
     keyspace = new Keyspace(snapshot, unused, new RevisionLog(unused));
     past = new RevisionHistory(snapshot, position, epochs);
     reads = new Reads(snapshot, new Fences(snapshot, unused, 0), liveTokens);
@@ -65,10 +68,14 @@ public final class StateView implements AutoCloseable {
 
   /** Creates a view of a store with complete batches, as the state machine writes them. */
   static StateView of(
-      Store store, RecentRevisions recent, KnownCounts counts, LiveTokens liveTokens) {
+      Store store,
+      Epochs epochs,
+      RecentRevisions recent,
+      KnownCounts counts,
+      LiveTokens liveTokens) {
     Store snapshot = store.snapshot();
     try {
-      return new StateView(snapshot, recent, counts, liveTokens);
+      return new StateView(snapshot, epochs, recent, counts, liveTokens);
     } catch (RuntimeException e) {
       snapshot.close();
       throw e;

@@ -68,6 +68,15 @@ public final class Epochs {
     publishLineage();
   }
 
+  /** The same epochs for a view, which would otherwise search every file for them. */
+  public Epochs copy(StateHash itsHash) {
+    Epochs copy = new Epochs(itsHash);
+    copy.epochs.addAll(epochs);
+    copy.firstIdentity = firstIdentity;
+    copy.lineage = lineage;
+    return copy;
+  }
+
   /** Makes this timestamp the identity of the cluster, unless it has one. */
   public void identify(long hlc, Batch batch) {
     if (lineage.identity() != Lineage.NO_IDENTITY) {
