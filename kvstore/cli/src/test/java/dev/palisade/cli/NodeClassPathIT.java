@@ -149,7 +149,10 @@ class NodeClassPathIT {
         "--endpoints server demo zombie"
       })
   void theWordServerElsewhereLeavesACommandItsTools(String words) throws Exception {
-    assertThat(classPathFor(words)).isEqualTo(PRODUCT + ":" + HOME + "/lib/tools/*");
+    boolean hasOwnCache = words.startsWith("put") && Files.exists(HOME.resolve("commands.aot"));
+    assertThat(classPathFor(words))
+        .isEqualTo(
+            (hasOwnCache ? HOME + "/commands.jar:" : "") + PRODUCT + ":" + HOME + "/lib/tools/*");
   }
 
   /** With {@code AOTMode=on}, a JVM that cannot use the cache does not start. */
@@ -165,6 +168,16 @@ class NodeClassPathIT {
         .singleElement()
         .asString()
         .endsWith("source: shared objects file");
+  }
+
+  @Test
+  void theCommandsForKeysFindTheirParserInTheCache() throws Exception {
+    assumeTrue(Files.exists(HOME.resolve("commands.aot")), "this build has skipped the warm-up");
+    ProcessBuilder help = launcher("get", "--help");
+    help.environment().put("PALISADE_JVM", "-XX:AOTMode=on -verbose:class");
+    assertThat(help.start().waitFor()).isEqualTo(ExitCode.OK);
+    assertThat(output())
+        .contains(" picocli.CommandLine source: shared objects file", "Usage: palisade get");
   }
 
   private static void assertIsTheProduct(String classPath) throws IOException {

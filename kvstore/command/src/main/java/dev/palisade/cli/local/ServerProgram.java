@@ -49,16 +49,17 @@ public final class ServerProgram {
 
   /**
    * The command line for a main class that runs as short commands do, and records their classes in
-   * this cache.
+   * this cache. The jar precedes this process's class path.
    */
-  public static List<String> recording(Class<?> main, Path cache) throws IOException {
+  public static List<String> recording(Class<?> main, Path cache, Path firstJar)
+      throws IOException {
     List<String> from =
         List.of(
             "-XX:AOTCacheOutput=" + cache,
             "-Xlog:aot=off",
             "-Xlog:cds=off",
             "-cp",
-            System.getProperty("java.class.path", ""));
+            firstJar + File.pathSeparator + System.getProperty("java.class.path", ""));
     return command("client.options", from, main.getName());
   }
 
