@@ -9,7 +9,7 @@ import dev.palisade.raft.Invariant;
  */
 final class OpenSnapshots {
   private int open;
-  private boolean isEnding;
+  private volatile boolean isEnding;
 
   /** Adds a reader. */
   synchronized void begin() {
@@ -29,7 +29,7 @@ final class OpenSnapshots {
    *
    * @throws StoreException once it is being closed
    */
-  synchronized void requireOpen() {
+  void requireOpen() {
     if (isEnding) {
       throw new StoreException("the store is being closed; read again", null);
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -44,6 +45,7 @@ public final class RocksStore implements Store {
   private final MergeTurns merges;
   private final BlobGarbage garbage;
   private final BatchReads batchReads;
+  private final ParallelReads parallelReads = new ParallelReads();
   private final AbsentKeys absent;
   private final FileChecks checks = new FileChecks();
   private @Nullable StagedFiles staged;
@@ -479,6 +481,12 @@ public final class RocksStore implements Store {
     @Override
     public Cursor skim(byte[] from, byte[] toExclusive, Direction direction) {
       return open(boundsOf(from, toExclusive, direction), true);
+    }
+
+    @Override
+    public <T, R> List<R> inParts(List<T> items, Function<List<T>, List<R>> read) {
+      var _ = toRead(); // From here on, a read changes no field.
+      return parallelReads.run(items, read);
     }
 
     private Cursor open(RowSource.Bounds bounds, boolean skims) {

@@ -91,6 +91,26 @@ class EtcdLongAnswersTest {
   }
 
   @Test
+  void aListOfManyValuesHasEachAtItsKeyAlsoInThePast() {
+    List<String> values = IntStream.range(0, 3_000).mapToObj(i -> i + "v".repeat(2_000)).toList();
+    for (int from = 0; from < values.size(); from += 100) {
+      var puts = txn();
+      IntStream.range(from, from + 100)
+          .forEach(i -> puts.addSuccess(op(put("many/" + (10_000 + i), values.get(i)))));
+      kv.txn(puts.build());
+    }
+
+    var newest = kv.range(below("many").build());
+    kv.put(put("many/11500", "changed").build());
+    var past = kv.range(below("many").setRevision(newest.getHeader().getRevision()).build());
+
+    assertThat(newest.getKvsList())
+        .extracting(pair -> pair.getValue().toStringUtf8())
+        .isEqualTo(values);
+    assertThat(past.getKvsList()).isEqualTo(newest.getKvsList());
+  }
+
+  @Test
   void aLeaseListsMoreKeysThanFitIntoAPage() {
     var leases = LeaseGrpc.newBlockingStub(cluster.channel());
     long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build()).getID();

@@ -1,7 +1,10 @@
 package dev.palisade.kv.state.store;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,15 @@ public final class MemoryStore implements Store {
     TreeCursor rows = new TreeCursor(root, from, toExclusive, direction);
     rows.skims = true;
     return rows;
+  }
+
+  /** It reads the second half first, as another thread may. */
+  @Override
+  public <T, R> List<R> inParts(List<T> items, Function<List<T>, List<R>> read) {
+    List<R> second = read.apply(items.subList(items.size() / 2, items.size()));
+    List<R> all = new ArrayList<>(read.apply(items.subList(0, items.size() / 2)));
+    all.addAll(second);
+    return all;
   }
 
   @Override

@@ -48,9 +48,14 @@ public final class LongAnswer {
     return all.pieceBytes();
   }
 
+  /** The size of a piece that is read now; larger while few answers are open. */
+  public int nextPieceBytes() {
+    return all.nextPieceBytes();
+  }
+
   /** Whether the next step may begin while a piece of this size has not left. */
   public boolean mayReadAhead(int heldBytes) {
-    return heldBytes <= pieceBytes() && all.mayReadAhead();
+    return heldBytes <= nextPieceBytes() && all.mayReadAhead();
   }
 
   /** A reader, which only steps may advance. */

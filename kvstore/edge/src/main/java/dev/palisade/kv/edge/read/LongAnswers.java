@@ -29,6 +29,9 @@ public final class LongAnswers {
 
   private static final int MOST_READING_AHEAD = 2;
 
+  /** A large piece is as long as so many others. */
+  private static final int PIECES_AT_ONCE = 4;
+
   private final ClientLimits.LongAnswers limits;
   private final AnswerMemory memory;
   private final RangeReader reader;
@@ -50,6 +53,17 @@ public final class LongAnswers {
 
   public int pieceBytes() {
     return limits.pieceBytes();
+  }
+
+  /**
+   * Each piece waits for a turn of two threads, which takes long on a busy node. So answers that
+   * may read ahead also read large pieces, as far as all of them fit the share of one connection.
+   */
+  int nextPieceBytes() {
+    long fitting = memory.share().limit() / 2 / SHARES / MOST_READING_AHEAD;
+    return mayReadAhead()
+        ? Math.clamp(fitting, pieceBytes(), PIECES_AT_ONCE * pieceBytes())
+        : pieceBytes();
   }
 
   /** The size beyond which an answer should leave in pieces. */

@@ -65,6 +65,21 @@ class AnswersInPiecesTest {
     assertThat(node.edge.figures().answerBytes().used()).isZero();
   }
 
+  @Test
+  void piecesAreLargeAndReadAheadOnlyWhileFewAnswersAreOpen() throws IOException {
+    LongAnswer first = Objects.requireNonNull(begin(connect()).longAnswer());
+    begin(connect());
+    ClientCall third = begin(connect());
+    assertThat(first.nextPieceBytes()).isEqualTo(256 << 10);
+    assertThat(first.mayReadAhead(1)).isFalse();
+
+    third.over();
+
+    assertThat(first.nextPieceBytes()).isEqualTo(1 << 20);
+    assertThat(first.mayReadAhead(1 << 20)).isTrue();
+    assertThat(first.mayReadAhead((1 << 20) + 1)).isFalse();
+  }
+
   private void readLargestPiece(ClientCall call, String name) throws IOException {
     Objects.requireNonNull(call.longAnswer())
         .step(_ -> name, _ -> 10 << 20, pieces::add, pieces::add);

@@ -28,7 +28,7 @@ public final class LongMessageCall<Q, R> extends SimpleForwardingServerCall<Q, R
   /**
    * After so many, the thread reads all sockets. With fewer, busy neighbours would starve a list.
    */
-  private static final int WRITES_IN_A_ROW = 4;
+  private static final int WRITES_IN_A_ROW = 16;
 
   /** A client that reads nothing for this long is considered gone. */
   public static final long STALL_SECONDS = 30;

@@ -45,7 +45,7 @@ final class KvLayout {
     DeferredPairs pairs = answer.pairs(new RangeShape(request).selectionOf(sources.next()));
     return List.of(
         MessagePart.of(outline::toByteString),
-        new PairsPart(RangeResponse.KVS_FIELD_NUMBER, pairs, this::sorted),
+        new PairsPart(RangeResponse.KVS_FIELD_NUMBER, pairs, answer::nextPieceBytes, this::sorted),
         MessagePart.of(
             () ->
                 RangeResponse.newBuilder()
@@ -95,7 +95,7 @@ final class KvLayout {
   }
 
   private MessagePart previous(int field) {
-    return new PairsPart(field, answer.pairs(sources.next()), this::sorted);
+    return new PairsPart(field, answer.pairs(sources.next()), answer::nextPieceBytes, this::sorted);
   }
 
   /** A message with a longer field than an int can say is refused, so that head is never sent. */

@@ -11,19 +11,22 @@ import dev.palisade.raft.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 
 /** The pairs of one range, as a repeated field. */
 final class PairsPart implements MessagePart {
   private final int field;
   private final DeferredPairs pairs;
+  private final IntSupplier pieceBytes;
   private final LongConsumer sorted;
   private long length;
 
   /**
    * @param sorted gets how many more bytes it has sorted, and may refuse the call
    */
-  PairsPart(int field, DeferredPairs pairs, LongConsumer sorted) {
+  PairsPart(int field, DeferredPairs pairs, IntSupplier pieceBytes, LongConsumer sorted) {
+    this.pieceBytes = pieceBytes;
     this.field = field;
     this.pairs = pairs;
     this.sorted = sorted;
@@ -54,7 +57,8 @@ final class PairsPart implements MessagePart {
   @Override
   public ByteString read(StateView view) {
     Invariant.check(!pairs.hasEnded(), "a range has the pairs that were measured");
-    List<KeyValue> piece = pairs.read().stream().map(EtcdPairs::ofStored).toList();
+    List<KeyValue> piece =
+        pairs.read(pieceBytes.getAsInt()).stream().map(EtcdPairs::ofStored).toList();
     byte[] bytes =
         new byte
             [piece.stream().mapToInt(pair -> fieldBytes(field, pair.getSerializedSize())).sum()];

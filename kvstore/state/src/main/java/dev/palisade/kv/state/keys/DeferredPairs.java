@@ -75,14 +75,19 @@ public final class DeferredPairs {
 
   /** The next pairs: a piece, one larger pair, or none if this step has found none. */
   public List<KeyValue> read() {
+    return read(pieceBytes);
+  }
+
+  /** The same for a piece of this size. */
+  public List<KeyValue> read(int mostBytes) {
     List<Version> piece = new ArrayList<>();
     stepBytes = 0;
     step(
         version -> {
           stepBytes += AnswerBudget.bytesOf(version, answeredBytes(version));
-          return (piece.isEmpty() || stepBytes <= pieceBytes) && piece.add(cursor.shaped(version));
+          return (piece.isEmpty() || stepBytes <= mostBytes) && piece.add(cursor.shaped(version));
         });
-    return source.keyspace().pairsOf(piece);
+    return source.keyspace().storedPairsOf(piece);
   }
 
   /** Whether this pass is complete. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -168,11 +169,23 @@ public final class Keyspace {
 
   /** The same as {@link #pairOf} for each. It is cheapest for neighbours in ascending order. */
   List<KeyValue> pairsOf(List<Version> versions) {
+    return pairsOf(versions, this::valueOf);
+  }
+
+  /** The same on several threads, for a view: it has no values but those of the store. */
+  List<KeyValue> storedPairsOf(List<Version> versions) {
+    if (versions.stream().allMatch(version -> version.value() != null)) {
+      return pairsOf(versions);
+    }
+    return store.inParts(versions, part -> pairsOf(part, each -> Version.storedValue(store, each)));
+  }
+
+  private List<KeyValue> pairsOf(List<Version> versions, Function<Version, byte[]> search) {
     List<KeyValue> pairs = new ArrayList<>(versions.size());
     try (ValuesInOrder stored = new ValuesInOrder(store, versions)) {
       for (Version version : versions) {
-        byte[] value = version.value() == null ? stored.next(version) : null;
-        pairs.add(version.pair(value == null ? valueOf(version) : value));
+        byte[] value = version.value() == null ? stored.next(version) : version.value();
+        pairs.add(version.pair(value == null ? search.apply(version) : value));
       }
     }
     return pairs;

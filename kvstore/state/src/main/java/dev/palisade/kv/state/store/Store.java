@@ -2,6 +2,7 @@ package dev.palisade.kv.state.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,17 @@ public interface Store extends AutoCloseable {
    */
   default Cursor skim(byte[] from, byte[] toExclusive, Direction direction) {
     return scan(from, toExclusive, direction);
+  }
+
+  /**
+   * Reads something for each item, and returns the results in their order. A snapshot may split the
+   * items, and read the parts on several threads at once. All have ended when this returns or
+   * throws.
+   *
+   * @param read returns one result for each item of a part; it only reads this store
+   */
+  default <T, R> List<R> inParts(List<T> items, Function<List<T>, List<R>> read) {
+    return read.apply(items);
   }
 
   /** Every member of the cluster can read blob files, so this store may write them from now on. */
