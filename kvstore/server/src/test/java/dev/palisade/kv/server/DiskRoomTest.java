@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("a process that starts holds the sockets of other tests for a moment")
 class DiskRoomTest {
   @Test
   void reservedBlocksAreNeitherUsedNorAvailable() {
