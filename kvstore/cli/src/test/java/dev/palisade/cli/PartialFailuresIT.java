@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes name partial failures. How soon depends on the machine, and is not asserted. */
-@Timeout(420)
+@Timeout(300)
 class PartialFailuresIT {
   @TempDir private Path folder = Path.of("");
 
@@ -36,7 +36,7 @@ class PartialFailuresIT {
   }
 
   private void assertNamed(String failure) {
-    Run run = chaos("detect --trials=1 --length=2m -o json --failure=" + failure);
+    Run run = chaos("detect --trials=1 -o json --failure=" + failure);
     assertThat(run.out()).as(run.err()).containsPattern("\"named_after_seconds\": \\[\\d");
   }
 

@@ -1,6 +1,5 @@
 package dev.palisade.cli.detect;
 
-import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.bench.ResultTable;
@@ -44,14 +43,6 @@ public final class DetectCommand implements Callable<Integer> {
       description = "Only these failures, for example slow-disk,lossy-link,tls (default: all).")
   private List<String> names = new ArrayList<>();
 
-  @Option(
-      names = "--length",
-      paramLabel = "TIME",
-      defaultValue = "20s",
-      converter = DurationText.class,
-      description = "How long a failure lasts if it is not named (default: ${DEFAULT-VALUE}).")
-  private Duration length = Duration.ofSeconds(20);
-
   /** With the options of all commands. */
   public DetectCommand(GlobalOptions options) {
     this.options = options;
@@ -65,7 +56,7 @@ public final class DetectCommand implements Callable<Integer> {
             : names.stream().map(DetectCommand::named).toList();
     List<Callable<Result>> tasks = new ArrayList<>();
     for (PartialFault fault : faults) {
-      tasks.add(() -> DetectionTrials.run(fault, trials.trials(), length, options::progress));
+      tasks.add(() -> DetectionTrials.run(fault, trials.trials(), options::progress));
     }
     List<Result> results = trials.run(tasks);
     ResultTable<Result> table = table(results);

@@ -29,6 +29,7 @@ import java.util.function.Consumer;
  * soon a majority of the nodes names it. Every other trial hits the leader. Not thread-safe.
  */
 final class DetectionTrials {
+  private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final long SETTLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /** The nodes learn what is usual in this time, and compile their code. */
@@ -64,23 +65,18 @@ final class DetectionTrials {
     this.client = client;
   }
 
-  /**
-   * Runs the trials in a new cluster that is removed afterwards.
-   *
-   * @param length how long the fault lasts if it is not named
-   */
-  static Result run(PartialFault fault, int trials, Duration length, Consumer<String> progress)
+  /** Runs the trials in a new cluster that is removed afterwards. */
+  static Result run(PartialFault fault, int trials, Consumer<String> progress)
       throws IOException, InterruptedException {
     BreakableNodes nodes = new BreakableNodes();
     try (TemporaryFolder folder = TemporaryFolder.create();
         RigCluster cluster = nodes.setup(fault, folder.path()).startIn(folder);
         PalisadeClient client = cluster.client(Duration.ofSeconds(1)).build()) {
-      return new DetectionTrials(fault, nodes, cluster, client).run(trials, length, progress);
+      return new DetectionTrials(fault, nodes, cluster, client).run(trials, progress);
     }
   }
 
-  private Result run(int trials, Duration length, Consumer<String> progress)
-      throws InterruptedException {
+  private Result run(int trials, Consumer<String> progress) throws InterruptedException {
     Times named = new Times();
     List<String> accusations = new ArrayList<>();
     int elections = 0;
@@ -92,7 +88,7 @@ final class DetectionTrials {
       long began = System.nanoTime();
       Injection injection = fault.begin(cluster.nodes(), link, nodes, ThreadLocalRandom.current());
       try {
-        named.add(awaitNamed(link, began, length));
+        named.add(awaitNamed(link, began));
         elections += cluster.term() > term ? 1 : 0;
       } finally {
         injection.heal();
@@ -112,11 +108,10 @@ final class DetectionTrials {
     return new Link(hitsLeader ? leader : first, first % 3 + 1);
   }
 
-  private OptionalLong awaitNamed(Link link, long beganNanos, Duration length)
-      throws InterruptedException {
+  private OptionalLong awaitNamed(Link link, long beganNanos) throws InterruptedException {
     // A restart alone makes a node silent, so for these the verdict must also give the cause.
     String cause = fault == PartialFault.TLS || fault == PartialFault.DNS ? fault.name() : "";
-    while (System.nanoTime() - beganNanos < length.toNanos()) {
+    while (System.nanoTime() - beganNanos < WATCHED_NANOS) {
       int naming = 0;
       boolean hasCause = false;
       for (List<Failure> failures : look(link.from())) {
