@@ -206,7 +206,7 @@ public final class Palisade implements Runnable {
     all.put("status", StatusCommand::new);
     all.put("health", HealthCommand::new);
     all.put("explain", ExplainCommand::new);
-    all.put("top", TopCommand::new);
+    all.put("top", TopCommand::commandLine);
     all.put("console", ConsoleCommand::new);
     all.put("debug", DebugCommand::commandLine);
     all.put("snapshot", SnapshotCommand::new);

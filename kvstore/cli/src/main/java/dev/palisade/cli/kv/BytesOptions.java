@@ -3,7 +3,6 @@ package dev.palisade.cli.kv;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
-import java.util.Base64;
 import picocli.CommandLine.Option;
 
 /** How keys and values are written on the command line and shown. */
@@ -47,9 +46,6 @@ final class BytesOptions {
     if (hex) {
       return json.put(name + "_hex", show(bytes));
     }
-    String utf8 = BytesText.utf8(bytes.toByteArray());
-    return utf8 != null
-        ? json.put(name, utf8)
-        : json.put(name + "_base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    return json.putBytes(name, bytes.toByteArray());
   }
 }

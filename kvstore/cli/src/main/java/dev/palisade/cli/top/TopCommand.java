@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -67,6 +68,12 @@ public final class TopCommand implements Callable<Integer> {
   /** With the options of all commands. */
   public TopCommand(GlobalOptions options) {
     this.options = options;
+  }
+
+  /** The command with its further views. */
+  public static CommandLine commandLine(GlobalOptions options) {
+    CommandLine top = new CommandLine(new TopCommand(options));
+    return top;
   }
 
   @Override

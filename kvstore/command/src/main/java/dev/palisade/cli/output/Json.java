@@ -1,5 +1,6 @@
 package dev.palisade.cli.output;
 
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,14 @@ public final class Json {
     }
     fields.put(name, value);
     return this;
+  }
+
+  /** Adds bytes: as text if they are valid UTF-8, otherwise in base64 as {@code NAME_base64}. */
+  public Json putBytes(String name, byte[] bytes) {
+    String utf8 = BytesText.utf8(bytes);
+    return utf8 != null
+        ? put(name, utf8)
+        : put(name + "_base64", Base64.getEncoder().encodeToString(bytes));
   }
 
   /** On one line, with a space after commas and colons. */
