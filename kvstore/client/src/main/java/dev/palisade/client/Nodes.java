@@ -6,10 +6,16 @@ import static dev.palisade.client.engine.Call.Kind.REPEATABLE;
 import dev.palisade.client.engine.Call;
 import dev.palisade.client.transport.Channels;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
+import dev.palisade.proto.kv.ClientsRequest;
+import dev.palisade.proto.kv.ClientsResponse;
 import dev.palisade.proto.kv.CollectRequest;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.FollowRequest;
 import dev.palisade.proto.kv.FollowResponse;
+import dev.palisade.proto.kv.HoldersRequest;
+import dev.palisade.proto.kv.HoldersResponse;
+import dev.palisade.proto.kv.LoadRequest;
+import dev.palisade.proto.kv.LoadResponse;
 import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.OpenConsoleRequest;
@@ -31,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -271,6 +278,38 @@ public final class Nodes {
                   .follow(FollowRequest.newBuilder().setAfter(after).build(), answer));
       return calls.await(answer.future, "events", REPEATABLE);
     }
+  }
+
+  /** A sample of what a node's own clients have asked for lately. Needs the verb admin. */
+  public CompletableFuture<LoadResponse> loadAsync(String endpoint) {
+    return diagnose(
+        "load", endpoint, (node, answer) -> node.load(LoadRequest.getDefaultInstance(), answer));
+  }
+
+  /** The most contended locks that a node knows, etcd's included. Needs the verb admin. */
+  public CompletableFuture<HoldersResponse> holdersAsync(String endpoint) {
+    return diagnose(
+        "holders",
+        endpoint,
+        (node, answer) -> node.holders(HoldersRequest.getDefaultInstance(), answer));
+  }
+
+  /** Which of a node's clients renew these leases, and which it refused. Needs the verb admin. */
+  public CompletableFuture<ClientsResponse> clientsAsync(String endpoint, List<Long> leases) {
+    ClientsRequest request = ClientsRequest.newBuilder().addAllLeases(leases).build();
+    return diagnose("clients", endpoint, (node, answer) -> node.clients(request, answer));
+  }
+
+  private <R> CompletableFuture<R> diagnose(
+      String verb,
+      String endpoint,
+      BiConsumer<DiagnosticsGrpc.DiagnosticsStub, StreamObserver<R>> call) {
+    Answer<R, R> answer = new Answer<>(verb, endpoint, REPEATABLE, response -> response);
+    call.accept(
+        DiagnosticsGrpc.newStub(channel(endpoint))
+            .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS),
+        answer);
+    return answer.future;
   }
 
   /** The console has TLS if it needs a key, even if this client has reached a port without. */

@@ -99,7 +99,8 @@ public final class Channels {
 
   private ManagedChannel open(String endpoint) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget("dns:///" + endpoint.replace("[", "%5B").replace("]", "%5D"));
+        NettyChannelBuilder.forTarget("dns:///" + endpoint.replace("[", "%5B").replace("]", "%5D"))
+            .userAgent("palisade-java");
     if (httpProxy != null) {
       builder.proxyDetector(this::throughProxy);
     }

@@ -119,6 +119,15 @@ public final class ClientCall implements Reply {
     return inPieces;
   }
 
+  @Override
+  public synchronized void afterPieces(PiecesRead observer) {
+    if (longAnswer == null) {
+      observer.took(0, 0);
+    } else {
+      longAnswer.whenClosed(observer);
+    }
+  }
+
   /** The caller has received the result or has disconnected. */
   public synchronized void over() {
     isOver = true;

@@ -37,6 +37,8 @@ import dev.palisade.kv.edge.write.Writes;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.forward.ForwardFrame;
+import dev.palisade.proto.kv.ClientsResponse;
+import dev.palisade.proto.kv.LoadResponse;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.NodeId;
@@ -98,9 +100,10 @@ public final class Edge {
             Math.max(8, most.operations() / 8), most.bytes() / 16, Connection::renewalUse);
     queue = new AdmissionQueue(replica, turns, ports.peers()::soon, time);
     AnswerMemory memory = new AnswerMemory(settings.maxAnswerBytes(), connections);
-    answering = new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage());
-    longAnswers = new LongAnswers(settings.limits().longAnswers(), memory, ports.reader(), turns);
     reporter = new CallReporter(replica.self(), ports.calls(), time);
+    answering =
+        new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage(), reporter.load());
+    longAnswers = new LongAnswers(settings.limits().longAnswers(), memory, ports.reader(), turns);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
     RequestSizes sizes =
         new RequestSizes(
@@ -162,6 +165,11 @@ public final class Edge {
   /** What clients may make this node hold. */
   public ClientLimits limits() {
     return limits;
+  }
+
+  /** Where answers count until their clients have read them. */
+  public AnswerMemory answerMemory() {
+    return answering.memory();
   }
 
   public LongAnswers longAnswers() {
@@ -284,6 +292,16 @@ public final class Edge {
    */
   public List<OpenWatch> openWatches(int most) {
     return watches.some(most);
+  }
+
+  /** What this node's clients have asked for lately. Call it in a turn that serves clients. */
+  public LoadResponse load() {
+    return reporter.load().report(time.monotonicNanos()).addAllLagging(watches.lagging()).build();
+  }
+
+  /** Which of this node's clients renew these leases, and which were refused. */
+  public ClientsResponse clients(List<Long> leases) {
+    return reporter.trail().report(leases, time.monotonicNanos());
   }
 
   /** How many silent sessions this node has proposed to expire. */

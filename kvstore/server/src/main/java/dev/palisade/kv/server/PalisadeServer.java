@@ -40,6 +40,7 @@ import dev.palisade.kv.server.port.ClientScheduler;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
+import dev.palisade.kv.server.service.ActivityCalls;
 import dev.palisade.kv.server.service.DiagnosticsService;
 import dev.palisade.kv.server.service.LeaderActions;
 import dev.palisade.kv.server.service.LongReads;
@@ -293,7 +294,12 @@ public final class PalisadeServer implements AutoCloseable {
     services.add(snapshots);
     services.add(
         new DiagnosticsService(
-            config.self().value(), diagnostics, figures, timer.thread(), clients));
+            config.self().value(),
+            diagnostics,
+            figures,
+            timer.thread(),
+            clients,
+            new ActivityCalls(edge, replica, state::machine, longReads, clients)));
     return services;
   }
 

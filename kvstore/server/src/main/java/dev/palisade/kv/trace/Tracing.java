@@ -2,6 +2,7 @@ package dev.palisade.kv.trace;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.observe.EndedCall;
+import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
@@ -133,6 +134,7 @@ public final class Tracing implements AutoCloseable {
     return new EndedCall(
         call.kind(),
         ByteString.EMPTY,
+        ClientName.getDefaultInstance(),
         call.clientSpan().length() == TracedEntry.TRACE_PARENT_LENGTH ? call.clientSpan() : "",
         call.span(),
         false,

@@ -1,10 +1,12 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.kv.state.command.Query;
+import dev.palisade.kv.state.fence.FenceList;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.keys.Deferral;
 import dev.palisade.kv.state.keys.DeferredPairs;
+import dev.palisade.kv.state.keys.KeyLocks;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.KnownCounts;
@@ -41,6 +43,7 @@ public final class StateView implements AutoCloseable {
   private final Reads reads;
   private final AtomicInteger owners = new AtomicInteger(1);
   private @Nullable Scratch scratch;
+  private long keysOfLastQuery;
 
   /** The work of the query that a pause has interrupted. */
   private @Nullable KeyReader interrupted;
@@ -97,8 +100,24 @@ public final class StateView implements AutoCloseable {
     interrupted =
         interrupted == null ? new KeyReader(keyspace, past, counts, deferral) : interrupted;
     Query.Answer answer = reads.answer(query, interrupted, pause);
+    keysOfLastQuery = interrupted.keysRead();
     interrupted = null;
     return answer;
+  }
+
+  /** How many keys the current query has read so far, or else the last one. */
+  public long keysRead() {
+    return interrupted == null ? keysOfLastQuery : interrupted.keysRead();
+  }
+
+  /** The first protected prefixes. */
+  public List<Query.Protection> protections(int most) {
+    return FenceList.firstProtections(snapshot, most);
+  }
+
+  /** Searches for the locks that clients build from keys. */
+  public KeyLocks keyLocks() {
+    return new KeyLocks(snapshot, keyspace);
   }
 
   /** Prepares to read what an answer has left out, in pieces of this size. */

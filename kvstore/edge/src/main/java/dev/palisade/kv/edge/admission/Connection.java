@@ -1,8 +1,13 @@
 package dev.palisade.kv.edge.admission;
 
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Proof;
+import dev.palisade.proto.kv.ClientName;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection, and how much memory this node uses for it. Thread-safe. */
@@ -12,6 +17,8 @@ public abstract class Connection {
 
   /** Ten years, so that times can be compared without an overflow. */
   private static final long LONGEST_TTL_MILLIS = 315_360_000_000L;
+
+  private static final int MOST_NAME_CHARS = 80;
 
   private final Gauge heldBytes = new Gauge("unread bytes of a connection");
   private final Gauge reservedBytes = new Gauge("reserved bytes of a connection");
@@ -32,6 +39,11 @@ public abstract class Connection {
 
   /** Where it must report that it holds bytes; null if it has done so, or is not open. */
   volatile @Nullable Connections reportsTo;
+
+  private volatile @Nullable String library;
+
+  /** That of its last caller, which all notes about that caller share. */
+  private volatile @Nullable ClientName name;
 
   // Guarded by this.
   private long longestTtlMillis;
@@ -104,6 +116,38 @@ public abstract class Connection {
   /** The address of the client, for people; empty if unknown. */
   public String from() {
     return "";
+  }
+
+  /** Asks at the first call for the header user-agent; empty if there is none. */
+  public final void learnLibrary(Supplier<String> userAgent) {
+    if (library == null) {
+      library = shortened(userAgent.get());
+    }
+  }
+
+  /** Names a caller on this connection for operators. */
+  public final ClientName nameOf(Proof proof, Policy policy) {
+    String principal = policy.callerOf(proof).owner();
+    String user =
+        shortened(
+            principal.isEmpty() && proof instanceof Proof.Certificate(var shown, _)
+                ? shown
+                : principal);
+    ClientName known = name;
+    if (known == null || !known.getUser().equals(user)) {
+      known =
+          ClientName.newBuilder()
+              .setUser(user)
+              .setAddress(from())
+              .setLibrary(Objects.requireNonNullElse(library, ""))
+              .build();
+      name = known;
+    }
+    return known;
+  }
+
+  private static String shortened(String text) {
+    return text.substring(0, Math.min(text.length(), MOST_NAME_CHARS));
   }
 
   /** What the connections of one machine have in common, in hexadecimal; empty if unknown. */

@@ -9,6 +9,7 @@ import dev.palisade.kv.edge.observe.CallTimes;
 import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
@@ -61,6 +62,9 @@ public final class Answers {
     countsOf(reply).refused(operation.getRequestCase(), error.getCode());
     Result.Builder result = Result.newBuilder().setId(operation.getId()).setError(error);
     audit(auditedPartOf(operation), result, reply);
+    if (reply.isTraffic()) {
+      reporter.chargeRefused(operation, () -> nameOf(reply));
+    }
     reply.add(result.setCluster(state.get().lineage().identity()).build());
   }
 
@@ -77,12 +81,30 @@ public final class Answers {
   void send(
       Result.Builder result, Reply reply, @Nullable AuditedOperation audited, CallTimes times) {
     audit(audited, result, reply);
-    reporter.ended(times, result, reply.isTraffic());
+    reporter.ended(times, result, reply.isTraffic(), () -> nameOf(reply));
     if (result.hasError() && reply.ofFollower() == null) {
       result.setError(WireErrors.namingCaller(result.getError(), reply.proof()));
     }
     VisibleResult.restrict(result, state.get().policy(), reply.proof());
-    reply.add(result.setCluster(state.get().lineage().identity()).build());
+    Result answer = result.setCluster(state.get().lineage().identity()).build();
+    if (reply.isTraffic()) {
+      charge(answer, reply, times);
+    }
+    reply.add(answer);
+  }
+
+  /** The pieces of a long answer read the same rows again, so those count once. */
+  private void charge(Result answer, Reply reply, CallTimes times) {
+    long bytes = answer.getSerializedSize();
+    long rows = times.rowsOf(answer);
+    reply.afterPieces(
+        (pieceBytes, pieceRows) ->
+            reporter.charge(
+                times, bytes + pieceBytes, Math.max(rows, pieceRows), () -> nameOf(reply)));
+  }
+
+  private ClientName nameOf(Reply reply) {
+    return reply.connection().nameOf(reply.proof(), state.get().policy());
   }
 
   /**

@@ -41,6 +41,16 @@ public interface Reply {
     return null;
   }
 
+  /** Learns what the pieces of an answer have taken. */
+  interface PiecesRead {
+    void took(long bytes, long rows);
+  }
+
+  /** Tells this once the pieces of the next result are over; at once if it has none. */
+  default void afterPieces(PiecesRead observer) {
+    observer.took(0, 0);
+  }
+
   /** Beyond this size, the client reads its answer in pieces, here or at its follower. */
   default int inlineBytes() {
     OfFollower follower = ofFollower();

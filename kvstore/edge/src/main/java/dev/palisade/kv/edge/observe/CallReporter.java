@@ -1,11 +1,16 @@
 package dev.palisade.kv.edge.observe;
 
+import dev.palisade.kv.edge.load.CallSubject;
+import dev.palisade.kv.edge.load.ClientTrail;
+import dev.palisade.kv.edge.load.LoadRecorder;
+import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.clock.TimeSource;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Tells observers of the calls of clients: it counts all of them, and passes those that are notable
@@ -18,6 +23,8 @@ public final class CallReporter {
   private final OperationCounts unshownCounts = new OperationCounts();
 
   private final NotableCalls notable = new NotableCalls();
+  private final ClientTrail trail = new ClientTrail();
+  private final LoadRecorder load;
   private final NodeId self;
   private final CallObserver observer;
   private final TimeSource time;
@@ -26,6 +33,34 @@ public final class CallReporter {
     this.self = self;
     this.observer = observer;
     this.time = time;
+    load = new LoadRecorder(time.monotonicNanos());
+  }
+
+  public LoadRecorder load() {
+    return load;
+  }
+
+  public ClientTrail trail() {
+    return trail;
+  }
+
+  /** Adds a call to the load of its client, once the size of its answer is known. */
+  public void charge(CallTimes times, long answerBytes, long rows, Supplier<ClientName> caller) {
+    long now = time.monotonicNanos();
+    CallSubject call = times.subject;
+    load.add(
+        now,
+        call.requestBytes() + answerBytes,
+        rows,
+        () ->
+            LoadRecorder.describe(
+                    caller.get(), CallSubject.nameOf(call.kind()), call.key(), call.rangeEnd())
+                .setTookNanos(now - times.arrivedNanos));
+  }
+
+  /** The same for a call that was not admitted: a client that floods the node has many of those. */
+  public void chargeRefused(Operation operation, Supplier<ClientName> caller) {
+    charge(new CallTimes(operation, "", time.monotonicNanos()), 0, 0, caller);
   }
 
   /** The operations of clients so far. */
@@ -45,11 +80,15 @@ public final class CallReporter {
   }
 
   /** An admitted operation has this result. Adds its stages to it if the client asked for them. */
-  public void ended(CallTimes times, Result.Builder result, boolean isTraffic) {
+  public void ended(
+      CallTimes times, Result.Builder result, boolean isTraffic, Supplier<ClientName> caller) {
     long now = time.monotonicNanos();
     long took = now - times.arrivedNanos;
     countsOf(isTraffic).ended(times.kind, result, took);
     times.answered(countsOf(isTraffic), now);
+    if (isTraffic) {
+      trail.ended(times.subject, result, caller, now);
+    }
     boolean isNotable = isTraffic && notable.isNotable(times.kind, result, now, took);
     boolean isObserved = isNotable || !times.span.isEmpty();
     if (!isObserved && !times.isExplained) {
@@ -63,7 +102,8 @@ public final class CallReporter {
       observer.ended(
           new EndedCall(
               times.kind,
-              times.subject,
+              times.subject.key(),
+              caller.get(),
               times.clientSpan,
               times.span,
               isNotable,

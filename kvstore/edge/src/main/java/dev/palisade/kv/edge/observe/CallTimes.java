@@ -1,8 +1,10 @@
 package dev.palisade.kv.edge.observe;
 
-import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.load.AnsweredRows;
+import dev.palisade.kv.edge.load.CallSubject;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Operation.RequestCase;
+import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
@@ -22,7 +24,7 @@ public final class CallTimes {
   private static final long NEVER = ProposalStages.NEVER;
 
   final RequestCase kind;
-  final ByteString subject;
+  final CallSubject subject;
   final String clientSpan;
   public final String span;
   final boolean isExplained;
@@ -31,13 +33,14 @@ public final class CallTimes {
   private @Nullable ProposalStages proposal;
   private long confirmedNanos = NEVER;
   private long appliedNanos = NEVER;
+  private long keysRead;
 
   /**
    * @param span the traceparent of this node's span for it; empty if it is not traced
    */
   public CallTimes(Operation operation, String span, long arrivedNanos) {
     kind = operation.getRequestCase();
-    subject = Subjects.of(operation);
+    subject = CallSubject.of(operation);
     clientSpan = operation.getTraceParent();
     this.span = span;
     isExplained = operation.getExplain();
@@ -68,6 +71,16 @@ public final class CallTimes {
 
   public void applied(long nowNanos) {
     appliedNanos = nowNanos;
+  }
+
+  /** Its reader has passed this many keys so far. */
+  public void read(long keys) {
+    keysRead = keys;
+  }
+
+  /** How many rows it has read for this result. */
+  public long rowsOf(Result result) {
+    return keysRead > 0 ? keysRead : AnsweredRows.of(result);
   }
 
   /** Counts how long the stages took that end with its answer. */

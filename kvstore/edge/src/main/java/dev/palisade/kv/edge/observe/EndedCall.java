@@ -1,6 +1,7 @@
 package dev.palisade.kv.edge.observe;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation.RequestCase;
 import dev.palisade.proto.kv.StageTime;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record EndedCall(
     RequestCase kind,
     ByteString subject,
+    ClientName caller,
     String clientSpan,
     String span,
     boolean isNotable,

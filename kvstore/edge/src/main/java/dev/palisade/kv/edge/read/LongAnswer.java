@@ -1,11 +1,13 @@
 package dev.palisade.kv.edge.read;
 
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.keys.DeferredPairs;
 import dev.palisade.kv.state.keys.PairSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,6 +24,9 @@ public final class LongAnswer {
   private final LongAnswers all;
   private final RangeReader reader;
   private final ClientTurns turns;
+  private final AtomicLong bytesRead = new AtomicLong();
+  private final AtomicLong keysRead = new AtomicLong();
+  private volatile Reply.PiecesRead whenClosed = (_, _) -> {};
   private volatile boolean isClosed;
 
   LongAnswer(
@@ -60,7 +65,7 @@ public final class LongAnswer {
 
   /** A reader, which only steps may advance. */
   public DeferredPairs pairs(PairSource source) {
-    return view.pairs(source, pieceBytes());
+    return view.pairs(source, pieceBytes()).reportingTo(keysRead::addAndGet);
   }
 
   /**
@@ -88,7 +93,9 @@ public final class LongAnswer {
             } finally {
               state.idle();
             }
-            all.hold(LongAnswer.this, bytes.applyAsInt(result));
+            int size = bytes.applyAsInt(result);
+            bytesRead.addAndGet(size);
+            all.hold(LongAnswer.this, size);
             deliver(() -> then.accept(result));
           }
 
@@ -121,6 +128,11 @@ public final class LongAnswer {
     }
     view.close();
     all.closed(this);
+    whenClosed.took(bytesRead.get(), keysRead.get());
+  }
+
+  public void whenClosed(Reply.PiecesRead observer) {
+    whenClosed = observer;
   }
 
   Connection connection() {

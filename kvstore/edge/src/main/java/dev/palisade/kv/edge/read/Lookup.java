@@ -184,7 +184,9 @@ final class Lookup extends Reading {
     public void run(StateView view, Runnable pause) {
       try {
         if (hasRoom(true)) {
-          read(view.read(scan, deferral, () -> goOn(pause)), newestRevision, view::retain);
+          Query.Answer found = view.read(scan, deferral, () -> goOn(view, pause));
+          times().read(view.keysRead());
+          read(found, newestRevision, view::retain);
         } else {
           end(WireErrors.answersWait());
         }
@@ -194,7 +196,8 @@ final class Lookup extends Reading {
       lookups.longReadEnded();
     }
 
-    private void goOn(Runnable pause) {
+    private void goOn(StateView view, Runnable pause) {
+      times().read(view.keysRead());
       if (hasEnded() || deadlineNanos() - nowNanos() < 0) {
         throw new OutOfTime();
       }

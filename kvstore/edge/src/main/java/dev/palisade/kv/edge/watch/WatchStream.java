@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.WatchGrant;
 import dev.palisade.proto.kv.WatchItem;
@@ -171,6 +172,7 @@ public final class WatchStream {
   public void end() {
     if (!ended) {
       ended = true;
+      watches.ends(this);
       List.copyOf(open.values()).forEach(watches::remove);
       watches.ended(this);
       items.clear();
@@ -197,6 +199,10 @@ public final class WatchStream {
   /** What its client has shown to prove who it is. */
   Proof proof() {
     return proof;
+  }
+
+  ClientName caller() {
+    return connection.nameOf(proof, watches.policy());
   }
 
   boolean needsLeader() {
@@ -383,6 +389,10 @@ public final class WatchStream {
               .addAllItems(items)
               .setCluster(answering.lineage().get().identity())
               .build();
+      Watch first = open.get(items.getFirst().getWatch());
+      if (first != null) {
+        watches.charge(first, waitingBytes);
+      }
       items = new ArrayList<>();
       sentBytes += waitingBytes;
       waitingBytes = 0;

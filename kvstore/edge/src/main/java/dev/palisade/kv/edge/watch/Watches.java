@@ -67,6 +67,7 @@ public final class Watches {
 
   private final RefusedReads refusedReads;
   private final TimeSource time;
+  private final WatchList listed = new WatchList();
 
   private final WatchSizes sizes;
   private final StoreReads reads;
@@ -151,6 +152,21 @@ public final class Watches {
 
   public List<OpenWatch> some(int most) {
     return WatchList.of(streams, position, most);
+  }
+
+  /** The watches that lack the most revisions, and those that have lately ended so. */
+  public List<OpenWatch> lagging() {
+    return listed.lagging(streams, position, time.monotonicNanos());
+  }
+
+  /** This stream is about to end, with the watches that it still has. */
+  void ends(WatchStream stream) {
+    listed.ends(stream, position, time.monotonicNanos());
+  }
+
+  /** Counts a message, which begins with changes for this watch, as load of its client. */
+  void charge(Watch watch, long bytes) {
+    answering.load().add(time.monotonicNanos(), bytes, 0, () -> WatchList.asCall(watch));
   }
 
   private List<Watch> all() {

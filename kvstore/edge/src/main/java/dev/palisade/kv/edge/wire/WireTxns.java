@@ -64,10 +64,7 @@ public final class WireTxns {
 
   /** The first key that it names, preferably of an operation; empty if there is none. */
   public static ByteString firstKey(TxnRequest txn) {
-    TxnRequest at = txn;
-    while (at.getSuccessCount() > 0 && at.getSuccess(0).hasTxn()) {
-      at = at.getSuccess(0).getTxn();
-    }
+    TxnRequest at = innermost(txn);
     if (at.getSuccessCount() == 0) {
       return at.getComparesCount() == 0 ? ByteString.EMPTY : at.getCompares(0).getKey();
     }
@@ -82,6 +79,20 @@ public final class WireTxns {
       case RELEASE_FENCE -> first.getReleaseFence().getFenceBytes();
       case TXN, OPERATION_NOT_SET -> ByteString.EMPTY;
     };
+  }
+
+  /** The operation that has the {@link #firstKey}; an empty one if there is none. */
+  public static TxnOperation firstOperation(TxnRequest txn) {
+    TxnRequest at = innermost(txn);
+    return at.getSuccessCount() == 0 ? TxnOperation.getDefaultInstance() : at.getSuccess(0);
+  }
+
+  private static TxnRequest innermost(TxnRequest txn) {
+    TxnRequest at = txn;
+    while (at.getSuccessCount() > 0 && at.getSuccess(0).hasTxn()) {
+      at = at.getSuccess(0).getTxn();
+    }
+    return at;
   }
 
   /**

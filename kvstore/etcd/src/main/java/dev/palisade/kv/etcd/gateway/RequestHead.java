@@ -25,7 +25,8 @@ record RequestHead(String method, String target, List<Map.Entry<String, String>>
   private static final String METADATA = "grpc-metadata-";
 
   /** Headers that are metadata without that prefix. */
-  private static final Set<String> PASSED = Set.of("authorization", "token", "palisade-fence");
+  private static final Set<String> PASSED =
+      Set.of("authorization", "token", "palisade-fence", "user-agent");
 
   private static final Pattern NAME_OF_TEXT = Pattern.compile("[a-z0-9_.-]+(?<!-bin)");
   private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,8}[HMSmun]");

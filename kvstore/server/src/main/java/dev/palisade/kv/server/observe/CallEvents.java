@@ -1,19 +1,17 @@
 package dev.palisade.kv.server.observe;
 
-import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.load.CallSubject;
 import dev.palisade.kv.edge.observe.CallObserver;
 import dev.palisade.kv.edge.observe.EndedCall;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.proto.kv.NodeEvent;
-import java.util.Locale;
 
 /**
  * Remembers the calls that were refused or slow, and creates spans for those that are traced.
  * Thread-safe.
  */
 public final class CallEvents implements CallObserver {
-  private static final int MOST_SUBJECT_BYTES = 256;
 
   private final RecentEvents events;
   private final Tracing tracing;
@@ -39,15 +37,12 @@ public final class CallEvents implements CallObserver {
   }
 
   private void remember(EndedCall call) {
-    ByteString subject = call.subject();
-    if (subject.size() > MOST_SUBJECT_BYTES) { // Copied, so that the rest need not be kept.
-      subject = ByteString.copyFrom(subject.toByteArray(), 0, MOST_SUBJECT_BYTES);
-    }
     NodeEvent.Builder event = NodeEvent.newBuilder();
     event
         .getCallBuilder()
-        .setOperation(call.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '))
-        .setSubject(subject)
+        .setOperation(CallSubject.nameOf(call.kind()))
+        .setSubject(CallSubject.shortened(call.subject()))
+        .setCaller(call.caller())
         .setTookNanos(call.tookNanos())
         .addAllStages(call.stages());
     if (call.error() != null) {

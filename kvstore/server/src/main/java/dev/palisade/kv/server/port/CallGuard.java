@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class CallGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
 
+  private static final Metadata.Key<String> USER_AGENT =
+      Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Any caller of the methods for operators may exceed the limit by this many calls. */
   public static final int RESERVE = 64;
 
@@ -89,6 +92,7 @@ public final class CallGuard implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     ClientConnection connection = connections.of(call.getAttributes());
+    connection.learnLibrary(() -> Objects.requireNonNullElse(headers.get(USER_AGENT), ""));
     String method = call.getMethodDescriptor().getFullMethodName();
     int weight = weightOf(headers);
     if (!opened(connection, weight, limitOf(method))) {

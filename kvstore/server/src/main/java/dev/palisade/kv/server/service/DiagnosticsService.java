@@ -10,11 +10,17 @@ import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.proto.kv.ClientsRequest;
+import dev.palisade.proto.kv.ClientsResponse;
 import dev.palisade.proto.kv.CollectRequest;
 import dev.palisade.proto.kv.CollectResponse;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.FollowRequest;
 import dev.palisade.proto.kv.FollowResponse;
+import dev.palisade.proto.kv.HoldersRequest;
+import dev.palisade.proto.kv.HoldersResponse;
+import dev.palisade.proto.kv.LoadRequest;
+import dev.palisade.proto.kv.LoadResponse;
 import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.proto.kv.OpenConsoleRequest;
 import dev.palisade.proto.kv.OpenConsoleResponse;
@@ -41,6 +47,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
   private final ScheduledExecutorService timer;
   private final ClientLoop clients;
   private final DebugFilesCall debugFiles;
+  private final ActivityCalls activity;
 
   /** By the network that the calls come from. */
   private final Shares<String> followers = new Shares<>(MOST_FOLLOWERS);
@@ -50,7 +57,9 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
       Diagnostics memory,
       ServerFigures figures,
       ScheduledExecutorService timer,
-      ClientLoop clients) {
+      ClientLoop clients,
+      ActivityCalls activity) {
+    this.activity = activity;
     this.events = memory.events();
     this.earlier = memory.figures();
     this.keys = memory.keys();
@@ -88,6 +97,21 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
             .setKey(keys.create(AccessGuard.shown()))
             .build());
     caller.onCompleted();
+  }
+
+  @Override
+  public void load(LoadRequest request, StreamObserver<LoadResponse> caller) {
+    activity.load(caller);
+  }
+
+  @Override
+  public void holders(HoldersRequest request, StreamObserver<HoldersResponse> caller) {
+    activity.holders(caller);
+  }
+
+  @Override
+  public void clients(ClientsRequest request, StreamObserver<ClientsResponse> caller) {
+    activity.clients(request, caller);
   }
 
   /** One call; everything but its start happens on the thread that serves clients. */

@@ -11,7 +11,9 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -53,6 +55,16 @@ public final class LongReads implements RangeReader, AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("piece-reader").factory());
 
+  /** An operator must not wait behind the reads that cause the trouble. It ends when idle. */
+  private final ExecutorService inspector =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          5,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("inspector").factory());
+
   /**
    * @param broken gets damage that a read finds, or a broken invariant
    */
@@ -68,13 +80,22 @@ public final class LongReads implements RangeReader, AutoCloseable {
 
   @Override
   public void runStep(Connection connection, StateView view, LongRead step) {
+    runOn(steps, view, step);
+  }
+
+  /** Runs a search for an operator. The caller limits their number and their work. */
+  void inspect(StateView view, LongRead search) {
+    runOn(inspector, view, search);
+  }
+
+  private void runOn(ExecutorService thread, StateView view, LongRead step) {
     Runnable work =
         () -> {
           try (view) {
             runGuarded(view, step, () -> {});
           }
         };
-    if (!hand(steps, work)) {
+    if (!hand(thread, work)) {
       view.close();
       step.failed("this node stops");
     }
@@ -198,7 +219,10 @@ public final class LongReads implements RangeReader, AutoCloseable {
 
   /** Whether no read runs here or will run. */
   public boolean hasEnded() {
-    return first.isTerminated() && second.isTerminated() && steps.isTerminated();
+    return first.isTerminated()
+        && second.isTerminated()
+        && steps.isTerminated()
+        && inspector.isTerminated();
   }
 
   /** Refuses new reads, and waits at most ten seconds for the others to end. */
@@ -206,11 +230,13 @@ public final class LongReads implements RangeReader, AutoCloseable {
   public void close() {
     first.shutdown();
     steps.shutdown();
+    inspector.shutdown();
     try {
       boolean ended = first.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS);
       second.shutdown();
       if (!ended
           || !steps.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)
+          || !inspector.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)
           || !second.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("a long read did not end within {} s", JOIN_SECONDS);
       }

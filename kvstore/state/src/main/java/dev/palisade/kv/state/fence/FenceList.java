@@ -26,6 +26,10 @@ public final class FenceList {
     return new Query.Answer.FencesListed(fences, protections, page.isFull(), revision);
   }
 
+  public static List<Query.Protection> firstProtections(Store store, int most) {
+    return protections(store, new byte[0], new FencePage(most));
+  }
+
   private static List<FenceState> fences(Store store, String after, FencePage page) {
     List<FenceState> found = new ArrayList<>();
     try (Store.Cursor rows = FenceTable.after(store, after)) {

@@ -10,6 +10,7 @@ import dev.palisade.kv.state.store.Scratch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +48,7 @@ public final class DeferredPairs {
   private boolean hasEnded;
   private int pauses;
   private long stepBytes;
+  private LongConsumer keysRead = _ -> {};
 
   DeferredPairs(
       RangeCursor.Source source, PairSource pairs, int pieceBytes, Supplier<Scratch> scratch) {
@@ -90,6 +92,12 @@ public final class DeferredPairs {
     return source.keyspace().storedPairsOf(piece);
   }
 
+  /** Tells this after each step of the first pass how many keys the step has read. */
+  public DeferredPairs reportingTo(LongConsumer observer) {
+    keysRead = observer;
+    return this;
+  }
+
   /** Whether this pass is complete. */
   public boolean hasEnded() {
     return hasEnded;
@@ -126,6 +134,8 @@ public final class DeferredPairs {
   /** The receiver returns false to get the same version in the next step. */
   private void step(Predicate<Version> receiver) {
     pauses = 0;
+    boolean isFirstPass = count == null;
+    long keysBefore = source.pace().keys();
     try {
       if (sort == null ? select(query.limit(), receiver) : sortAll(sort) && merge(sort, receiver)) {
         count = count == null ? countAll() : count;
@@ -133,6 +143,9 @@ public final class DeferredPairs {
       }
     } catch (StepEnded paused) {
       // The next step continues after the last key.
+    }
+    if (isFirstPass) {
+      keysRead.accept(source.pace().keys() - keysBefore);
     }
   }
 

@@ -66,6 +66,11 @@ public final class KeyReader {
     return at instanceof Query.At.Newest ? new Resolved.At(revision()) : source.past().resolve(at);
   }
 
+  /** How many keys it has read so far, including those that it only counted or skipped. */
+  public long keysRead() {
+    return source.pace().keys();
+  }
+
   public AnswerBudget budget() {
     return budget;
   }

@@ -43,14 +43,14 @@ public final class LockHolder {
   private boolean offer(Version version) {
     if (version.key().length == lock.key().length) {
       own = version;
-    } else if (isInQueue(version)
+    } else if (isInQueue(lock, version)
         && (firstInQueue == null || version.createRevision() < firstInQueue.createRevision())) {
       firstInQueue = version;
     }
     return true;
   }
 
-  private boolean isInQueue(Version version) {
+  static boolean isInQueue(LockKeys lock, Version version) {
     byte[] key = version.key();
     return version.lease() != 0
         && IntStream.range(lock.key().length + 1, key.length).noneMatch(at -> key[at] == '/');

@@ -178,7 +178,7 @@ final class RangeCursor {
 
   private boolean visitKey(Predicate<Version> visitor) {
     byte[] key = query.keys().from();
-    source.pace().nextRow();
+    source.pace().nextKey();
     if (isNewest()) {
       Version version = source.keyspace().find(key);
       return version == null || pass(version, visitor);
@@ -207,7 +207,7 @@ final class RangeCursor {
             : source.past().scan(rest, revision, beforeSub, direction())) {
 
       for (Version version = versions.next(); version != null; version = versions.next()) {
-        source.pace().nextRow();
+        source.pace().nextKey();
         source.pace().addBytes(isNewest || version.value() == null ? 0 : version.valueBytes());
         if (version.isTombstone()) {
           lastKey = version.key();

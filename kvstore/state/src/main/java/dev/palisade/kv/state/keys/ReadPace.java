@@ -10,6 +10,7 @@ final class ReadPace {
   private Runnable pause = () -> {};
   private long rows;
   private long rowsAtPause;
+  private long keys;
 
   void pauseWith(Runnable newPause) {
     pause = newPause;
@@ -22,6 +23,17 @@ final class ReadPace {
       pause.run();
     }
     rows++;
+  }
+
+  /** The same for the row of a key. */
+  void nextKey() {
+    nextRow();
+    keys++;
+  }
+
+  /** How many keys it has read; for observers. */
+  long keys() {
+    return keys;
   }
 
   void addRows(int more) {

@@ -12,11 +12,13 @@ import dev.palisade.kv.state.store.RowDamage;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.raft.Invariant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +80,21 @@ public final class Locks {
         }
       }
     }
+  }
+
+  /** The names of up to this many locks; first those with the most waiters. */
+  public List<String> mostContended(int most) {
+    Stream<Lock> contended =
+        waiting == 0
+            ? Stream.empty()
+            : locks.values().stream()
+                .filter(lock -> !lock.waiters().isEmpty())
+                .sorted(Comparator.comparingInt(lock -> -lock.waiters().size()));
+    return Stream.concat(
+            contended, locks.values().stream().filter(lock -> lock.waiters().isEmpty()))
+        .limit(most)
+        .map(lock -> lock.name)
+        .toList();
   }
 
   /** A copy of the names of the locks that a later command must pass on. */

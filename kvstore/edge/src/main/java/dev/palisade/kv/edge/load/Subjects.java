@@ -1,4 +1,4 @@
-package dev.palisade.kv.edge.observe;
+package dev.palisade.kv.edge.load;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.wire.WireTxns;

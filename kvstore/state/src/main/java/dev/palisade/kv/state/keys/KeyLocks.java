@@ -1,0 +1,163 @@
+package dev.palisade.kv.state.keys;
+
+import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.store.BigEndian;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Store;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * One search for the locks and elections that clients build from keys, for operators. Nothing marks
+ * such a key, so it goes by the recipes of etcd's clients: a key with a lease belongs to a lock if
+ * it ends with the id of that lease (Go, Java, etcdctl), begins with {@code /locks/} (Python), or
+ * ends with {@code /leader} (Patroni). Its work and its memory are limited. Not thread-safe.
+ */
+public final class KeyLocks {
+  private static final int MOST_ROWS = 250_000;
+  private static final int MOST_ROWS_OF_A_QUEUE = 20_000;
+
+  /** After so many other keys it skips the rest of a lease, such as one for Kubernetes' events. */
+  private static final int MOST_OTHER_KEYS = 128;
+
+  private static final int MOST_NAME_BYTES = 2 << 20;
+  private static final int NAME_OVERHEAD_BYTES = 80;
+  private static final int MOST_VALUE_BYTES = 4_096;
+
+  /**
+   * A key of a lock.
+   *
+   * @param value empty if it is too long for a name
+   */
+  public record Member(long lease, byte[] value, long hlc) {}
+
+  /**
+   * A lock that is held.
+   *
+   * @param first the holder, then the first waiters
+   */
+  public record Queue(byte[] name, List<Member> first, long waiting) {}
+
+  private final Store store;
+  private final Keyspace keyspace;
+  private final TreeMap<byte[], Integer> keysByName = new TreeMap<>(Arrays::compareUnsigned);
+  private long nameBytes;
+  private int rowsLeft;
+  private boolean isPartial;
+
+  public KeyLocks(Store store, Keyspace keyspace) {
+    this.store = store;
+    this.keyspace = keyspace;
+  }
+
+  /**
+   * The locks with the most waiters.
+   *
+   * @param known locks whatever their keys look like, since they protect a prefix
+   */
+  public List<Queue> find(List<LockKeys> known, int mostLocks, int mostMembers) {
+    known.forEach(lock -> keysByName.put(lock.key(), 1));
+    rowsLeft = MOST_ROWS;
+    for (byte[] from = {Layout.LEASED_KEYS}; from.length > 0; ) {
+      from = collectNames(from);
+    }
+    rowsLeft = MOST_ROWS;
+    List<Map.Entry<byte[], Integer>> names = new ArrayList<>(keysByName.entrySet());
+    names.sort(Comparator.comparingInt(name -> -name.getValue()));
+    List<Queue> found = new ArrayList<>();
+    for (Map.Entry<byte[], Integer> name : names) {
+      if (found.size() == mostLocks || rowsLeft <= 0) {
+        isPartial = true;
+        break;
+      }
+      queueOf(new LockKeys(name.getKey()), mostMembers).ifPresent(found::add);
+    }
+    return found;
+  }
+
+  /** Whether a limit has made the search leave locks out. */
+  public boolean isPartial() {
+    return isPartial;
+  }
+
+  /** Returns the row at which to continue; empty at the end. */
+  private byte[] collectNames(byte[] from) {
+    long lastLease = 0;
+    int otherKeys = 0;
+    try (Store.Cursor rows =
+        store.scan(from, Layout.endOf(Layout.LEASED_KEYS), Store.Direction.ASCENDING)) {
+      for (; rows.valid() && rowsLeft-- > 0; rows.next()) {
+        byte[] row = rows.key();
+        long lease = BigEndian.getLong(row, 1);
+        otherKeys = lease == lastLease ? otherKeys : 0;
+        lastLease = lease;
+        byte[] name = lockOf(Layout.restAfterNumber(row), lease);
+        if (name.length > 0) {
+          count(name);
+        } else if (++otherKeys == MOST_OTHER_KEYS && lease != -1) { // The last id is -1.
+          return Layout.key(Layout.LEASED_KEYS, lease + 1);
+        }
+      }
+      isPartial |= rows.valid();
+    }
+    return new byte[0];
+  }
+
+  /** Empty if the key follows no recipe. */
+  private static byte[] lockOf(byte[] key, long lease) {
+    String text = new String(key, StandardCharsets.ISO_8859_1);
+    String id = "/" + Long.toString(lease, 16);
+    if (text.endsWith(id)) {
+      return Arrays.copyOf(key, key.length - id.length());
+    }
+    return text.startsWith("/locks/") || text.endsWith("/leader") ? key : new byte[0];
+  }
+
+  private void count(byte[] name) {
+    if (nameBytes >= MOST_NAME_BYTES && !keysByName.containsKey(name)) {
+      isPartial = true;
+    } else if (keysByName.merge(name, 1, Integer::sum) == 1) {
+      nameBytes += name.length + NAME_OVERHEAD_BYTES;
+    }
+  }
+
+  /** Follows {@link LockHolder}. Leaves a lock out rather than guess from a part of its keys. */
+  private Optional<Queue> queueOf(LockKeys lock, int mostMembers) {
+    Version own = keyspace.find(lock.key());
+    TreeSet<Version> first =
+        new TreeSet<>(
+            Comparator.comparingLong(Version::createRevision)
+                .thenComparing(Version::key, Arrays::compareUnsigned));
+    long members = 0;
+    if (own == null || own.lease() == 0) {
+      int limit = rowsLeft - MOST_ROWS_OF_A_QUEUE;
+      try (VersionScan scan = keyspace.scan(lock.queue(), Store.Direction.ASCENDING)) {
+        for (Version key = scan.next(); key != null; key = scan.next()) {
+          if (--rowsLeft < limit) {
+            isPartial = true;
+            return Optional.empty();
+          }
+          if (LockHolder.isInQueue(lock, key) && first.add(key) && ++members > mostMembers) {
+            first.removeLast();
+          }
+        }
+      }
+    }
+    return members == 0
+        ? Optional.ofNullable(own).map(key -> new Queue(lock.key(), List.of(memberOf(key)), 0))
+        : Optional.of(
+            new Queue(lock.key(), first.stream().map(this::memberOf).toList(), members - 1));
+  }
+
+  private Member memberOf(Version key) {
+    byte[] value = key.valueBytes() > MOST_VALUE_BYTES ? Version.NO_VALUE : keyspace.valueOf(key);
+    return new Member(key.lease(), value, key.hlc());
+  }
+}
