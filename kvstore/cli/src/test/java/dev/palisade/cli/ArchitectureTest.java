@@ -54,6 +54,7 @@ class ArchitectureTest {
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
   private static final String CONSOLE = "dev.palisade.kv.console";
+  private static final String ACTIVITY = "dev.palisade.kv.activity";
   private static final String ADMIN = "dev.palisade.kv.admin";
   private static final String AUDIT = "dev.palisade.kv.audit";
   private static final String CLIENT = "dev.palisade.client..";
@@ -199,6 +200,7 @@ class ArchitectureTest {
           "audit",
           "admission",
           "observe",
+          "load",
           "node",
           "wire");
 
@@ -287,7 +289,11 @@ class ArchitectureTest {
 
   @ArchTest static final ArchRule tracesAreOfStages = room(TRACE, RAFT, REPLICA, EDGE, PROTO_KV);
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);
-  @ArchTest static final ArchRule theConsoleIsAClientLikeAnyOther = room(CONSOLE, PROTO_KV, ADMIN);
+
+  @ArchTest
+  static final ArchRule theConsoleIsAClientLikeAnyOther = room(CONSOLE, PROTO_KV, ADMIN, ACTIVITY);
+
+  @ArchTest static final ArchRule activityIsMadeOfAnswers = room(ACTIVITY, PROTO_KV);
 
   /** The other packages keep their own counters, which these convert to metrics. */
   @ArchTest

@@ -2,6 +2,7 @@ package dev.palisade.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.palisade.cli.local.FreePorts;
@@ -69,12 +70,26 @@ class ToolsOnTheEtcdPortIT {
     callEtcd("user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
     callEtcd("role/add", "{\"name\":\"root\"}");
     callEtcd("user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+    callEtcd("user/add", "{\"name\":\"guest\",\"password\":\"secret\"}");
     callEtcd("enable", "{}");
     Files.writeString(file("login"), "root:secret");
     assertThat(run("get", "k").err()).contains("principal");
     assertThat(palisade("get", "k", "--login=login")).contains("new");
     assertThat(palisade("top", "--times=1", "--interval=100ms", "--login=login"))
         .contains("locks held 0", "second");
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> {
+              palisade("get", "k", "--login=login");
+              assertThat(palisade("top", "load", "--times=1", "--login=login"))
+                  .contains("root@127.0.0.1:");
+            });
+    Files.writeString(file("guest"), "guest:secret");
+    for (String view : List.of("load", "locks")) {
+      assertThat(run("top", view, "--times=1", "--login=guest").err())
+          .contains("principal 'guest' lacks the verb admin");
+    }
   }
 
   private void callEtcd(String method, String json) throws Exception {

@@ -80,13 +80,14 @@ final class NewestEvents {
       }
       before = stage.getAfterNanos();
     }
-    return "%s %s took %d ms: %d ms until %s, by node %d"
+    return "%s %s took %d ms: %d ms until %s, by node %d%s"
         .formatted(
             call.getOperation(),
             BytesText.ESCAPED.show(call.getSubject().toByteArray()),
             call.getTookNanos() / 1_000_000,
             longestNanos / 1_000_000,
             longest.getStage().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-            longest.getNode());
+            longest.getNode(),
+            call.hasCaller() ? ", for " + ClientText.of(call.getCaller()) : "");
   }
 }

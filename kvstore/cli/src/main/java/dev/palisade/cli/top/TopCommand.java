@@ -1,38 +1,38 @@
 package dev.palisade.cli.top;
 
-import dev.palisade.cli.base.CommandFailed;
-import dev.palisade.cli.base.Connection;
-import dev.palisade.cli.base.DurationText;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.nodes.AdminPages;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.nodes.ObservedHealthView;
 import dev.palisade.cli.nodes.Scrape;
+import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
-import java.time.Duration;
+import dev.palisade.kv.activity.ClusterLoad;
+import dev.palisade.kv.activity.NodeAnswers;
+import dev.palisade.proto.kv.HeldLock;
+import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** Shows the load of every node, and refreshes it. */
 @Command(
     name = "top",
     mixinStandardHelpOptions = true,
     description = {
-      "Show the load of every node, failures, fences and events, until you press Ctrl-C.",
+      "Show the load of every node, failures, fences, events and callers, until you press Ctrl-C.",
       "",
       "BEHIND is the number of entries that the node has not applied yet. PUT/S, GET/S and"
           + " REFUSED/S are operations per second. P99 MS is the 99th percentile of their latency,"
@@ -41,103 +41,146 @@ import picocli.CommandLine.Option;
           + " first 200 fences, it shows the eight with the newest tokens. The events are the newest"
           + " warnings, new leaders and slow calls."
     })
-public final class TopCommand implements Callable<Integer> {
+public final class TopCommand extends TopView {
   private static final String STARTED = "grpc_server_started_total";
 
-  /** Moves the cursor to the upper left corner, and clears the screen from there. */
-  private static final String CLEAR = "\u001b[H\u001b[J";
-
-  private final GlobalOptions options;
-
-  @Option(
-      names = "--interval",
-      paramLabel = "TIME",
-      converter = DurationText.class,
-      description = "Time between two refreshes, for example 500ms. Default: 2s.")
-  private Duration interval = Duration.ofSeconds(2);
-
-  @Option(
-      names = "--times",
-      paramLabel = "N",
-      description = "Exit after this many refreshes; 0 for no limit. Default: 0.")
-  private int times;
+  private static final int MOST_SHOWN = 3;
 
   private final Map<String, Scrape> before = new HashMap<>();
   private final NewestEvents events = new NewestEvents();
+  private @Nullable AdminPages pages;
 
   /** With the options of all commands. */
   public TopCommand(GlobalOptions options) {
-    this.options = options;
+    super(options);
   }
 
   /** The command with its further views. */
   public static CommandLine commandLine(GlobalOptions options) {
     CommandLine top = new CommandLine(new TopCommand(options));
+    top.addSubcommand(new TopLoad(options));
+    top.addSubcommand(new TopLocks(options));
     return top;
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    if (times < 0 || interval.toMillis() < 100) {
-      throw new CommandFailed(
-          ExitCode.USAGE, "--times must be at least 0, and --interval at least 100ms");
+    try (AdminPages opened = AdminPages.open(options)) {
+      pages = opened;
+      return super.call();
     }
-    try (PalisadeClient client = Connection.open(options);
-        AdminPages pages = AdminPages.open(options)) {
-      // The first look has nothing to compare with.
-      look(NodeView.ask(client, options.endpoints()), pages);
-      for (int shown = 0; times == 0 || shown < times; shown++) {
-        Thread.sleep(interval.toMillis());
-        String screen = screen(client, pages);
-        boolean isTerminal = options.environment().isTerminal();
-        options.environment().out().print(isTerminal ? CLEAR + screen : screen);
-        options.environment().out().flush();
-      }
-    }
-    return ExitCode.OK;
   }
 
-  private String screen(PalisadeClient client, AdminPages pages) throws InterruptedException {
+  /** The first look has nothing to compare with. */
+  @Override
+  boolean prepare(PalisadeClient client) throws InterruptedException {
+    nodes(NodeView.ask(client, options.endpoints()), Objects.requireNonNull(pages));
+    return true;
+  }
+
+  @Override
+  Screen look(PalisadeClient client) throws InterruptedException {
     List<NodeView> views = NodeView.ask(client, options.endpoints());
-    StringBuilder screen = new StringBuilder(options.fit(look(views, pages)).toString());
-    NodeView.problem(views).ifPresent(problem -> screen.append(problem).append('\n'));
-    ObservedHealthView.of(views).failures().forEach(each -> screen.append(each).append('\n'));
-    screen.append(holdings());
-    try {
-      NewestFences.of(client.fences())
-          .ifPresent(table -> screen.append('\n').append(options.fit(table)));
-    } catch (PalisadeException e) {
-      screen.append("\ncannot read the fences: ").append(e.getMessage()).append('\n');
+    Table nodes = nodes(views, Objects.requireNonNull(pages));
+    List<String> problems = new ArrayList<>();
+    NodeView.problem(views).ifPresent(problems::add);
+    ObservedHealthView.of(views).failures().forEach(each -> problems.add(each.toString()));
+    StringBuilder text = new StringBuilder(options.fit(nodes).toString());
+    problems.forEach(each -> text.append(each).append('\n'));
+    Json json = Json.object().put("nodes", nodes.json()).put("problems", problems);
+    text.append(holdings(json));
+    text.append(
+        section("fences", json, () -> shown("fences", NewestFences.of(client.fences()), json)));
+    text.append(section("events", json, () -> shown("events", events(client, views), json)));
+    // Like the rest of this screen, these cover only the nodes that the user has named.
+    List<String> answering = new ArrayList<>(AllMembers.of(views));
+    answering.retainAll(
+        views.stream().filter(view -> view.status().isPresent()).map(NodeView::endpoint).toList());
+    if (!answering.isEmpty()) {
+      text.append(section("locks", json, () -> locksOfEtcd(client, answering, json)));
+      text.append(section("load", json, () -> busiestCallers(client, answering, json)));
     }
+    return new Screen(text.toString(), json);
+  }
+
+  /** A part that cannot be read leaves the others on the screen. */
+  private static String section(String name, Json json, Supplier<String> read) {
     try {
-      for (NodeView view : views) {
-        view.status().ifPresent(it -> events.read(client.nodes(), view.endpoint(), it.node()));
-      }
+      return read.get();
     } catch (PalisadeException e) {
-      screen.append("\ncannot read the events: ").append(e.getMessage()).append('\n');
+      json.put(name + "_error", e.getMessage());
+      return "\ncannot read the " + name + ": " + e.getMessage() + "\n";
     }
-    events.table().ifPresent(table -> screen.append('\n').append(options.fit(table)));
-    return screen.toString();
+  }
+
+  private String shown(String name, Optional<Table> table, Json json) {
+    json.put(name, table.map(Table::json).orElse(List.of()));
+    return table.map(it -> "\n" + options.fit(it)).orElse("");
+  }
+
+  private Optional<Table> events(PalisadeClient client, List<NodeView> views) {
+    for (NodeView view : views) {
+      view.status().ifPresent(it -> events.read(client.nodes(), view.endpoint(), it.node()));
+    }
+    return events.table();
+  }
+
+  /** The metrics count only the store's own locks. */
+  private static String locksOfEtcd(PalisadeClient client, List<String> answering, Json json) {
+    List<HeldLock> locks =
+        NodeAnswers.ofAny(answering, client.nodes()::holdersAsync).getLocksList().stream()
+            .filter(HeldLock::getOfKeys)
+            .limit(MOST_SHOWN)
+            .toList();
+    json.put(
+        "etcd_locks",
+        locks.stream()
+            .map(
+                lock ->
+                    Json.object()
+                        .putBytes("name", lock.getName().toByteArray())
+                        .put("waiting", lock.getWaiting()))
+            .toList());
+    return (locks.isEmpty() ? "" : "\n")
+        + String.join("", locks.stream().map(lock -> "lock " + TopLocks.heading(lock)).toList());
+  }
+
+  private String busiestCallers(PalisadeClient client, List<String> answering, Json json) {
+    ClusterLoad load = TopLoad.ask(client, answering);
+    json.put("load", TopLoad.json(load));
+    return "\n"
+        + TopLoad.heading(load)
+        + options.fit(TopLoad.callers(load.callers().stream().limit(MOST_SHOWN).toList()))
+        + "more: palisade top load | prefixes | locks | key KEY\n";
   }
 
   /** Every node counts all leases and locks, but only its own watches. */
-  private String holdings() {
-    return before.isEmpty()
-        ? ""
-        : "\nleases %s, locks held %s, clients waiting %s, watches %s (%s behind)\n"
-            .formatted(
-                count(gauge("palisade_leases").getMax()),
-                count(gauge("palisade_locks_held").getMax()),
-                count(gauge("palisade_lock_waiters").getMax()),
-                count(gauge("palisade_watches").getSum()),
-                count(gauge("palisade_watches_lagging").getSum()));
+  private String holdings(Json json) {
+    if (before.isEmpty()) {
+      return "";
+    }
+    long leases = (long) gauge("palisade_leases").getMax();
+    long held = (long) gauge("palisade_locks_held").getMax();
+    long waiting = (long) gauge("palisade_lock_waiters").getMax();
+    long watches = (long) gauge("palisade_watches").getSum();
+    long lagging = (long) gauge("palisade_watches_lagging").getSum();
+    json.put("leases", leases).put("locks_held", held).put("lock_waiters", waiting);
+    json.put("watches", watches).put("watches_lagging", lagging);
+    return String.format(
+        Locale.ROOT,
+        "\nleases %,d, locks held %,d, clients waiting %,d, watches %,d (%,d behind)\n",
+        leases,
+        held,
+        waiting,
+        watches,
+        lagging);
   }
 
   private DoubleSummaryStatistics gauge(String name) {
     return before.values().stream().mapToDouble(scrape -> scrape.sum(name)).summaryStatistics();
   }
 
-  private Table look(List<NodeView> views, AdminPages pages) throws InterruptedException {
+  private Table nodes(List<NodeView> views, AdminPages pages) throws InterruptedException {
     long committed =
         views.stream()
             .flatMap(view -> view.status().stream())
@@ -208,13 +251,11 @@ public final class TopCommand implements Callable<Integer> {
     return most == 0 ? "-" : "%s %.0f %%".formatted(name, 100 * Math.min(1, most));
   }
 
-  private static String count(double number) {
-    return String.format(Locale.ROOT, "%,.0f", number);
+  private static Table.Figure count(double number) {
+    return new Table.Figure(number, "%,.0f");
   }
 
-  private static String millis(OptionalDouble seconds) {
-    return seconds.isEmpty()
-        ? "-"
-        : String.format(Locale.ROOT, "%.1f", 1_000 * seconds.getAsDouble());
+  private static Object millis(OptionalDouble seconds) {
+    return seconds.isEmpty() ? "-" : new Table.Figure(1_000 * seconds.getAsDouble(), "%.1f");
   }
 }

@@ -9,7 +9,11 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.client.PalisadeClient;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** A view of {@code palisade top}, which is refreshed: as a screen of text, or a line of JSON. */
 abstract class TopView implements Callable<Integer> {
@@ -34,6 +38,8 @@ abstract class TopView implements Callable<Integer> {
       description = "Exit after this many refreshes; 0 for no limit. Default: 0.")
   private int times;
 
+  @Spec private @Nullable CommandSpec spec;
+
   TopView(GlobalOptions options) {
     this.options = options;
   }
@@ -47,6 +53,12 @@ abstract class TopView implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    // The options may also stand before the name of the view.
+    if (spec != null && spec.parent().userObject() instanceof TopView parent) {
+      ParseResult own = spec.commandLine().getParseResult();
+      times = own.hasMatchedOption("--times") ? times : parent.times;
+      interval = own.hasMatchedOption("--interval") ? interval : parent.interval;
+    }
     if (times < 0 || interval.toMillis() < 100) {
       throw new CommandFailed(
           ExitCode.USAGE, "--times must be at least 0, and --interval at least 100ms");

@@ -17,6 +17,7 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -210,6 +211,12 @@ final class Browser implements AutoCloseable {
             Browser.class.getResourceAsStream("/axe.min.js"), "axe-core on the class path")) {
       return new String(script.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  /** The page as a PNG. */
+  byte[] screenshot() throws Exception {
+    return Base64.getDecoder()
+        .decode(call("Page.captureScreenshot", new JsonObject()).get("data").getAsString());
   }
 
   /** What pages reported as errors. */

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A real kube-apiserver on the loopback address, with etcd and controllers if it needs them. */
-final class ControlPlane {
+public final class ControlPlane {
   private static final String ETCD =
       """
       exec etcd --data-dir etcd --unsafe-no-fsync --listen-client-urls %1$s \
@@ -64,7 +64,7 @@ final class ControlPlane {
   }
 
   /** A control plane that will only {@link #startTheApiServer}. */
-  static ControlPlane withoutEtcd(Path folder)
+  public static ControlPlane withoutEtcd(Path folder)
       throws IOException, InterruptedException, GeneralSecurityException {
     return new ControlPlane(folder, new String[0]);
   }
@@ -105,7 +105,7 @@ final class ControlPlane {
   }
 
   /** Starts it on the store at these URLs, and waits until it is ready. */
-  void startTheApiServer(String etcdServers) throws IOException {
+  public void startTheApiServer(String etcdServers) throws IOException {
     launch(API_SERVER.formatted(etcdServers, ports.getFirst()));
     await()
         .atMost(Duration.ofMinutes(3))
@@ -152,7 +152,7 @@ final class ControlPlane {
     assertThat(response.statusCode()).as(response.body()).isIn(200, 201, 404);
   }
 
-  HttpResponse<String> send(String method, String path, String json)
+  public HttpResponse<String> send(String method, String path, String json)
       throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(URI.create(address + path))
@@ -166,7 +166,7 @@ final class ControlPlane {
         HttpResponse.BodyHandlers.ofString());
   }
 
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     http.shutdownNow();
     for (Process process : processes.reversed()) {
       process.destroyForcibly().waitFor();

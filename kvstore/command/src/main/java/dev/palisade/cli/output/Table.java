@@ -3,6 +3,7 @@ package dev.palisade.cli.output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Rows under a header, with columns aligned by spaces: numbers to the right, everything else to the
@@ -13,7 +14,16 @@ public final class Table {
   private static final int LEAST_WIDTH = 8;
 
   private final List<List<String>> rows = new ArrayList<>();
+  private final List<List<Object>> values = new ArrayList<>();
   private int columns;
+
+  /** A cell with a number, which is shown in this format. */
+  public record Figure(double value, String format) {
+    @Override
+    public String toString() {
+      return String.format(Locale.ROOT, format, value);
+    }
+  }
 
   /** A table with these column names. */
   public Table(String... header) {
@@ -35,6 +45,7 @@ public final class Table {
       row.add(String.valueOf(cell));
     }
     rows.add(row);
+    values.add(Arrays.asList(cells));
     return this;
   }
 
@@ -84,6 +95,30 @@ public final class Table {
       text.append(line.toString().stripTrailing()).append('\n');
     }
     return text.toString();
+  }
+
+  /**
+   * An object for each row. The column {@code PUT/S} becomes the field {@code put_per_second}, a
+   * {@link Figure} or a number stays a number, and "-" becomes null.
+   */
+  public List<Json> json() {
+    List<Json> objects = new ArrayList<>();
+    for (List<Object> row : values) {
+      Json object = Json.object();
+      for (int column = 0; column < rows.getFirst().size(); column++) {
+        String name =
+            rows.getFirst()
+                .get(column)
+                .toLowerCase(Locale.ROOT)
+                .replace("/s", " per second")
+                .replace(' ', '_');
+        Object cell = row.get(column) instanceof Figure figure ? figure.value() : row.get(column);
+        object.put(
+            name, cell instanceof Number ? cell : "-".equals(cell) ? null : String.valueOf(cell));
+      }
+      objects.add(object);
+    }
+    return objects;
   }
 
   /** Narrows the widest column of words until the row fits. */

@@ -135,7 +135,7 @@ public final class Console implements Pages, AutoCloseable {
   private static void sendAnswer(Exchange exchange, View view, String what) throws IOException {
     String json;
     try {
-      json = Wire.json(view.answer(what, exchange.uri()));
+      json = view.answer(what, exchange.uri());
     } catch (StatusRuntimeException e) {
       json = Wire.problem(Wire.why(e));
     } catch (IllegalArgumentException e) {

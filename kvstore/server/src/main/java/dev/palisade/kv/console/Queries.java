@@ -88,7 +88,7 @@ final class Queries {
     return pair.toBuilder().setValue(ByteString.copyFromUtf8(note)).build();
   }
 
-  private static Map<String, String> parameters(URI address) {
+  static Map<String, String> parameters(URI address) {
     Map<String, String> given = new TreeMap<>();
     if (address.getRawQuery() != null) {
       for (String each : address.getRawQuery().split("&")) {

@@ -1,6 +1,5 @@
 package dev.palisade.kv.console;
 
-import com.google.protobuf.Message;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +15,7 @@ final class View implements AutoCloseable {
   private final Channels channels;
   private final ClusterFeed cluster;
   private final Queries queries;
+  private final ActivityQueries activity;
 
   /**
    * Creates it without asking anybody yet.
@@ -27,6 +27,7 @@ final class View implements AutoCloseable {
     channels = new Channels(self, connect, login);
     cluster = new ClusterFeed(self, feed, channels);
     queries = new Queries(channels);
+    activity = new ActivityQueries(self, channels);
   }
 
   /** See {@link Feed#write}. */
@@ -38,9 +39,14 @@ final class View implements AutoCloseable {
     feed.write(to, after, nanos);
   }
 
-  /** See {@link Queries#answer}. */
-  Message answer(String what, URI address) {
-    return queries.answer(what, address);
+  /** An answer as JSON; see {@link Queries#answer}. */
+  String answer(String what, URI address) {
+    return switch (what) {
+      case "load" -> Wire.ofRecord(activity.load());
+      case "locks" ->
+          Wire.ofRecord(activity.locks(Queries.parameters(address).getOrDefault("leases", "")));
+      default -> Wire.json(queries.answer(what, address));
+    };
   }
 
   /** Whether a browser shows it now, or did so a moment ago. */

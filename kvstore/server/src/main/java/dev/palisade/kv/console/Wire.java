@@ -1,17 +1,42 @@
 package dev.palisade.kv.console;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
+import java.util.Base64;
 
 /** Converts messages of the public interface to JSON, as protobuf defines it. */
 final class Wire {
   private static final JsonFormat.Printer JSON =
       JsonFormat.printer().omittingInsignificantWhitespace().alwaysPrintFieldsWithNoPresence();
 
+  private static final Gson RECORDS =
+      new GsonBuilder()
+          .registerTypeHierarchyAdapter(
+              Message.class,
+              (JsonSerializer<Message>) (message, _, _) -> JsonParser.parseString(json(message)))
+          .registerTypeHierarchyAdapter(
+              ByteString.class,
+              (JsonSerializer<ByteString>)
+                  (bytes, _, _) ->
+                      new JsonPrimitive(Base64.getEncoder().encodeToString(bytes.toByteArray())))
+          .create();
+
   private Wire() {}
+
+  /** A record, with its messages and bytes as protobuf writes them. */
+  static String ofRecord(Record record) {
+    return RECORDS.toJson(record);
+  }
 
   static String json(MessageOrBuilder message) {
     try {

@@ -4,6 +4,7 @@ import { h, render } from "./lib/preact.js";
 import { page as givenPage } from "./address.js";
 import { connect, disconnect, isLost } from "./feed.js";
 import { health } from "./health.js";
+import { Load } from "./callers.js";
 import { Events } from "./events.js";
 import { Fences } from "./fences.js";
 import { Keys } from "./keys.js";
@@ -18,8 +19,9 @@ const PAGES = [
   ["keys", "Keys", Keys],
   ["members", "Members", Members],
   ["events", "Events", Events],
+  ["load", "Load", Load],
 ];
-const OF_PRINCIPALS = ["fences", "keys", "events"];
+const OF_PRINCIPALS = ["fences", "keys", "events", "load"];
 const THEMES = ["auto", "light", "dark"];
 const FRAME_MILLIS = 200;
 
@@ -59,7 +61,7 @@ function App() {
         h(Page, { key: session.principal })),
     h("footer", null,
       cluster(), "This console changes nothing. Keys ", h("kbd", null, "1"), " to ",
-      h("kbd", null, "5"), " switch pages."),
+      h("kbd", null, PAGES.length), " switch pages."),
   ];
 }
 

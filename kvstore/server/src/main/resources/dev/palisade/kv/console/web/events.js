@@ -3,7 +3,7 @@
 import { address, given } from "./address.js";
 import { clock, count, duration, text, when } from "./format.js";
 import { logLines, nodeAt, slowCalls } from "./state.js";
-import { Denied, Node, Panel, colour, h } from "./view.js";
+import { Client, Denied, Node, Panel, colour, h } from "./view.js";
 
 const LEVELS = ["All", "Warnings"];
 
@@ -39,6 +39,7 @@ function Call({ each }) {
     h("div", null,
       h("strong", null, duration(whole)), ` ${each.call.operation} `,
       h("code", null, text(each.call.subject)),
+      each.call.caller && h("span", { class: "evidence" }, "from ", h(Client, each.call)),
       h("div", { class: "bars", "aria-hidden": "true" }, all.map((part) =>
         h("div", { style: {
           width: `${(100 * part.took) / whole}%`, background: colour(part.node),

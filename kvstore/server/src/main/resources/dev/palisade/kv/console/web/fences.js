@@ -1,26 +1,34 @@
 // Fences and locks: who holds what, who waits, and what was refused.
 
 import { address, given } from "./address.js";
-import { bytes, count, duration, hlcMillis, text, when } from "./format.js";
+import { count, duration, hexadecimal, hlcMillis, when } from "./format.js";
+import { Holders, Protections } from "./holders.js";
 import { Refusals } from "./overview.js";
+import { Polled } from "./polled.js";
+import { ask } from "./queries.js";
 import { now, store } from "./state.js";
-import { Denied, Empty, Panel, Table, colour, h } from "./view.js";
+import { Client, Denied, Empty, Panel, Table, colour, h } from "./view.js";
 
 const STEP = 30;
 const MOST_ROWS = 50;
 
-export function Fences() {
+export const Fences = () => h(Polled, {
+  ask: () => ask("locks", { leases: (store.leases?.leases ?? []).slice(0, MOST_ROWS).map((each) => each.lease) }),
+  show: page,
+});
+
+function page(locks) {
   const all = [...(store.fences?.fences ?? [])]
     .sort((a, b) => Number(b.currentToken) - Number(a.currentToken));
   const chosen = given("name");
   const shown = chosen ? all.find((each) => each.fence === chosen) : all[0];
   return h("div", { class: "columns" },
-    h("div", { class: "stack" }, h(List, { all, shown }),
+    h("div", { class: "stack" }, h(Holders, locks), h(List, { all, shown }),
       chosen && !shown && store.fences && h(Empty, null, `No fence in this list is named ${chosen}.`),
       shown && h(Staircase, { fence: shown }),
-      h(Leases)),
+      h(Leases, locks)),
     h("div", { class: "stack" }, h(Refusals, { most: 12 }), shown && h(Queue, { fence: shown }),
-      h(Protections)));
+      h(Protections, locks)));
 }
 
 function holderOf(fence) {
@@ -37,14 +45,14 @@ const part = (all, more) => (more || all.length > MOST_ROWS) && h("span", { clas
 
 function List({ all, shown }) {
   return h(Panel, {
-    title: "Fences and locks",
+    title: "Fences",
     aside: part(all, store.fences?.more),
   }, all.length === 0
     ? h(Denied, { what: "fences" }, "There are no fences yet. A fence gives each holder a higher token than the one",
       " before, and the store refuses writes with a lower one. Try ",
       h("code", null, "palisade lock NAME -- sleep 60"), ".")
     : h(Table, {
-      label: "Fences and locks",
+      label: "Fences",
       heads: [["Name"], ["Holder"], ["Token", "number"], ["Waiting", "number"], ["Held for", "number wide"]],
     }, all.slice(0, MOST_ROWS).map((fence) =>
       h("tr", { key: fence.fence, "aria-selected": String(fence === shown) },
@@ -109,37 +117,25 @@ function Queue({ fence }) {
         h("td", { class: "number" }, place.lease)))));
 }
 
-/** An id as etcdctl prints it. */
-const hexadecimal = (id) => (id < 0n ? `-${(-id).toString(16).padStart(15, "0")}` : id.toString(16).padStart(16, "0"));
-
-function Leases() {
+function Leases({ answer }) {
   const { leases = [], at, more } = store.leases ?? {};
+  const ofKeys = (answer?.locks ?? []).filter((lock) => lock.ofKeys).flatMap((lock) => lock.contenders);
   return h(Panel, { title: "Leases", aside: part(leases, more) },
     leases.length === 0
       ? h(Denied, { what: "leases" }, "There are no leases. Keys and locks that are attached to a lease go with it.")
       : h(Table, {
         label: "Leases",
-        heads: [["Lease"], ["Hex"], ["Time left"], ["", "number"], ["Keys", "number"], ["Locks", "number"]],
+        heads: [["Lease"], ["", "wide"], ["Time left", "number"], ["Keys", "number"], ["Locks", "number"]],
       }, leases.slice(0, MOST_ROWS).map((lease) => {
         const left = Math.max(0, Number(lease.remainingMillis) - (now() - at));
+        const client = answer?.clients[lease.lease];
         return h("tr", { key: lease.lease },
-          h("td", null, lease.lease),
-          h("td", null, hexadecimal(BigInt(lease.lease))),
-          h("td", { style: { width: "40%" } }, h("div", { class: "left" },
+          h("td", null, `${lease.lease}, hex ${hexadecimal(lease.lease)}`,
+            client && h("span", { class: "evidence" }, h(Client, client))),
+          h("td", { class: "wide", style: { width: "20%" } }, h("div", { class: "left" },
             h("div", { style: { width: `${(100 * left) / Number(lease.ttlMillis)}%` } }))),
           h("td", { class: "number" }, duration(left / 1000)),
           h("td", { class: "number" }, lease.keys),
-          h("td", { class: "number" }, lease.places));
+          h("td", { class: "number" }, Number(lease.places) + ofKeys.filter((each) => each.lease === lease.lease).length));
       })));
-}
-
-function Protections() {
-  const all = store.fences?.protections ?? [];
-  return h(Panel, { title: "Protected prefixes" }, all.length === 0
-    ? h(Empty, null, "None. Below a protected prefix, every write needs a token.")
-    : h(Table, { label: "Protected prefixes", heads: [["Keys below"], ["Need a token of"]] },
-      all.slice(0, 50).map((each) => h("tr", { key: each.prefix },
-        h("td", null, h("a", { class: "mono", href: address("keys", { prefix: bytes(each.prefix) }) },
-          text(each.prefix))),
-        h("td", null, each.fence || `(lock key ${text(each.lockKey)})`)))));
 }

@@ -23,6 +23,20 @@ export function duration(seconds) {
 
 const digits = (value) => (value < 10 ? value.toFixed(1).replace(/\.0$/, "") : count(value));
 
+export const ago = (millis) => `${duration(Math.max(1, Math.round(millis / 1000)))} ago`;
+
+export function size(ofBytes) {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, ofBytes)) / 10));
+  return `${digits(ofBytes / 1024 ** power)} ${units[power]}`;
+}
+
+/** The id of a lease as etcdctl prints it. */
+export function hexadecimal(lease) {
+  const id = BigInt(lease);
+  return id < 0n ? `-${(-id).toString(16).padStart(15, "0")}` : id.toString(16).padStart(16, "0");
+}
+
 export function clock(millis, withMillis = false) {
   const date = new Date(Number(millis));
   const text = date.toLocaleTimeString("en-GB");

@@ -5,7 +5,7 @@ import { login } from "./login.js";
 
 const LONGEST_KEY = 4096;
 
-async function ask(what, parameters) {
+export async function ask(what, parameters) {
   const response = await fetch(`api/${what}?${new URLSearchParams(parameters)}`,
     { headers: login() });
   if (!response.ok) throw new Error(await response.text());

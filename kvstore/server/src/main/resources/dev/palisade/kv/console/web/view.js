@@ -24,6 +24,16 @@ export const Denied = ({ what, children }) =>
 
 export const Empty = ({ children }) => h("p", { class: "empty" }, children);
 
+/** A client by user, address and library. */
+export const Client = ({ caller, connections = 1 }) => (caller?.address
+  ? [caller.user && [h("strong", { class: "name" }, caller.user), " "],
+    h("span", { class: "mono" }, caller.address), connections > 1 && ` and ${connections - 1} more`, " ",
+    h("span", { class: "name muted" }, caller.library)]
+  : h("span", { class: "muted" }, "unknown client"));
+
+/** Names the nodes that an answer lacks. */
+export const Missing = ({ missing }) => missing.map((each) => h("p", { class: "warn" }, `Incomplete: ${each}.`));
+
 export const Table = ({ heads, children, label }) =>
   h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": label },
     h("table", null,
@@ -37,4 +47,5 @@ export const News = ({ items, most = 8 }) =>
     h("li", { key: each.key, class: now() - each.at < 2500 ? "fresh" : "" },
       h("time", { dateTime: new Date(each.at).toISOString(), title: clock(each.at, true) },
         when(each.at)),
-      h("div", null, each.title, each.detail && h("span", { class: "evidence" }, each.detail)))));
+      h("div", null, each.title, each.detail && h("span", { class: "evidence" }, each.detail),
+        each.call?.caller && h("span", { class: "evidence" }, "from ", h(Client, each.call))))));
