@@ -16,6 +16,7 @@ spec:
     - {name: peers, port: 7001}
     - {name: clients, port: 7002}
     - {name: admin, port: 7003}
+    - {name: etcd, port: 2379}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -40,6 +41,7 @@ data:
   PALISADE_TLS: /tls
   PALISADE_LISTEN_PEERS: 0.0.0.0:7001
   PALISADE_LISTEN_CLIENTS: 0.0.0.0:7002
+  PALISADE_LISTEN_ETCD: 0.0.0.0:2379
   PALISADE_ADMIN_LISTEN: 0.0.0.0:7003
   PALISADE_LOG_FORMAT: json
 ---
@@ -108,6 +110,7 @@ spec:
             - {name: peers, containerPort: 7001}
             - {name: clients, containerPort: 7002}
             - {name: admin, containerPort: 7003}
+            - {name: etcd, containerPort: 2379}
           # A node that replays a long log is alive, and not ready yet.
           startupProbe:
             httpGet: {path: /livez, port: admin, scheme: HTTPS}
@@ -213,6 +216,7 @@ spec:
             - {name: peers, containerPort: 7001}
             - {name: clients, containerPort: 7002}
             - {name: admin, containerPort: 7003}
+            - {name: etcd, containerPort: 2379}
           # A node that replays a long log is alive, and not ready yet.
           startupProbe:
             httpGet: {path: /livez, port: admin, scheme: HTTPS}
@@ -318,6 +322,7 @@ spec:
             - {name: peers, containerPort: 7001}
             - {name: clients, containerPort: 7002}
             - {name: admin, containerPort: 7003}
+            - {name: etcd, containerPort: 2379}
           # A node that replays a long log is alive, and not ready yet.
           startupProbe:
             httpGet: {path: /livez, port: admin, scheme: HTTPS}
