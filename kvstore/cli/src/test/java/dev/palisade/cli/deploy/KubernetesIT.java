@@ -290,7 +290,10 @@ class KubernetesIT {
   }
 
   private static String commandsUnder(String heading) throws IOException {
-    String manual = Files.readString(Containers.REPOSITORY.resolve("docs/kubernetes.md"));
+    Path docs = Containers.REPOSITORY.resolve("docs");
+    String manual =
+        Files.readString(docs.resolve("kubernetes.md"))
+            + Files.readString(docs.resolve("upgrade.md"));
     assertThat(manual).contains("\n" + heading + "\n");
     int start = manual.indexOf("```\n", manual.indexOf("\n" + heading + "\n")) + 4;
     return manual.substring(start, manual.indexOf("```", start)).replaceAll("(?m)^\\$ ", "");
