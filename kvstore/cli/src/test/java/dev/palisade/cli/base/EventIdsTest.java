@@ -8,8 +8,6 @@ import ch.qos.logback.classic.LoggerContext;
 import dev.palisade.kv.server.config.ServerConfig.Logs;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -40,18 +38,6 @@ class EventIdsTest {
       log.warn(CLOCK, "n3", 812, i);
     }
     assertThat(written().lines().count()).isBetween(10L, 20L); // A minute may end in between.
-  }
-
-  @Test
-  void theNextMinuteSaysHowManyWereLeftOut() {
-    EventLimit limit = new EventLimit();
-    List<Long> answers = new ArrayList<>();
-    for (int i = 0; i < 12; i++) {
-      answers.add(limit.admit(1_000 + i));
-    }
-    assertThat(answers).endsWith(0L, EventLimit.LEFT_OUT, EventLimit.LEFT_OUT);
-    assertThat(limit.admit(61_000)).isEqualTo(2);
-    assertThat(limit.admit(61_001)).isZero();
   }
 
   private String written() {

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import dev.palisade.raft.LogLimiter;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -17,21 +18,23 @@ import org.slf4j.event.KeyValuePair;
 final class EventIds extends ConsoleAppender<ILoggingEvent> {
   private static final String ID = "event";
   private static final String LEFT_OUT = "left_out";
+  private static final int MOST_A_MINUTE = 10;
 
-  private record Known(String id, EventLimit limit) {}
+  private record Known(String id, LogLimiter limit) {}
 
   private final Map<String, Known> known =
       LogEvent.all().stream()
           .collect(
               Collectors.toMap(
-                  LogEvent::message, event -> new Known(event.id(), new EventLimit())));
+                  LogEvent::message,
+                  event -> new Known(event.id(), LogLimiter.perMinute(MOST_A_MINUTE))));
 
   @Override
   protected void append(ILoggingEvent event) {
     Known found = known.get(event.getMessage());
     if (found != null && event instanceof LoggingEvent own) {
       long leftOut = found.limit().admit(event.getTimeStamp());
-      if (leftOut == EventLimit.LEFT_OUT) {
+      if (leftOut == LogLimiter.LEFT_OUT) {
         return;
       }
       own.addKeyValuePair(new KeyValuePair(ID, found.id()));
