@@ -1,13 +1,12 @@
 package dev.palisade.cli.compare;
 
 import dev.palisade.cli.driver.Operation;
-import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.MeasuredSystem;
+import dev.palisade.cli.rig.RigCluster;
 import dev.palisade.cli.rig.TemporaryFolder;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 
 /**
  * Palisade or etcd, as a {@link SpreadEtcdClient} sees it.
@@ -15,26 +14,23 @@ import java.util.Random;
  * @param store describes the same store under its own client
  */
 record EtcdApiContender(ComparedSystem store, Nodes nodes) implements ComparedSystem {
-  /** Starts three nodes, and returns the addresses of their etcd API. */
+  /** Prepares one cluster. */
   interface Nodes {
-    List<String> startIn(TemporaryFolder folder) throws IOException, InterruptedException;
+    ClusterSetup setup() throws IOException;
   }
 
   static EtcdApiContender etcd() {
-    return new EtcdApiContender(new EtcdContender(), EtcdContender::startNodes);
+    return new EtcdApiContender(new EtcdContender(), EtcdContender::setup);
   }
 
   static EtcdApiContender palisade() {
     return new EtcdApiContender(
         new PalisadeContender(PalisadeContender.NAME, "unary", false),
-        folder -> {
-          List<String> addresses =
-              FreePorts.choose(3, new Random()).stream().map(port -> "127.0.0.1:" + port).toList();
-          ClusterSetup.palisade(Map.of())
-              .flags(node -> List.of("--listen-etcd=" + addresses.get(node.number() - 1)))
-              .startIn(folder);
-          return addresses;
-        });
+        MeasuredSystem.palisade::setup);
+  }
+
+  RigCluster startNodes(TemporaryFolder folder) throws IOException, InterruptedException {
+    return nodes.setup().withEtcdApi().startIn(folder);
   }
 
   @Override
@@ -64,6 +60,6 @@ record EtcdApiContender(ComparedSystem store, Nodes nodes) implements ComparedSy
 
   @Override
   public List<String> start(TemporaryFolder folder) throws IOException, InterruptedException {
-    return LoadDriver.command("spread", nodes.startIn(folder));
+    return LoadDriver.command("spread", startNodes(folder).etcdEndpoints());
   }
 }

@@ -57,13 +57,10 @@ final class EtcdContender implements ComparedSystem {
 
   @Override
   public List<String> start(TemporaryFolder folder) throws IOException, InterruptedException {
-    return LoadDriver.command("etcd", startNodes(folder));
+    return LoadDriver.command("etcd", setup().startIn(folder).endpoints());
   }
 
-  /** Returns the addresses for clients. */
-  static List<String> startNodes(TemporaryFolder folder) throws InterruptedException {
-    ClusterSetup setup =
-        ClusterSetup.etcd().flags(_ -> List.of("--quota-backend-bytes=" + QUOTA_BYTES));
-    return setup.startIn(folder).endpoints();
+  static ClusterSetup setup() {
+    return ClusterSetup.etcd().flags(_ -> List.of("--quota-backend-bytes=" + QUOTA_BYTES));
   }
 }

@@ -5,6 +5,7 @@ import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
+import dev.palisade.cli.bench.Workload;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.rig.ClusterSetup;
 import dev.palisade.cli.rig.MeasuredSystem;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -66,6 +68,19 @@ public final class FailoverCommand implements Callable<Integer> {
   private MeasuredSystem system = MeasuredSystem.palisade;
 
   @Option(
+      names = "--etcd-api",
+      description = "Call Palisade as etcd is called: through etcd's API, on all nodes in turn.")
+  private boolean etcdApi;
+
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "MS",
+      description =
+          "The nodes' election timeout, from 50 to 1500, with five heartbeats in it (default: the"
+              + " system's own, 300 for Palisade and 1000 for etcd).")
+  private @Nullable Integer electionMillis;
+
+  @Option(
       names = "--settle",
       paramLabel = "MS",
       defaultValue = "1500",
@@ -95,6 +110,9 @@ public final class FailoverCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     OptionRange.check("--kills", kills, 1, MOST_FAULTS);
     OptionRange.check("--settle", settleMillis, 0, 3_600_000);
+    if (electionMillis != null) {
+      OptionRange.check("--election-timeout", electionMillis, 50, 1_500);
+    }
     List<Gaps> all = new ArrayList<>();
     for (LeaderFault fault : by) {
       all.add(measure(fault));
@@ -111,9 +129,8 @@ public final class FailoverCommand implements Callable<Integer> {
   private Gaps measure(LeaderFault fault) throws IOException, InterruptedException {
     List<Long> gaps = new ArrayList<>();
     options.progress("starting three nodes …");
-    ClusterSetup setup = fault == LeaderFault.cut ? system.setup().proxied() : system.setup();
-    try (RigCluster cluster = setup.start();
-        SteadyPuts puts = new SteadyPuts(system.connect(cluster.endpoints(), DEADLINE))) {
+    try (RigCluster cluster = setup(fault).start();
+        SteadyPuts puts = new SteadyPuts(client(cluster))) {
       Thread.sleep(warmUp);
       while (gaps.size() < kills) {
         gaps.add(lose(cluster, puts, fault));
@@ -123,6 +140,19 @@ public final class FailoverCommand implements Callable<Integer> {
       }
     }
     return new Gaps(fault, gaps);
+  }
+
+  private ClusterSetup setup(LeaderFault fault) throws IOException {
+    List<String> flags = electionMillis == null ? List.of() : system.timingFlags(electionMillis);
+    ClusterSetup setup =
+        (etcdApi ? system.setup().withEtcdApi() : system.setup()).flags(_ -> flags);
+    return fault == LeaderFault.cut ? setup.proxied() : setup;
+  }
+
+  private Workload client(RigCluster cluster) {
+    return etcdApi
+        ? MeasuredSystem.etcd.connect(cluster.etcdEndpoints(), DEADLINE)
+        : system.connect(cluster.endpoints(), DEADLINE);
   }
 
   /** Makes the leader fail once and returns the gap in nanoseconds. */

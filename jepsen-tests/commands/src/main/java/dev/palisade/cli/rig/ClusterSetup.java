@@ -2,6 +2,7 @@ package dev.palisade.cli.rig;
 
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.harness.cluster.Cluster;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -41,6 +43,7 @@ public final class ClusterSetup {
   private int nodes = STANDARD_NODES;
   private boolean isProxied;
   private boolean isLight;
+  private List<String> etcdPorts = List.of();
   private Set<Preload> preloads = Set.of();
   private Function<NodePlan, List<String>> flags = _ -> List.of();
   private Function<NodePlan, Map<String, String>> variables = _ -> Map.of();
@@ -111,6 +114,15 @@ public final class ClusterSetup {
     return this;
   }
 
+  /** The nodes serve etcd's API, at {@link RigCluster#etcdEndpoints}. Set their number first. */
+  public ClusterSetup withEtcdApi() throws IOException {
+    if (system instanceof PalisadeSystem) {
+      etcdPorts =
+          FreePorts.choose(nodes, new Random()).stream().map(port -> "127.0.0.1:" + port).toList();
+    }
+    return this;
+  }
+
   /** The libraries that the planned faults need. */
   public ClusterSetup preloads(Set<Preload> libraries) {
     preloads = libraries;
@@ -156,7 +168,8 @@ public final class ClusterSetup {
     long seed = ThreadLocalRandom.current().nextLong();
     ClusterShape shape = new ClusterShape(nodes, NetKind.PROXY, folder.path(), preloads, seed);
     try {
-      return RigCluster.awaitStart(Cluster.start(new Configured(), shape), folder, asClient);
+      return RigCluster.awaitStart(
+          Cluster.start(new Configured(), shape), folder, asClient, etcdPorts);
     } catch (ClusterException | NetException e) {
       throw new CommandFailed(ExitCode.ERROR, String.valueOf(e.getMessage()));
     }
@@ -186,6 +199,9 @@ public final class ClusterSetup {
           new ArrayList<>(system.command(linked(node), all.stream().map(peers).toList()));
       if (isLight) {
         line.add(1, "-XX:TieredStopAtLevel=1");
+      }
+      if (!etcdPorts.isEmpty()) {
+        line.add("--listen-etcd=" + etcdPorts.get(node.number() - 1));
       }
       line.addAll(flags.apply(node));
       return line;

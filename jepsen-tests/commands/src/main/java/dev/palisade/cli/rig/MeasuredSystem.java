@@ -20,6 +20,16 @@ public enum MeasuredSystem {
     return this == palisade ? ClusterSetup.palisade(Map.of()) : ClusterSetup.etcd();
   }
 
+  /** The flags for an election timeout, with five heartbeats in it: the fewest that etcd allows. */
+  public List<String> timingFlags(int electionMillis) {
+    int heartbeatMillis = electionMillis / 5;
+    return this == palisade
+        ? List.of(
+            "--election-timeout-millis=" + electionMillis, "--heartbeat-millis=" + heartbeatMillis)
+        : List.of(
+            "--election-timeout=" + electionMillis, "--heartbeat-interval=" + heartbeatMillis);
+  }
+
   /** Its plain gRPC calls. */
   public Protocol protocol() {
     return this == palisade ? new PalisadeProtocol() : new EtcdProtocol();

@@ -25,18 +25,26 @@ public final class RigCluster implements AutoCloseable {
   private final Cluster nodes;
   private final TemporaryFolder folder;
   private final UnaryOperator<PalisadeClientBuilder> asClient;
+  private final List<String> etcdPorts;
 
   private RigCluster(
-      Cluster nodes, TemporaryFolder folder, UnaryOperator<PalisadeClientBuilder> asClient) {
+      Cluster nodes,
+      TemporaryFolder folder,
+      UnaryOperator<PalisadeClientBuilder> asClient,
+      List<String> etcdPorts) {
     this.nodes = nodes;
     this.folder = folder;
     this.asClient = asClient;
+    this.etcdPorts = etcdPorts;
   }
 
   static RigCluster awaitStart(
-      Cluster nodes, TemporaryFolder folder, UnaryOperator<PalisadeClientBuilder> asClient)
+      Cluster nodes,
+      TemporaryFolder folder,
+      UnaryOperator<PalisadeClientBuilder> asClient,
+      List<String> etcdPorts)
       throws InterruptedException {
-    RigCluster cluster = new RigCluster(nodes, folder, asClient);
+    RigCluster cluster = new RigCluster(nodes, folder, asClient, etcdPorts);
     folder.beforeRemoval(cluster::end);
     cluster.awaitServing(ExitCode.ERROR);
     cluster.awaitLeader();
@@ -51,6 +59,11 @@ public final class RigCluster implements AutoCloseable {
   /** The addresses for clients, in the order of the nodes' numbers, which begin at 1. */
   public List<String> endpoints() {
     return nodes.nodes().stream().map(node -> nodes.clientAddress(node).toString()).toList();
+  }
+
+  /** The addresses of etcd's API, after {@link ClusterSetup#withEtcdApi}. */
+  public List<String> etcdEndpoints() {
+    return etcdPorts.isEmpty() ? endpoints() : etcdPorts;
   }
 
   /** A client of Palisade's nodes, with the certificate that they expect. */

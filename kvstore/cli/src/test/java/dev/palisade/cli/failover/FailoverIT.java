@@ -16,6 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class FailoverIT {
@@ -31,11 +33,20 @@ class FailoverIT {
         .startsWith("{\"failover\": [{\"by\": \"kill\", \"faults\": 2, \"p50_ms\": ");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"palisade", "etcd"})
   @Tag("slow")
-  void etcdIsMeasuredInTheSameWay() {
-    assumeTrue(Programs.find("etcd").isPresent(), "etcd is not installed");
-    int exitCode = failover("--system=etcd", "--kills=1", "--by=stop", "--json");
+  void bothSystemsAreMeasuredWithOneClientAndOneTimeout(String system) {
+    assumeTrue(
+        system.equals("palisade") || Programs.find("etcd").isPresent(), "etcd is not installed");
+    int exitCode =
+        failover(
+            "--system=" + system,
+            "--etcd-api",
+            "--election-timeout=1500",
+            "--kills=1",
+            "--by=stop",
+            "--json");
     assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
     assertThat(out.toString(StandardCharsets.UTF_8))
         .startsWith("{\"failover\": [{\"by\": \"stop\", \"faults\": 1, \"p50_ms\": ");
@@ -44,6 +55,7 @@ class FailoverIT {
   @Test
   void nonsenseIsRefusedBeforeAnythingIsStarted() {
     assertThat(failover("--kills=0")).isEqualTo(ExitCode.USAGE);
+    assertThat(failover("--election-timeout=0")).isEqualTo(ExitCode.USAGE);
     assertThat(failover("--by=fire")).isEqualTo(ExitCode.USAGE);
   }
 
