@@ -16,11 +16,12 @@ final class ThroughputPicture {
 
   /** The picture of all systems that were run. */
   static String of(Comparison comparison) {
-    List<Results.Row> shown = comparison.rowsOfSystems();
-    LogScale x = LogScale.over(shown.stream().map(Results.Row::operationsPerSecond).toList());
-    LogScale y = LogScale.over(shown.stream().map(Results.Row::p99Millis).toList());
-    Chart chart = new Chart(420, 320);
+    Chart chart = new Chart(360, 200, 2);
     for (Operation operation : comparison.plan().operations()) {
+      List<Results.Row> shown =
+          comparison.rowsOfSystems().stream().filter(row -> row.operation() == operation).toList();
+      LogScale x = LogScale.over(shown.stream().map(Results.Row::operationsPerSecond).toList());
+      LogScale y = LogScale.over(shown.stream().map(Results.Row::p99Millis).toList());
       chart.panel(
           x.axis("operations a second"),
           y.axis(operation + ": p99 ms"),
@@ -32,7 +33,7 @@ final class ThroughputPicture {
         comparison.systems().stream()
             .map(system -> system.title() + (comparison.hasNothingOf(system) ? " (not run)" : ""))
             .toList(),
-        "Numbers next to the points: operations in flight.");
+        "Lower right is better. Numbers next to the points: operations in flight.");
     return chart.svg();
   }
 
@@ -83,6 +84,9 @@ final class ThroughputPicture {
     }
 
     private static String label(double mark) {
+      if (mark >= 1_000) {
+        return label(mark / 1_000) + "k";
+      }
       return mark >= 1 ? String.format(Locale.ROOT, "%,.0f", mark) : Double.toString(mark);
     }
 

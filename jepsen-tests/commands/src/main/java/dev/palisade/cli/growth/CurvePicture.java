@@ -12,7 +12,7 @@ final class CurvePicture {
   private CurvePicture() {}
 
   static String of(Curve curve) {
-    Chart chart = new Chart(250, 130);
+    Chart chart = new Chart(250, 130, curve.columns().size());
     for (int column = 0; column < curve.columns().size(); column++) {
       if (curve.columns().get(column).isDrawn()) {
         panel(chart, curve, column);
@@ -24,7 +24,7 @@ final class CurvePicture {
   private static void panel(Chart chart, Curve curve, int column) {
     Curve.Column kind = curve.columns().get(column);
     List<Double> figures = curve.rows().stream().map(row -> row.figures().get(column)).toList();
-    double top = roundUp(figures.stream().mapToDouble(Double::doubleValue).max().orElse(0));
+    double top = Chart.roundUp(figures.stream().mapToDouble(Double::doubleValue).max().orElse(0));
     List<Chart.Tick> ticks = new ArrayList<>();
     List<Chart.Dot> dots = new ArrayList<>();
     for (int i = 0; i < figures.size(); i++) {
@@ -42,11 +42,5 @@ final class CurvePicture {
         new Chart.Axis(curve.variable(), ticks),
         new Chart.Axis(kind.title(), halves),
         List.of(dots));
-  }
-
-  /** The next even multiple of a power of ten, so that its half is a round number, too. */
-  private static double roundUp(double most) {
-    double step = most > 0 ? 2 * Math.pow(10, Math.floor(Math.log10(most / 2))) : 2;
-    return Math.max(1, Math.ceil(most / step)) * step;
   }
 }

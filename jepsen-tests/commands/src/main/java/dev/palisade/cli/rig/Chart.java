@@ -4,23 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Results as SVG: panels side by side, each with lines through dots. Not thread-safe. */
+/** Results as SVG: rows of panels, each with lines through dots or with bars. Not thread-safe. */
 public final class Chart {
   private static final int LEFT = 64;
   private static final int RIGHT = 36;
   private static final int TOP = 32;
   private static final int BELOW = 44;
+  private static final int BELOW_BARS = 4;
   private static final int LEGEND_HEIGHT = 50;
 
   /** Colours that most colour-blind people can distinguish (Okabe and Ito). */
   private static final List<String> COLOURS =
-      List.of("#0072b2", "#56b4e9", "#d55e00", "#009e73", "#cc79a7", "#e69f00");
+      List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00");
 
   /** A label at a share of its axis, from 0 to 1. */
   public record Tick(double share, String label) {}
 
   /** A title, and where the grid has its lines. */
   public record Axis(String title, List<Tick> ticks) {}
+
+  /** One result as a length from zero, with a label behind it. */
+  public record Bar(double value, String label) {}
 
   /**
    * One result, at shares of the two axes.
@@ -33,26 +37,50 @@ public final class Chart {
   private final int panelWidth;
   private final int panelHeight;
   private final StringBuilder svg = new StringBuilder();
+  private final int panelsInARow;
+  private int panels;
+  private int panelLeft;
+  private int panelTop;
   private int width;
   private int height;
 
-  /** The size of each panel, without its labels. */
-  public Chart(int panelWidth, int panelHeight) {
+  /** The size of each panel, without its labels, and how many stand side by side. */
+  public Chart(int panelWidth, int panelHeight, int panelsInARow) {
     this.panelWidth = panelWidth;
     this.panelHeight = panelHeight;
-    height = TOP + panelHeight + BELOW;
+    this.panelsInARow = panelsInARow;
   }
 
-  /** Adds a panel on the right. The first line of each panel has the same colour, and so on. */
+  /** The end of an axis from zero: an even multiple of a power of ten, so its half is round too. */
+  public static double roundUp(double most) {
+    double step = most > 0 ? 2 * Math.pow(10, Math.floor(Math.log10(most / 2))) : 2;
+    return Math.max(1, Math.ceil(most / step)) * step;
+  }
+
+  /** Adds a panel of bars, which have the colours of the lines. */
+  public void bars(String title, List<Bar> bars) {
+    beginPanel(title, BELOW_BARS);
+    double most = bars.stream().mapToDouble(Bar::value).max().orElse(0);
+    for (int i = 0; i < bars.size(); i++) {
+      double step = (double) panelHeight / bars.size();
+      double y = panelTop - 6 + i * step;
+      double length = most > 0 ? bars.get(i).value() / most * (panelWidth - RIGHT) : 0;
+      add(
+          "<rect x=\"%d\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"/>",
+          panelLeft, y, length, step - 2, colour(i));
+      text(panelLeft + length + 6, y + step / 2 + 3, "start", bars.get(i).label());
+    }
+  }
+
+  /** Adds a panel of lines. The first line of each panel has the same colour, and so on. */
   public void panel(Axis x, Axis y, List<List<Dot>> lines) {
-    int left = width + LEFT;
-    int bottom = TOP + panelHeight;
-    width = left + panelWidth + RIGHT;
-    text(left, TOP - 14, "start", y.title());
+    beginPanel(y.title(), BELOW);
+    int left = panelLeft;
+    int bottom = panelTop + panelHeight;
     text(left + panelWidth / 2.0, bottom + 36, "middle", x.title());
     for (Tick tick : x.ticks()) {
       double at = left + tick.share() * panelWidth;
-      add("<path d=\"M%.1f %dv%d\" stroke=\"#dddddd\"/>", at, TOP, panelHeight);
+      add("<path d=\"M%.1f %dv%d\" stroke=\"#dddddd\"/>", at, panelTop, panelHeight);
       text(at, bottom + 17, "middle", tick.label());
     }
     for (Tick tick : y.ticks()) {
@@ -94,22 +122,35 @@ public final class Chart {
         svg);
   }
 
+  private void beginPanel(String title, int below) {
+    int column = panels++ % panelsInARow;
+    if (column == 0) {
+      panelTop = height + TOP;
+    }
+    panelLeft = column * (LEFT + panelWidth + RIGHT) + LEFT;
+    width = Math.max(width, panelLeft + panelWidth + RIGHT);
+    height = Math.max(height, panelTop + panelHeight + below);
+    text(panelLeft, panelTop - 14, "start", title);
+  }
+
   private void line(List<Dot> dots, int left, String colour) {
     List<String> points = new ArrayList<>();
     for (Dot dot : dots) {
       double x = left + dot.x() * panelWidth;
-      double y = TOP + panelHeight - dot.y() * panelHeight;
+      double y = panelTop + panelHeight - dot.y() * panelHeight;
       points.add(String.format(Locale.ROOT, "%.1f,%.1f", x, y));
       add(
           "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"><title>%s</title></circle>",
           x, y, colour, escaped(dot.tooltip()));
       if (!dot.label().isEmpty()) {
         add(
-            "<text x=\"%.1f\" y=\"%.1f\" font-size=\"10\" fill=\"%s\">%s</text>",
-            x + 6, y - 6, colour, escaped(dot.label()));
+            "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"end\" fill=\"%s\">%s</text>",
+            x - 2, y - 7, colour, escaped(dot.label()));
       }
     }
-    add("<polyline fill=\"none\" stroke=\"%s\" points=\"%s\"/>", colour, String.join(" ", points));
+    add(
+        "<polyline fill=\"none\" stroke-width=\"2\" stroke=\"%s\" points=\"%s\"/>",
+        colour, String.join(" ", points));
   }
 
   private void text(double x, double y, String anchor, String words) {
