@@ -88,6 +88,18 @@ public final class CompareCommand implements Callable<Integer> {
   private int warmUpSeconds;
 
   @Option(
+      names = "--put-warm-up",
+      paramLabel = "S",
+      description =
+          "The same for puts, which come first and meet a cold JVM (default: as --warm-up).")
+  private @Nullable Integer putWarmUpSeconds;
+
+  @Option(
+      names = "--skip-unary",
+      description = "Save time: measure neither the gRPC echo nor Palisade without its client.")
+  private boolean skipUnary;
+
+  @Option(
       names = "--value-bytes",
       paramLabel = "B",
       defaultValue = "128",
@@ -122,6 +134,8 @@ public final class CompareCommand implements Callable<Integer> {
     inFlight.forEach(each -> OptionRange.check("--in-flight", each, 1, 4_096));
     OptionRange.check("--seconds", seconds, 1, 3_600);
     OptionRange.check("--warm-up", warmUpSeconds, 0, 3_600);
+    int putWarmUp = putWarmUpSeconds == null ? warmUpSeconds : putWarmUpSeconds;
+    OptionRange.check("--put-warm-up", putWarmUp, 0, 3_600);
     OptionRange.check("--value-bytes", valueBytes, 1, 64 << 10);
     OptionRange.check("--keys", keys, etcdApi ? fewestWatchedKeys() : 1, 10_000_000);
     @Nullable Path folder = out == null ? null : folder(options.environment().path(out));
@@ -131,10 +145,11 @@ public final class CompareCommand implements Callable<Integer> {
             inFlight.stream().distinct().sorted().toList(),
             seconds,
             warmUpSeconds,
+            putWarmUp,
             valueBytes,
             keys);
     Rounds all = new Rounds(options, plan, rounds);
-    Comparison comparison = etcdApi ? all.runThroughEtcdApi() : all.run(chosen);
+    Comparison comparison = etcdApi ? all.runThroughEtcdApi() : all.run(chosen, !skipUnary);
     show(comparison);
     if (folder != null) {
       write(comparison, folder);

@@ -17,8 +17,9 @@ final class CompareMarkdown {
       %s
       Each system ran as three nodes on the loopback address of this machine, which they \
       shared with the load. The systems took turns: in each of %d rounds every one got fresh \
-      data, %,d keys of %d bytes, %d s of warm-up for each operation, and %d s at each \
-      level. The load is a closed loop, which keeps a fixed number of operations in flight. \
+      data, %,d keys of %d bytes, %d s of warm-up for puts and %d s for other operations, \
+      and %d s at each level. \
+      The load is a closed loop, which keeps a fixed number of operations in flight. \
       The figures are medians over the rounds.
 
       ![Throughput against p99 latency](%s)
@@ -62,6 +63,7 @@ final class CompareMarkdown {
         comparison.rounds(),
         plan.keys(),
         plan.valueBytes(),
+        plan.putWarmUpSeconds(),
         plan.warmUpSeconds(),
         plan.seconds(),
         picture,

@@ -51,6 +51,7 @@ final class CompareTable {
         .put("in_flight", comparison.plan().inFlight())
         .put("seconds", comparison.plan().seconds())
         .put("warm_up_seconds", comparison.plan().warmUpSeconds())
+        .put("put_warm_up_seconds", comparison.plan().putWarmUpSeconds())
         .put("value_bytes", comparison.plan().valueBytes())
         .put("keys", comparison.plan().keys())
         .put("systems", systems(comparison).json())

@@ -109,7 +109,7 @@ final class DriverRun {
   private static long patienceSeconds(DriverPlan plan) {
     long level = plan.seconds() + DRAIN_SECONDS;
     long operation = plan.warmUpSeconds() + DRAIN_SECONDS + level * plan.inFlight().size();
-    return PREPARATION_SECONDS + operation * plan.operations().size();
+    return PREPARATION_SECONDS + plan.putWarmUpSeconds() + operation * plan.operations().size();
   }
 
   private static Thread watchdog(Process driver, long seconds) {

@@ -34,10 +34,14 @@ final class Rounds {
   }
 
   /** Measures Palisade and the peers that can run here. */
-  Comparison run(List<Peer> peers) throws IOException, InterruptedException {
-    takePart(new EchoContender());
+  Comparison run(List<Peer> peers, boolean withUnary) throws IOException, InterruptedException {
+    if (withUnary) {
+      takePart(new EchoContender());
+    }
     takePart(PalisadeContender.bundled());
-    takePart(PalisadeContender.unary());
+    if (withUnary) {
+      takePart(PalisadeContender.unary());
+    }
     invite(peers);
     return measure();
   }

@@ -97,9 +97,10 @@ public final class Driver {
 
   /** Half of the time at the highest level and half at the lowest, which run different code. */
   private void warmUp(Operation operation) throws InterruptedException, TimeoutException {
-    int half = plan.warmUpSeconds() / 2;
-    if (plan.warmUpSeconds() > 0) {
-      loop(operation, Collections.max(plan.levels(operation)), plan.warmUpSeconds() - half);
+    int seconds = operation == Operation.put ? plan.putWarmUpSeconds() : plan.warmUpSeconds();
+    int half = seconds / 2;
+    if (seconds > 0) {
+      loop(operation, Collections.max(plan.levels(operation)), seconds - half);
     }
     if (half > 0) {
       loop(operation, Collections.min(plan.levels(operation)), half);

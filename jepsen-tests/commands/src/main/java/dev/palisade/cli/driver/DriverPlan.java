@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
  * @param inFlight operations at a time, one measurement for each
  * @param seconds how long each measurement takes
  * @param warmUpSeconds how long each operation runs before its first measurement
+ * @param putWarmUpSeconds the same for puts, which come first and meet a cold JVM
  * @param valueBytes size of each value
  * @param keys how many keys there are
  */
@@ -19,9 +20,10 @@ public record DriverPlan(
     List<Integer> inFlight,
     int seconds,
     int warmUpSeconds,
+    int putWarmUpSeconds,
     int valueBytes,
     int keys) {
-  private static final int WORDS = 6;
+  private static final int WORDS = 7;
 
   /** A page is large, so more lists at once would only wait for each other. */
   private static final int MOST_LISTS = 16;
@@ -34,7 +36,8 @@ public record DriverPlan(
 
   /** The same plan for fewer operations. */
   public DriverPlan only(List<Operation> fewer) {
-    return new DriverPlan(fewer, inFlight, seconds, warmUpSeconds, valueBytes, keys);
+    return new DriverPlan(
+        fewer, inFlight, seconds, warmUpSeconds, putWarmUpSeconds, valueBytes, keys);
   }
 
   /** The arguments of a driver's process. */
@@ -44,6 +47,7 @@ public record DriverPlan(
         joined(inFlight),
         Integer.toString(seconds),
         Integer.toString(warmUpSeconds),
+        Integer.toString(putWarmUpSeconds),
         Integer.toString(valueBytes),
         Integer.toString(keys));
   }
@@ -64,7 +68,8 @@ public record DriverPlan(
         Integer.parseInt(words.get(2)),
         Integer.parseInt(words.get(3)),
         Integer.parseInt(words.get(4)),
-        Integer.parseInt(words.get(5)));
+        Integer.parseInt(words.get(5)),
+        Integer.parseInt(words.get(6)));
   }
 
   /** The numbers in flight at which an operation is measured. */

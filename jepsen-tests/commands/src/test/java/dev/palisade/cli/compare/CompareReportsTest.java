@@ -32,6 +32,7 @@ class CompareReportsTest {
         .contains(
             "| cores | 2 |\n",
             "in each of 3 rounds every one got fresh data, 100,000 keys of 128 bytes",
+            "40 s of warm-up for puts and 5 s for other operations",
             "(compare.svg)",
             "| put | 64 | etcd | 10,000 | 9,000 to 11,000 | 15.00 | 30.00 | 30.00 | 3 |"
                 + " fdatasync on <a majority> \\| always |\n",

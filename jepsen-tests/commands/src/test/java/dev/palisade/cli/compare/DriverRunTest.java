@@ -17,7 +17,7 @@ class DriverRunTest {
   private static final Measurement MEASURED =
       new Measurement(Operation.get, 16, 12_345.6, 0.75, 2.125, 9, 3);
   private static final DriverPlan PLAN =
-      new DriverPlan(List.of(Operation.get), List.of(16), 1, 0, 1, 1);
+      new DriverPlan(List.of(Operation.get), List.of(16), 1, 0, 0, 1, 1);
 
   @TempDir private Path folder = Path.of("");
 

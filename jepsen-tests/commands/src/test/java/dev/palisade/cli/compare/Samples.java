@@ -32,7 +32,7 @@ final class Samples {
     syncs.add(new SyncProbe.Cost(512, 2_000, 0.5, 1.5));
     return new Comparison(
         new Machine(Map.of("cores", "2")),
-        new DriverPlan(List.of(Operation.put), List.of(1, 64), 10, 5, 128, 100_000),
+        new DriverPlan(List.of(Operation.put), List.of(1, 64), 10, 5, 40, 128, 100_000),
         3,
         List.of(
             participant("palisade", "fdatasync on a majority"),

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class DriverTest {
   private static final DriverPlan PLAN =
-      new DriverPlan(List.of(Operation.put, Operation.get), List.of(1, 4), 1, 0, 16, 50);
+      new DriverPlan(List.of(Operation.put, Operation.get), List.of(1, 4), 1, 0, 1, 16, 50);
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -48,7 +48,7 @@ class DriverTest {
   void aPlanSurvivesItsWayToTheProcess() {
     assertThat(DriverPlan.of(PLAN.words())).isEqualTo(PLAN);
     assertThatThrownBy(() -> DriverPlan.of(List.of("put", "1")))
-        .hasMessageContaining("a plan has 6 words, not 2");
+        .hasMessageContaining("a plan has 7 words, not 2");
   }
 
   @Test
