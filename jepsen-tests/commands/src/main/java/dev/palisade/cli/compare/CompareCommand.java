@@ -1,21 +1,18 @@
 package dev.palisade.cli.compare;
 
-import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.OptionRange;
-import dev.palisade.cli.base.Reasons;
 import dev.palisade.cli.driver.DriverPlan;
 import dev.palisade.cli.driver.Operation;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures Palisade and other systems alternately. */
@@ -57,12 +54,7 @@ public final class CompareCommand implements Callable<Integer> {
               + " page of 500 keys, with at most 16 in flight.")
   private boolean etcdApi;
 
-  @Option(
-      names = "--rounds",
-      paramLabel = "N",
-      defaultValue = "3",
-      description = "How often each system is measured (default: ${DEFAULT-VALUE}).")
-  private int rounds;
+  @Mixin private RoundOptions run = new RoundOptions();
 
   @Option(
       names = "--in-flight",
@@ -113,15 +105,6 @@ public final class CompareCommand implements Callable<Integer> {
       description = "Number of keys (default: ${DEFAULT-VALUE}).")
   private int keys;
 
-  @Option(
-      names = "--out",
-      paramLabel = "FOLDER",
-      description = "Write compare.md, compare.json and compare.svg into this folder.")
-  private @Nullable String out;
-
-  @Option(names = "--json", description = "The same as -o json.")
-  private boolean json;
-
   /** With the options of all commands. */
   public CompareCommand(GlobalOptions options) {
     this.options = options;
@@ -130,7 +113,6 @@ public final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     List<Peer> chosen = Peer.named(peers);
-    OptionRange.check("--rounds", rounds, 1, 1_000);
     inFlight.forEach(each -> OptionRange.check("--in-flight", each, 1, 4_096));
     OptionRange.check("--seconds", seconds, 1, 3_600);
     OptionRange.check("--warm-up", warmUpSeconds, 0, 3_600);
@@ -138,7 +120,7 @@ public final class CompareCommand implements Callable<Integer> {
     OptionRange.check("--put-warm-up", putWarmUp, 0, 3_600);
     OptionRange.check("--value-bytes", valueBytes, 1, 64 << 10);
     OptionRange.check("--keys", keys, etcdApi ? fewestWatchedKeys() : 1, 10_000_000);
-    @Nullable Path folder = out == null ? null : folder(options.environment().path(out));
+    run.prepare(options);
     DriverPlan plan =
         new DriverPlan(
             etcdApi ? List.of(Operation.values()) : List.of(Operation.put, Operation.get),
@@ -148,18 +130,16 @@ public final class CompareCommand implements Callable<Integer> {
             putWarmUp,
             valueBytes,
             keys);
-    Rounds all = new Rounds(options, plan, rounds);
+    Rounds all = new Rounds(options, plan, run.rounds());
     Comparison comparison = etcdApi ? all.runThroughEtcdApi() : all.run(chosen, !skipUnary);
     show(comparison);
-    if (folder != null) {
-      write(comparison, folder);
-    }
-    // A peer that is not available is not an error; Palisade itself must have run.
-    for (Participant each : comparison.withProblems()) {
-      if (each.title().startsWith(PalisadeContender.NAME)) {
-        throw new CommandFailed(ExitCode.ERROR, each.title() + " " + each.problem().orElseThrow());
-      }
-    }
+    run.write(
+        options,
+        "compare",
+        CompareMarkdown.of(comparison, PICTURE),
+        CompareTable.json(comparison),
+        ThroughputPicture.of(comparison));
+    comparison.participants().forEach(Participant::failIfPalisadeDid);
     return ExitCode.OK;
   }
 
@@ -168,17 +148,8 @@ public final class CompareCommand implements Callable<Integer> {
     return Math.max(SpreadEtcdClient.WATCHES, Collections.max(inFlight));
   }
 
-  /** Created before the first measurement, so that a bad path does not waste an hour. */
-  private static Path folder(Path folder) throws IOException {
-    try {
-      return Files.createDirectories(folder);
-    } catch (IOException e) {
-      throw Reasons.whileTrying("cannot create the folder " + folder + " of --out", e);
-    }
-  }
-
   private void show(Comparison comparison) {
-    if (json || options.wantsJson()) {
+    if (run.wantsJson(options)) {
       options.environment().out().println(CompareTable.json(comparison));
     } else {
       options.environment().out().print(options.fit(CompareTable.results(comparison)));
@@ -190,16 +161,5 @@ public final class CompareCommand implements Callable<Integer> {
       }
     }
     options.environment().out().flush();
-  }
-
-  private void write(Comparison comparison, Path folder) throws IOException {
-    try {
-      Files.writeString(folder.resolve("compare.md"), CompareMarkdown.of(comparison, PICTURE));
-      Files.writeString(folder.resolve("compare.json"), CompareTable.json(comparison) + "\n");
-      Files.writeString(folder.resolve(PICTURE), ThroughputPicture.of(comparison));
-    } catch (IOException e) {
-      throw Reasons.whileTrying("cannot write the comparison into " + folder, e);
-    }
-    options.note("written: compare.md, compare.json and compare.svg in " + folder);
   }
 }

@@ -29,6 +29,13 @@ record EtcdApiContender(ComparedSystem store, Nodes nodes) implements ComparedSy
         MeasuredSystem.palisade::setup);
   }
 
+  /** Adds Palisade, and etcd if it is installed. */
+  static void addBoth(Turns<? super EtcdApiContender> turns) {
+    turns.add(palisade());
+    EtcdContender.unavailableReason()
+        .ifPresentOrElse(why -> turns.leaveOut("etcd", why), () -> turns.add(etcd()));
+  }
+
   RigCluster startNodes(TemporaryFolder folder) throws IOException, InterruptedException {
     return nodes.setup().withEtcdApi().startIn(folder);
   }

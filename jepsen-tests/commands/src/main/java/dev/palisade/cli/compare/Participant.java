@@ -1,5 +1,7 @@
 package dev.palisade.cli.compare;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.driver.Operation;
 import java.util.EnumMap;
 import java.util.Map;
@@ -34,6 +36,13 @@ record Participant(
   /** The same system, after it has failed. */
   Participant failed(String how) {
     return new Participant(title, version, guarantees, settings, Optional.of(how));
+  }
+
+  /** A peer that is not available is not an error; Palisade itself must have run. */
+  void failIfPalisadeDid() {
+    if (problem.isPresent() && title.startsWith(PalisadeContender.NAME)) {
+      throw new CommandFailed(ExitCode.ERROR, title + " " + problem.get());
+    }
   }
 
   /** What an answer of this system guarantees. */
