@@ -127,6 +127,7 @@ class ArchitectureTest {
   static final ArchRule theRoomsOfTheStateAreLayers =
       layers(
           "dev.palisade.kv.state",
+          "prefixes",
           "lock",
           "session",
           "codec",

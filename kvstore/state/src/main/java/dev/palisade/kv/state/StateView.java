@@ -15,6 +15,7 @@ import dev.palisade.kv.state.keys.RecentRevisions;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.lease.LeasedKeys;
+import dev.palisade.kv.state.prefixes.PrefixReader;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
@@ -165,6 +166,11 @@ public final class StateView implements AutoCloseable {
   /** Reads what revisions have changed. */
   public ChangeReader changes() {
     return new ChangeReader(snapshot, position, epochs);
+  }
+
+  /** Reads what prefixes hold. */
+  public PrefixReader prefixes() {
+    return new PrefixReader(snapshot, position);
   }
 
   /** The hash of the state recomputed from every row, as 16 bytes. Slow. */

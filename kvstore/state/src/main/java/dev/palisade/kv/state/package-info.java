@@ -8,9 +8,10 @@
  * entries give the same state, answers and state hash on every replica, however they are batched.
  * docs/formats-state.md describes the rows.
  *
- * <p>Imports the packages below it, which depend on each other in one direction: {@code lock},
- * {@code keys}, then {@code fence}, {@code lease}, {@code session} and {@code auth}, then {@code
- * command}, then {@code store}. {@code ModelTest} compares the machine with a naive model.
+ * <p>Imports the packages below it, which depend on each other in one direction: {@code prefixes},
+ * {@code lock}, {@code keys}, then {@code fence}, {@code lease}, {@code session} and {@code auth},
+ * then {@code command}, then {@code store}. {@code ModelTest} compares the machine with a naive
+ * model.
  */
 @NullMarked
 package dev.palisade.kv.state;
