@@ -1,0 +1,189 @@
+package dev.palisade.kv.server.service;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.node.ObserverRead;
+import dev.palisade.kv.edge.wire.WireErrors;
+import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.kv.state.StateView;
+import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.prefixes.Amount;
+import dev.palisade.kv.state.prefixes.Growth;
+import dev.palisade.kv.state.prefixes.PrefixTree;
+import dev.palisade.kv.state.prefixes.Sizes;
+import dev.palisade.proto.kv.Error.Outcome;
+import dev.palisade.proto.kv.GrowingPrefix;
+import dev.palisade.proto.kv.PrefixAmount;
+import dev.palisade.proto.kv.PrefixRow;
+import dev.palisade.proto.kv.PrefixesRequest;
+import dev.palisade.proto.kv.PrefixesResponse;
+import dev.palisade.raft.replica.Replica;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the tree of prefixes. The applier only opens a view. A thread of its own reads it, one
+ * call at a time, because the threads of {@link LongReads} may be busy with the very client that
+ * the operator looks for. That thread exists only while somebody asks. Thread-safe.
+ */
+public final class PrefixesCall {
+  private static final long DEFAULT_WINDOW_SECONDS = 10;
+  private static final long MOST_WINDOW_SECONDS = 3_600;
+  private static final long VIEW_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final int node;
+  private final Replica<?> replica;
+  private final Supplier<StateView> views;
+  private final ClientLoop clients;
+  private final Semaphore places = new Semaphore(PrefixTree.MOST_PREFIXES);
+  private final PrefixTree tree =
+      new PrefixTree(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+  private final Executor reader =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          5,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("prefix-reader").factory());
+
+  /**
+   * @param views is called by the applying thread
+   */
+  public PrefixesCall(int node, Replica<?> replica, Supplier<StateView> views, ClientLoop clients) {
+    this.node = node;
+    this.replica = replica;
+    this.views = views;
+    this.clients = clients;
+  }
+
+  void serve(PrefixesRequest request, StreamObserver<PrefixesResponse> observer) {
+    LoopObserver<PrefixesResponse> caller = new LoopObserver<>(observer, clients);
+    String problem = problemOf(request);
+    if (problem != null) {
+      caller.onError(ErrorStatus.of(WireErrors.invalid(problem)));
+      return;
+    }
+    if (!places.tryAcquire()) {
+      caller.onError(
+          ErrorStatus.of(
+              WireErrors.overloaded(
+                  "%d calls already wait for a count of prefixes; try again"
+                      .formatted(PrefixTree.MOST_PREFIXES))));
+      return;
+    }
+    Runnable looked =
+        () -> {
+          StateView view = views.get();
+          long wallMillis = System.currentTimeMillis();
+          reader.execute(() -> answer(request, view, wallMillis, caller));
+        };
+    Runnable missed =
+        () -> {
+          places.release();
+          caller.onError(
+              ErrorStatus.of(
+                  WireErrors.deadline("the state was busy for too long", Outcome.REFUSED)));
+        };
+    replica.readForObserver(
+        new ObserverRead(System.nanoTime() + VIEW_TIMEOUT_NANOS, looked, missed));
+  }
+
+  private static @Nullable String problemOf(PrefixesRequest request) {
+    if (request.getPrefix().size() > Limits.KEY_BYTES) {
+      return "prefix of %,d bytes exceeds the %,d of a key"
+          .formatted(request.getPrefix().size(), Limits.KEY_BYTES);
+    }
+    long seconds = Integer.toUnsignedLong(request.getWindowSeconds());
+    return seconds > MOST_WINDOW_SECONDS
+        ? "invalid window of %,d s; expected at most %,d s".formatted(seconds, MOST_WINDOW_SECONDS)
+        : null;
+  }
+
+  private synchronized void answer(
+      PrefixesRequest request,
+      StateView view,
+      long wallMillis,
+      LoopObserver<PrefixesResponse> caller) {
+    try (view) {
+      if (caller.isCancelled()) {
+        return;
+      }
+      byte[] prefix = request.getPrefix().toByteArray();
+      if (request.getRecount()) {
+        tree.expire(prefix);
+      }
+      long seconds =
+          request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
+      caller.answer(
+          wire(
+              prefix,
+              tree.report(
+                  view.prefixes(), prefix, wallMillis, TimeUnit.SECONDS.toMillis(seconds))));
+    } catch (RuntimeException e) {
+      caller.onError(
+          ErrorStatus.of(WireErrors.overloaded("the state could not be read: " + e.getMessage())));
+    } finally {
+      places.release();
+    }
+  }
+
+  private PrefixesResponse wire(byte[] prefix, PrefixTree.Report report) {
+    Growth growth = report.growth();
+    PrefixesResponse.Builder response =
+        PrefixesResponse.newBuilder()
+            .setNode(node)
+            .setCounting(report.isCounting())
+            .setCountedKeys(report.countedKeys())
+            .setAgeMillis(report.ageMillis())
+            .setWindowMillis(growth.millis());
+    for (Growth.Growing each : growth.fastest()) {
+      response.addGrowing(
+          GrowingPrefix.newBuilder()
+              .setPrefix(ByteString.copyFrom(each.prefix()))
+              .setGrowth(wire(each.amount())));
+    }
+    Sizes sizes = report.sizes();
+    if (sizes == null) {
+      return response.build();
+    }
+    boolean hasHistory = report.hasHistory();
+    response.setTotal(wire(prefix, sizes.total(), hasHistory, growth.total()));
+    for (int i = 0; i < sizes.children().size(); i++) {
+      Sizes.Row child = sizes.children().get(i);
+      response.addChildren(
+          wire(prefix, child, hasHistory, growth.children().get(i))
+              .setSingleKey(!child.name().isPrefix()));
+    }
+    Sizes.Row rest = sizes.rest();
+    if (rest.live().count() > 0 || rest.history().count() > 0 || growth.rest().count() != 0) {
+      response.setRest(wire(prefix, rest, hasHistory, growth.rest()));
+    }
+    return response.build();
+  }
+
+  private static PrefixRow.Builder wire(
+      byte[] prefix, Sizes.Row row, boolean hasHistory, Amount growth) {
+    PrefixRow.Builder wire =
+        PrefixRow.newBuilder()
+            .setPrefix(ByteString.copyFrom(row.name().after(prefix)))
+            .setLive(wire(row.live()))
+            .setGrowth(wire(growth));
+    return hasHistory ? wire.setHistory(wire(row.history())) : wire;
+  }
+
+  private static PrefixAmount wire(Amount amount) {
+    return PrefixAmount.newBuilder()
+        .setCount(amount.count())
+        .setBytes(amount.bytes())
+        .setCountEstimated(amount.isCountEstimated())
+        .setBytesEstimated(amount.areBytesEstimated())
+        .build();
+  }
+}
