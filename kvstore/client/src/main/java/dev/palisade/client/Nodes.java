@@ -20,6 +20,8 @@ import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.OpenConsoleRequest;
 import dev.palisade.proto.kv.OpenConsoleResponse;
+import dev.palisade.proto.kv.PrefixesRequest;
+import dev.palisade.proto.kv.PrefixesResponse;
 import dev.palisade.proto.kv.SaveSnapshotRequest;
 import dev.palisade.proto.kv.SnapshotsGrpc;
 import dev.palisade.proto.kv.StateHashRequest;
@@ -310,6 +312,29 @@ public final class Nodes {
             .withDeadlineAfter(calls.defaultTimeout().toNanos(), TimeUnit.NANOSECONDS),
         answer);
     return answer.future;
+  }
+
+  /**
+   * The keys, bytes, history and growth of a prefix and its children, as a node has them. While the
+   * answer says that the node is still counting, call this again without {@code recount}.
+   *
+   * @param window how far growth looks back, from a second to an hour
+   * @param recount whether the node must not reuse an earlier result
+   */
+  public PrefixesResponse prefixes(
+      String endpoint, Bytes prefix, Duration window, boolean recount) {
+    Answer<PrefixesResponse, PrefixesResponse> answer =
+        new Answer<>("prefixes", endpoint, REPEATABLE, Function.identity());
+    DiagnosticsGrpc.newStub(channel(endpoint))
+        .withDeadlineAfter(DEBUG_SECONDS, TimeUnit.SECONDS)
+        .prefixes(
+            PrefixesRequest.newBuilder()
+                .setPrefix(prefix.content())
+                .setWindowSeconds((int) Math.max(1, Math.min(window.toSeconds(), Integer.MAX_VALUE)))
+                .setRecount(recount)
+                .build(),
+            answer);
+    return calls.await(answer.future, "prefixes", REPEATABLE);
   }
 
   /** The console has TLS if it needs a key, even if this client has reached a port without. */

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> PAGES =
-      List.of("overview", "fences", "keys", "members", "events");
+      List.of("overview", "fences", "keys", "space", "members", "events");
 
   private TemporaryCluster temporary;
   private Browser browser;

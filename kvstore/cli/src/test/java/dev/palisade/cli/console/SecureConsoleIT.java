@@ -63,6 +63,8 @@ class SecureConsoleIT {
       browser.await("main", "principal 'billing' may not read");
       browser.type("#keys-begin", "jobs/");
       browser.await("main", "jobs/1");
+      browser.evaluate("location.hash = 'space'");
+      browser.await("#space", "principal 'billing' lacks the verb admin");
       browser.evaluate("location.hash = 'events'");
       browser.await("#log", "You may not see this: principal 'billing' lacks the verb admin");
       browser.evaluate("[...document.querySelectorAll('.bar button')][0].click()");

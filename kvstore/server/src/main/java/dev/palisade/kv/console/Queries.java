@@ -2,10 +2,12 @@ package dev.palisade.kv.console;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.KeyValue;
 import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.PrefixesRequest;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.proto.kv.RangeResponse;
 import java.net.URI;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class Queries {
   private static final int MOST_KEYS = 100;
   private static final long ANSWER_MILLIS = 5_000;
+  private static final long COUNT_MILLIS = 15_000;
 
   /** A longer value would cost the node and the browser many times its size. */
   private static final int MOST_VALUE_BYTES = 3 << 19;
@@ -64,6 +67,15 @@ final class Queries {
                       .setAtRevision(number(given, "revision"))
                       .setAtHlc(number(given, "millis") << 16)
                       .build()));
+      case "prefixes" ->
+          DiagnosticsGrpc.newBlockingStub(channels.toLeader())
+              .withDeadlineAfter(COUNT_MILLIS, TimeUnit.MILLISECONDS)
+              .prefixes(
+                  PrefixesRequest.newBuilder()
+                      .setPrefix(bytes(given, "prefix"))
+                      .setWindowSeconds(Math.clamp(number(given, "seconds"), 0, Integer.MAX_VALUE))
+                      .setRecount(given.containsKey("recount"))
+                      .build());
       default -> throw new IllegalArgumentException("there is no request '%s'".formatted(what));
     };
   }

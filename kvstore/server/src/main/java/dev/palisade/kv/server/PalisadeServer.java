@@ -47,6 +47,7 @@ import dev.palisade.kv.server.service.LongReads;
 import dev.palisade.kv.server.service.NodeService;
 import dev.palisade.kv.server.service.NodeStorage;
 import dev.palisade.kv.server.service.OperationServices;
+import dev.palisade.kv.server.service.PrefixesCall;
 import dev.palisade.kv.server.service.SnapshotService;
 import dev.palisade.kv.server.service.WireFigures;
 import dev.palisade.kv.state.RestorableStateMachine;
@@ -299,7 +300,9 @@ public final class PalisadeServer implements AutoCloseable {
             figures,
             timer.thread(),
             clients,
-            new ActivityCalls(edge, replica, state::machine, longReads, clients)));
+            new ActivityCalls(edge, replica, state::machine, longReads, clients),
+            new PrefixesCall(
+                config.self().value(), replica, () -> state.machine().view(), longReads, clients)));
     return services;
   }
 

@@ -24,6 +24,8 @@ import dev.palisade.proto.kv.LoadResponse;
 import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.proto.kv.OpenConsoleRequest;
 import dev.palisade.proto.kv.OpenConsoleResponse;
+import dev.palisade.proto.kv.PrefixesRequest;
+import dev.palisade.proto.kv.PrefixesResponse;
 import dev.palisade.raft.Shares;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -48,6 +50,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
   private final ClientLoop clients;
   private final DebugFilesCall debugFiles;
   private final ActivityCalls activity;
+  private final PrefixesCall prefixes;
 
   /** By the network that the calls come from. */
   private final Shares<String> followers = new Shares<>(MOST_FOLLOWERS);
@@ -58,7 +61,8 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
       ServerFigures figures,
       ScheduledExecutorService timer,
       ClientLoop clients,
-      ActivityCalls activity) {
+      ActivityCalls activity,
+      PrefixesCall prefixes) {
     this.activity = activity;
     this.events = memory.events();
     this.earlier = memory.figures();
@@ -66,12 +70,18 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
     this.figures = figures;
     this.timer = timer;
     this.clients = clients;
+    this.prefixes = prefixes;
     debugFiles = new DebugFilesCall(node, memory.report(), timer, clients);
   }
 
   @Override
   public void collect(CollectRequest request, StreamObserver<CollectResponse> caller) {
     debugFiles.serve((ServerCallStreamObserver<CollectResponse>) caller);
+  }
+
+  @Override
+  public void prefixes(PrefixesRequest request, StreamObserver<PrefixesResponse> caller) {
+    prefixes.serve(request, caller);
   }
 
   @Override

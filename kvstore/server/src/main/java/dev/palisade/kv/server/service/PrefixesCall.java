@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.service;
 
+import dev.palisade.kv.edge.read.RangeReader;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.wire.WireErrors;
@@ -28,9 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the tree of prefixes. The applier only opens a view. A thread of its own reads it, one
- * call at a time, because the threads of {@link LongReads} may be busy with the very client that
- * the operator looks for. That thread exists only while somebody asks. Thread-safe.
+ * Serves the tree of prefixes. The applier only opens a view. The thread for inspections reads it, one call at a time. Thread-safe.
  */
 public final class PrefixesCall {
   private static final long DEFAULT_WINDOW_SECONDS = 10;
@@ -44,19 +43,13 @@ public final class PrefixesCall {
   private final Semaphore places = new Semaphore(PrefixTree.MOST_PREFIXES);
   private final PrefixTree tree =
       new PrefixTree(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-  private final Executor reader =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          5,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          Thread.ofPlatform().daemon().name("prefix-reader").factory());
+  private final LongReads longReads;
 
   /**
    * @param views is called by the applying thread
    */
-  public PrefixesCall(int node, Replica<?> replica, Supplier<StateView> views, ClientLoop clients) {
+  public PrefixesCall(int node, Replica<?> replica, Supplier<StateView> views, LongReads longReads, ClientLoop clients) {
+this.longReads = longReads;
     this.node = node;
     this.replica = replica;
     this.views = views;
@@ -82,7 +75,17 @@ public final class PrefixesCall {
         () -> {
           StateView view = views.get();
           long wallMillis = System.currentTimeMillis();
-          reader.execute(() -> answer(request, view, wallMillis, caller));
+          longReads.inspect(view, new RangeReader.LongRead() {
+@Override public void run(StateView state, Runnable pause) {
+if (!caller.isCancelled()) { caller.answer(answer(request, state, wallMillis)); }
+places.release();
+}
+
+@Override public void failed(String why) {
+places.release();
+caller.onError(ErrorStatus.of(WireErrors.overloaded(why)));
+}
+});
         };
     Runnable missed =
         () -> {
@@ -106,33 +109,15 @@ public final class PrefixesCall {
         : null;
   }
 
-  private synchronized void answer(
-      PrefixesRequest request,
-      StateView view,
-      long wallMillis,
-      LoopObserver<PrefixesResponse> caller) {
-    try (view) {
-      if (caller.isCancelled()) {
-        return;
-      }
+  private synchronized PrefixesResponse answer(PrefixesRequest request, StateView view, long wallMillis) {
       byte[] prefix = request.getPrefix().toByteArray();
       if (request.getRecount()) {
         tree.expire(prefix);
       }
       long seconds =
           request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
-      caller.answer(
-          wire(
-              prefix,
-              tree.report(
-                  view.prefixes(), prefix, wallMillis, TimeUnit.SECONDS.toMillis(seconds))));
-    } catch (RuntimeException e) {
-      caller.onError(
-          ErrorStatus.of(WireErrors.overloaded("the state could not be read: " + e.getMessage())));
-    } finally {
-      places.release();
-    }
-  }
+return wire(prefix, tree.report(view.prefixes(), prefix, wallMillis, TimeUnit.SECONDS.toMillis(seconds)));
+}
 
   private PrefixesResponse wire(byte[] prefix, PrefixTree.Report report) {
     Growth growth = report.growth();

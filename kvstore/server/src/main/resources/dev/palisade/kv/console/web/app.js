@@ -11,6 +11,7 @@ import { Keys } from "./keys.js";
 import { SignIn, needsLogin, renew, session, signOut } from "./login.js";
 import { Members } from "./members.js";
 import { Overview } from "./overview.js";
+import { Space } from "./space.js";
 import { nodes, store } from "./state.js";
 
 const PAGES = [
@@ -20,8 +21,9 @@ const PAGES = [
   ["members", "Members", Members],
   ["events", "Events", Events],
   ["load", "Load", Load],
+  ["space", "Space", Space],
 ];
-const OF_PRINCIPALS = ["fences", "keys", "events", "load"];
+const OF_PRINCIPALS = ["fences", "keys", "events", "load", "space"];
 const THEMES = ["auto", "light", "dark"];
 const FRAME_MILLIS = 200;
 

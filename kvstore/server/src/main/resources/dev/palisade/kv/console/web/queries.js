@@ -64,3 +64,7 @@ export async function startBefore(prefix, from, asOf) {
 
 /** The version of a key at a moment; undefined if it had none. */
 export const version = async (key, at) => (await ask("get", { key: parameter(key), ...at })).kv;
+
+/** What a prefix holds, and how it grew in so many seconds. */
+export const prefixes = (prefix, seconds, recount) =>
+  ask("prefixes", { prefix: parameter(prefix), seconds, ...(recount && { recount }) });
