@@ -60,6 +60,7 @@ public final class TopCommand extends TopView {
     CommandLine top = new CommandLine(new TopCommand(options));
     top.addSubcommand(new TopLoad(options));
     top.addSubcommand(new TopLocks(options));
+    top.addSubcommand(new TopPrefixes(options));
     return top;
   }
 
