@@ -27,6 +27,11 @@ final class DriverRun {
   /** Where a driver's standard error goes. */
   static final String LOG = "driver.log";
 
+  /** Reads one line of a driver. */
+  interface Parser<T> {
+    T parse(String line) throws IOException;
+  }
+
   private DriverRun() {}
 
   /**
@@ -39,15 +44,22 @@ final class DriverRun {
   static List<Measurement> run(
       List<String> command, DriverPlan plan, Path folder, Consumer<Measurement> seen)
       throws IOException, InterruptedException {
+    return run(command, patienceSeconds(plan), folder, DriverRun::parse, seen);
+  }
+
+  /** The same for a driver that prints other results, and is killed after this time. */
+  static <T> List<T> run(
+      List<String> command, long patienceSeconds, Path folder, Parser<T> parser, Consumer<T> seen)
+      throws IOException, InterruptedException {
     Path log = folder.resolve(LOG);
     Process driver =
         new ProcessBuilder(command).directory(folder.toFile()).redirectError(log.toFile()).start();
     Thread atExit = new Thread(driver::destroyForcibly, "end-driver");
     Runtime.getRuntime().addShutdownHook(atExit);
-    Thread watchdog = watchdog(driver, patienceSeconds(plan));
+    Thread watchdog = watchdog(driver, patienceSeconds);
     try {
       driver.getOutputStream().close();
-      List<Measurement> measurements = read(driver, seen);
+      List<T> measurements = read(driver, parser, seen);
       int exitCode = driver.waitFor();
       if (exitCode != 0) {
         throw new IOException("its driver failed: " + lastLine(log, exitCode));
@@ -60,13 +72,13 @@ final class DriverRun {
     }
   }
 
-  private static List<Measurement> read(Process driver, Consumer<Measurement> seen)
+  private static <T> List<T> read(Process driver, Parser<T> parser, Consumer<T> seen)
       throws IOException {
-    List<Measurement> measurements = new ArrayList<>();
+    List<T> measurements = new ArrayList<>();
     try (BufferedReader lines = driver.inputReader()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith("{")) { // Libraries may print whatever they like.
-          Measurement measurement = parse(line);
+          T measurement = parser.parse(line);
           seen.accept(measurement);
           measurements.add(measurement);
         }

@@ -32,12 +32,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A client of etcd's gRPC API with one connection to each node, which it calls in turn. */
 final class SpreadEtcdClient implements KubernetesWork {
   static final int WATCHES = 100;
   private static final int PAGE_KEYS = 500;
+  private static final int LARGE_PAGE_KEYS = 10_000;
   private static final long TIMEOUT_SECONDS = 15;
   private static final RangeRequest FIRST_PAGE =
       RangeRequest.newBuilder()
@@ -78,24 +80,102 @@ final class SpreadEtcdClient implements KubernetesWork {
 
   @Override
   public void watch(int keys) {
-    RangeRequest request = FIRST_PAGE.toBuilder().setKeysOnly(true).setLimit(10_000).build();
-    RangeResponse page;
-    do {
-      page = call(KVGrpc.getRangeMethod(), request).join();
-      page.getKvsList().forEach(this::learn);
-      request = after(request, page);
-    } while (page.getMore());
+    readAll(FIRST_PAGE.toBuilder().setKeysOnly(true), this::learn);
     for (int watch = 0; watch < WATCHES; watch++) {
       WatchCreateRequest.Builder part =
           WatchCreateRequest.newBuilder()
               .setKey(key(keys * watch / WATCHES))
               .setRangeEnd(key(keys * (watch + 1) / WATCHES))
               .setPrevKv(true);
-      Events events = new Events();
-      WatchGrpc.newStub(nextChannel())
-          .watch(events)
-          .onNext(WatchRequest.newBuilder().setCreateRequest(part).build());
-      events.created.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+      open(part, this::deliver);
+    }
+  }
+
+  /** Starts one transaction that puts the keys with these numbers. */
+  CompletableFuture<?> putAll(int from, int toExclusive, BenchKeys content) {
+    TxnRequest.Builder all = TxnRequest.newBuilder();
+    for (int number = from; number < toExclusive; number++) {
+      all.addSuccess(
+          RequestOp.newBuilder().setRequestPut(putOf(key(number), content.value(number))));
+    }
+    return call(KVGrpc.getTxnMethod(), all.build());
+  }
+
+  long count() {
+    return call(KVGrpc.getRangeMethod(), FIRST_PAGE.toBuilder().setCountOnly(true).build())
+        .join()
+        .getCount();
+  }
+
+  long revision() {
+    return call(KVGrpc.getRangeMethod(), getOf(key(0))).join().getHeader().getRevision();
+  }
+
+  /** Reads all keys and values of a revision, and returns their number. */
+  long list(long revision) {
+    return readAll(FIRST_PAGE.toBuilder().setRevision(revision), _ -> {});
+  }
+
+  /** Watches all keys from after one revision up to another, and returns the number of events. */
+  long catchUp(long afterRevision, long lastRevision) {
+    if (lastRevision == afterRevision) {
+      return 0;
+    }
+    AtomicInteger events = new AtomicInteger();
+    CompletableFuture<Integer> done = new CompletableFuture<>();
+    WatchCreateRequest.Builder all =
+        WatchCreateRequest.newBuilder()
+            .setKey(FIRST_PAGE.getKey())
+            .setRangeEnd(FIRST_PAGE.getRangeEnd())
+            .setStartRevision(afterRevision + 1)
+            .setPrevKv(true);
+    open(
+        all,
+        event -> {
+          int seen = events.incrementAndGet();
+          if (event.getKv().getModRevision() >= lastRevision) {
+            done.complete(seen);
+          }
+        });
+    int before = -1;
+    while (!done.isDone() && events.get() > before) {
+      before = events.get();
+      done.copy().completeOnTimeout(0, TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
+    if (!done.isDone()) {
+      throw new IllegalStateException(
+          "a watch got no event for %d s before it reached revision %d"
+              .formatted(TIMEOUT_SECONDS, lastRevision));
+    }
+    return done.join();
+  }
+
+  private long readAll(RangeRequest.Builder first, Consumer<KeyValue> reader) {
+    RangeRequest request = first.setLimit(LARGE_PAGE_KEYS).build();
+    long keys = 0;
+    RangeResponse page;
+    do {
+      page = call(KVGrpc.getRangeMethod(), request).join();
+      page.getKvsList().forEach(reader);
+      keys += page.getKvsCount();
+      request = after(request, page);
+    } while (page.getMore());
+    return keys;
+  }
+
+  private void open(WatchCreateRequest.Builder watch, Consumer<Event> reader) {
+    Events events = new Events(reader);
+    WatchGrpc.newStub(nextChannel())
+        .watch(events)
+        .onNext(WatchRequest.newBuilder().setCreateRequest(watch).build());
+    events.created.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  private void deliver(Event event) {
+    learn(event.getKv());
+    CompletableFuture<Event> update = awaited.get(event.getKv().getKey());
+    if (update != null && event.hasPrevKv()) {
+      update.complete(event);
     }
   }
 
@@ -186,19 +266,18 @@ final class SpreadEtcdClient implements KubernetesWork {
   }
 
   /** One watch. If it ends, the updates of its keys fail, because their events do not come. */
-  private final class Events implements StreamObserver<WatchResponse> {
+  private static final class Events implements StreamObserver<WatchResponse> {
     private final CompletableFuture<WatchResponse> created = new CompletableFuture<>();
+    private final Consumer<Event> reader;
+
+    Events(Consumer<Event> reader) {
+      this.reader = reader;
+    }
 
     @Override
     public void onNext(WatchResponse response) {
       created.complete(response);
-      for (Event event : response.getEventsList()) {
-        learn(event.getKv());
-        CompletableFuture<Event> update = awaited.get(event.getKv().getKey());
-        if (update != null && event.hasPrevKv()) {
-          update.complete(event);
-        }
-      }
+      response.getEventsList().forEach(reader);
     }
 
     @Override

@@ -6,9 +6,13 @@
  * Results} gathers what the drivers print; {@code Comparison} is shown as table, Markdown, JSON and
  * picture.
  *
+ * <p>{@code bench cold} and {@code bench large} take the same {@code Turns} with a {@code
+ * Scenario}, whose results are {@code Figures}.
+ *
  * <p>Imports {@code cli.rig}, {@code cli.bench}, {@code cli.driver}, {@code cli.load}, {@code
- * cli.local} and {@code cli.output}, etcd's wire contract, and from the harness the class that
- * finds programs. {@code CompareIT} shows a run, {@code ResultsTest} the medians and ratios.
+ * cli.local} and {@code cli.output}, etcd's wire contract, and from the harness its cluster and the
+ * class that finds programs. {@code CompareIT} shows a run, {@code ResultsTest} the medians and
+ * ratios.
  */
 @NullMarked
 package dev.palisade.cli.compare;

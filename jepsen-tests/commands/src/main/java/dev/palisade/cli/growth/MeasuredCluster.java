@@ -9,6 +9,7 @@ import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.load.BenchCommand;
 import dev.palisade.cli.rig.ClusterSetup;
+import dev.palisade.cli.rig.ProcessUse;
 import dev.palisade.cli.rig.Puts;
 import dev.palisade.cli.rig.Retries;
 import dev.palisade.cli.rig.RigCluster;

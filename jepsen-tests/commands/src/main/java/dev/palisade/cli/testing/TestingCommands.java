@@ -4,7 +4,9 @@ import dev.palisade.cli.base.CommandProvider;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.chaos.ChaosCommand;
 import dev.palisade.cli.check.CheckCommand;
+import dev.palisade.cli.compare.ColdStartCommand;
 import dev.palisade.cli.compare.CompareCommand;
+import dev.palisade.cli.compare.LargeStoreCommand;
 import dev.palisade.cli.failover.FailoverCommand;
 import dev.palisade.cli.growth.GrowthCommand;
 import dev.palisade.cli.leases.LeaseBenchCommand;
@@ -38,6 +40,8 @@ public final class TestingCommands implements CommandProvider {
         new OverheadCommand(options),
         new FailoverCommand(options),
         new CompareCommand(options),
+        new ColdStartCommand(options),
+        new LargeStoreCommand(options),
         new GrowthCommand(options));
   }
 }

@@ -66,18 +66,46 @@ class CompareIT {
   }
 
   @Test
+  void aColdStartHasARowForEachIntervalAndOneForTheRestart() {
+    int exitCode =
+        bench("cold", "--rounds=1", "--intervals=2", "--seconds=1", "--in-flight=4", "--json");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .containsSubsequence(
+            "puts_per_second_until_1", "puts_per_second_until_2", "restart_seconds");
+  }
+
+  @Test
+  void aStoreOfMoreThanOnePageGoesThroughAllSteps() {
+    int exitCode =
+        bench("large", "--rounds=1", "--keys=10050", "--seconds=1", "--warm-up=0", "--out=results");
+    assertThat(exitCode).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(ExitCode.OK);
+    assertThat(folder.resolve("results/large.md"))
+        .content()
+        .containsSubsequence(
+            "| fill", "| a watch catches up", "| list again", "| all nodes killed");
+    assertThat(folder.resolve("results/large.svg")).content().startsWith("<svg ");
+  }
+
+  @Test
   void nonsenseIsRefusedBeforeAnythingIsStarted() throws Exception {
     assertThat(compare("--peers=consul")).isEqualTo(ExitCode.USAGE);
     assertThat(compare("--rounds=0")).isEqualTo(ExitCode.USAGE);
+    assertThat(bench("cold", "--intervals=0")).isEqualTo(ExitCode.USAGE);
+    assertThat(bench("large", "--keys=99")).isEqualTo(ExitCode.USAGE);
     Files.writeString(folder.resolve("file"), "");
     assertThat(compare("--peers=none", "--out=file")).isEqualTo(ExitCode.ERROR);
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("cannot create the folder");
   }
 
   private int compare(String... args) {
+    return bench("compare", args);
+  }
+
+  private int bench(String name, String... args) {
     String[] command = new String[args.length + 2];
     command[0] = "bench";
-    command[1] = "compare";
+    command[1] = name;
     System.arraycopy(args, 0, command, 2, args.length);
     return Palisade.run(
         new CommandEnvironment(

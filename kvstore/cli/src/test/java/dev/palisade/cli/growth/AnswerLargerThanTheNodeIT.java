@@ -12,6 +12,7 @@ import com.google.protobuf.WireFormat;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.cli.rig.ProcessUse;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.PutRequest;

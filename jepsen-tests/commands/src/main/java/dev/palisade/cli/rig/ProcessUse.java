@@ -1,4 +1,4 @@
-package dev.palisade.cli.growth;
+package dev.palisade.cli.rig;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +11,13 @@ import java.time.Duration;
  * @param cpuNanos of all its threads, in the kernel too
  * @param peakResidentBytes the most memory that it had at any moment
  */
-record ProcessUse(long cpuNanos, long peakResidentBytes) {
+public record ProcessUse(long cpuNanos, long peakResidentBytes) {
   /**
    * Reads it.
    *
    * @throws IOException if the process has ended, or the system is not Linux
    */
-  static ProcessUse of(long pid) throws IOException {
+  public static ProcessUse of(long pid) throws IOException {
     Duration cpu =
         ProcessHandle.of(pid)
             .flatMap(process -> process.info().totalCpuDuration())
@@ -30,8 +30,13 @@ record ProcessUse(long cpuNanos, long peakResidentBytes) {
    * What all processes of this machine have written to disks. Linux' figure for one process is far
    * too high for a log: it counts a whole folio of the page cache for each small write.
    */
-  static long writtenBytesOfAll() throws IOException {
+  public static long writtenBytesOfAll() throws IOException {
     return number(Path.of("/proc/vmstat"), "pgpgout ") << 10;
+  }
+
+  /** The memory that a process has now, without mapped files, which Linux can take back. */
+  public static long ownResidentBytes(long pid) throws IOException {
+    return number(Path.of("/proc", Long.toString(pid), "status"), "RssAnon:") << 10;
   }
 
   private static long number(Path file, String name) throws IOException {
