@@ -11,47 +11,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
-/** How much of what the nodes need is used, and whether one node less would be enough. */
+/** How much of what the nodes need is used. */
 record HeadroomView(List<NodeStatus> nodes) {
   private static final List<String> RESOURCES =
       List.of("cpu", "disk", "log", "apply", "memory", "quota");
 
   static HeadroomView of(List<NodeView> views) {
     return new HeadroomView(views.stream().flatMap(view -> view.status().stream()).toList());
-  }
-
-  /** The warning that the load is too high for one node less; empty if it is not. */
-  Optional<String> warning() {
-    List<NodeStatus.Member> members =
-        nodes.stream().max(Comparator.comparing(NodeStatus::leads)).stream()
-            .flatMap(node -> node.members().stream())
-            .filter(NodeStatus.Member::voter)
-            .toList();
-    List<OneNodeLess.Load> loads =
-        nodes.stream()
-            .filter(node -> members.stream().anyMatch(voter -> voter.node() == node.node()))
-            .map(HeadroomView::load)
-            .toList();
-    return OneNodeLess.warning(members.size(), loads);
-  }
-
-  /** The warnings of limits that are nearly reached. */
-  List<String> limitWarnings() {
-    return LimitWarnings.of(
-        nodes.stream()
-            .map(node -> new LimitWarnings.Node(node.node(), node.headroom(), node.limits()))
-            .toList());
-  }
-
-  private static OneNodeLess.Load load(NodeStatus node) {
-    Headroom headroom = node.headroom();
-    return new OneNodeLess.Load(
-        node.node(),
-        headroom.used("cpu"),
-        Math.max(headroom.used("log"), headroom.used("apply")),
-        headroom.serving());
   }
 
   /** One row for each node. */

@@ -10,13 +10,20 @@ import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.nodes.ObservedHealthView;
 import dev.palisade.cli.nodes.SurroundingsView;
 import dev.palisade.cli.output.Json;
+import dev.palisade.cli.output.RawText;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.kv.health.ClusterStatus;
+import dev.palisade.kv.health.Finding;
+import dev.palisade.kv.health.Verdict;
+import dev.palisade.kv.health.Warnings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** Asks every node whether it is ready. Each also answers this at {@code /readyz}. */
@@ -44,10 +51,16 @@ import picocli.CommandLine.Command;
       "The last table shows how long each node waits for a processor, the election timeout that"
           + " follows from busy or distant machines, and which members answer its probes.",
       "",
-      "With a continuous backup, the last lines show what it can restore, when that was last"
-          + " rehearsed, and its warnings. They do not change the exit code."
+      "With a continuous backup, further lines show what it can restore, when that was last"
+          + " rehearsed, and its warnings. They do not change the exit code.",
+      "",
+      "The verdict at the end is that of the console. It covers all members, also those that"
+          + " --endpoints does not name, and does not change the exit code."
     })
 final class HealthCommand implements Callable<Integer> {
+  /** A member that the user did not name must not hold up the answer about the others for long. */
+  private static final Duration OTHER_MEMBERS_TIMEOUT = Duration.ofSeconds(2);
+
   private final GlobalOptions options;
 
   HealthCommand(GlobalOptions options) {
@@ -57,13 +70,17 @@ final class HealthCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<NodeView> views;
+    ClusterStatus cluster;
     try (PalisadeClient client = Connection.open(options)) {
       views = NodeView.ask(client, options.endpoints());
+      cluster = NodeView.cluster(NodeView.withOtherMembers(client, views, OTHER_MEMBERS_TIMEOUT));
     }
+    Verdict verdict = Verdict.of(cluster);
+    Warnings warnings = new Warnings(cluster);
     ObservedHealthView observed = ObservedHealthView.of(views);
     HeadroomView headroom = HeadroomView.of(views);
     options.show(
-        () -> json(views, observed, headroom),
+        () -> json(views, observed, headroom, warnings).put("verdict", json(verdict)),
         () ->
             table(views)
                 + "\n"
@@ -72,11 +89,12 @@ final class HealthCommand implements Callable<Integer> {
                 + headroom.table()
                 + "\n"
                 + SurroundingsView.of(views).table()
-                + BackupView.of(views).text());
+                + BackupView.of(views).text()
+                + text(verdict));
     observed.failures().forEach(options::note);
-    SurroundingsView.of(views).warning().ifPresent(options::note);
-    headroom.warning().ifPresent(options::note);
-    headroom.limitWarnings().forEach(options::note);
+    warnings.ofProcessors().ifPresent(options::note);
+    warnings.ofOneNodeLess().ifPresent(options::note);
+    limitWarnings(warnings).forEach(options::note);
     if (views.stream().anyMatch(view -> view.problem().contains("UNAUTHENTICATED"))) {
       options.note(
           "a node that refuses you may be healthy; give --login a file with NAME:PASSWORD or a token");
@@ -90,6 +108,16 @@ final class HealthCommand implements Callable<Integer> {
         ExitCode.UNHEALTHY,
         "%d of %d nodes not ready: %s"
             .formatted(unready.size(), views.size(), String.join(", ", unready)));
+  }
+
+  private static String text(Verdict verdict) {
+    return Stream.concat(Stream.of(verdict.headline()), verdict.others().stream())
+        .map(each -> RawText.printable(each.title() + ". " + each.detail()))
+        .collect(Collectors.joining("\nalso: ", "\nverdict: ", "\n"));
+  }
+
+  private static List<String> limitWarnings(Warnings warnings) {
+    return warnings.ofLimits().stream().map(each -> "warning: " + each).toList();
   }
 
   private static boolean isReady(NodeView view) {
@@ -122,7 +150,8 @@ final class HealthCommand implements Callable<Integer> {
     return table;
   }
 
-  private Json json(List<NodeView> views, ObservedHealthView observed, HeadroomView headroom) {
+  private Json json(
+      List<NodeView> views, ObservedHealthView observed, HeadroomView headroom, Warnings warnings) {
     List<Json> nodes = new ArrayList<>();
     for (NodeView view : views) {
       Json node = Json.object().put("endpoint", view.endpoint()).put("ready", isReady(view));
@@ -140,13 +169,23 @@ final class HealthCommand implements Callable<Integer> {
         .put("ready", views.stream().allMatch(HealthCommand::isReady))
         .put("nodes", nodes)
         .put("headroom", headroom.json())
-        .put("warning", headroom.warning().orElse(null))
-        .put("limit_warnings", headroom.limitWarnings())
+        .put("warning", warnings.ofOneNodeLess().orElse(null))
+        .put("limit_warnings", limitWarnings(warnings))
         .put("failures", observed.failuresAsJson())
         .put("surroundings", SurroundingsView.of(views).json())
         .put("backup", BackupView.of(views).json())
         .put("observed_nodes", observed.nodesAsJson())
         .put("observed_links", observed.linksAsJson());
+  }
+
+  private static Json json(Verdict verdict) {
+    return json(verdict.headline())
+        .put("level", verdict.level().word())
+        .put("others", verdict.others().stream().map(HealthCommand::json).toList());
+  }
+
+  private static Json json(Finding finding) {
+    return Json.object().put("title", finding.title()).put("detail", finding.detail());
   }
 
   private static Json json(NodeStatus.Check check) {

@@ -17,6 +17,11 @@ public final class NodeStatus {
     this.response = response;
   }
 
+  /** The answer of the node, as the gRPC API defines it. */
+  public StatusResponse message() {
+    return response;
+  }
+
   public int node() {
     return response.getNode();
   }

@@ -5,8 +5,9 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.RawText;
 import dev.palisade.client.Hlc;
 import dev.palisade.client.NodeStatus;
+import dev.palisade.kv.health.ClusterStatus;
+import dev.palisade.kv.health.Warnings;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public record BackupView(List<NodeStatus> nodes) {
       lines.add("repairs: %,d since the nodes started".formatted(repairs()));
     }
     source.rehearsal().ifPresent(rehearsal -> lines.add("rehearsal: " + text(rehearsal)));
-    problems(source).forEach(each -> lines.add("warning: " + RawText.printable(each)));
+    warnings().ofBackup().forEach(each -> lines.add("warning: " + RawText.printable(each)));
     return "\n" + String.join("\n", lines) + "\n";
   }
 
@@ -63,7 +64,7 @@ public record BackupView(List<NodeStatus> nodes) {
     return Json.object()
         .put("restorable_until", backup.restorable().map(BackupView::show).orElse(null))
         .put("age_millis", backup.age().toMillis())
-        .put("problems", problems(source))
+        .put("problems", warnings().ofBackup())
         .put(
             "restorable_from",
             source.backupChecks().restorableFrom().map(BackupView::show).orElse(null))
@@ -84,37 +85,19 @@ public record BackupView(List<NodeStatus> nodes) {
     return HlcText.show(hlc.bits());
   }
 
-  /** The node whose view counts. Only the leader checks the objects, so others may claim more. */
   private Optional<NodeStatus> source() {
-    return nodes.stream()
-        .filter(node -> node.backup().isPresent())
-        .max(
-            Comparator.comparing(NodeStatus::leads)
-                .thenComparingLong(node -> node.leads() ? node.term() : restorableHlc(node)));
-  }
-
-  private static long restorableHlc(NodeStatus node) {
-    return node.backup().flatMap(NodeStatus.Backup::restorable).map(Hlc::bits).orElse(0L);
+    return warnings()
+        .backupSource()
+        .flatMap(
+            source -> nodes.stream().filter(node -> node.message().equals(source)).findFirst());
   }
 
   private long repairs() {
     return nodes.stream().mapToLong(node -> node.backupChecks().repairs()).sum();
   }
 
-  private List<String> problems(NodeStatus source) {
-    List<String> problems = new ArrayList<>();
-    for (NodeStatus node : nodes) {
-      String problem = node.backup().map(NodeStatus.Backup::problem).orElse("it has no backup-to");
-      if (!problem.isEmpty()) {
-        problems.add("n" + node.node() + " cannot continue the backup: " + problem);
-      }
-      node.backupChecks().warnings().forEach(each -> problems.add("n" + node.node() + ": " + each));
-    }
-    source
-        .rehearsal()
-        .map(NodeStatus.Rehearsal::problem)
-        .filter(problem -> !problem.isEmpty())
-        .ifPresent(problems::add);
-    return problems;
+  private Warnings warnings() {
+    return new Warnings(
+        new ClusterStatus(nodes.stream().map(NodeStatus::message).toList(), List.of()));
   }
 }

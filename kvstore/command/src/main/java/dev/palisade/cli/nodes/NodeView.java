@@ -4,9 +4,13 @@ import dev.palisade.client.NodeFailedException;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.TimedOutException;
+import dev.palisade.kv.health.ClusterStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The status that one node reports.
@@ -16,11 +20,39 @@ import java.util.concurrent.CompletableFuture;
  * @param problem why there was no answer; otherwise empty
  */
 public record NodeView(String endpoint, Optional<NodeStatus> status, String problem) {
+  private static final String LATE = "no answer";
+
   /** Asks all these nodes at the same time, and waits for each up to the timeout of a call. */
   public static List<NodeView> ask(PalisadeClient client, List<String> endpoints) {
     List<CompletableFuture<NodeView>> asked =
         endpoints.stream().distinct().map(endpoint -> ask(client, endpoint)).toList();
     return asked.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** These views, and those of the members that they name but lack. */
+  public static List<NodeView> withOtherMembers(
+      PalisadeClient client, List<NodeView> views, Duration patience) {
+    List<CompletableFuture<NodeView>> asked =
+        cluster(views).unasked().stream()
+            .map(
+                endpoint ->
+                    ask(client, endpoint)
+                        .completeOnTimeout(
+                            new NodeView(endpoint, Optional.empty(), LATE),
+                            patience.toMillis(),
+                            TimeUnit.MILLISECONDS))
+            .toList();
+    return Stream.concat(views.stream(), asked.stream().map(CompletableFuture::join)).toList();
+  }
+
+  /** These answers, to be judged. */
+  public static ClusterStatus cluster(List<NodeView> views) {
+    return new ClusterStatus(
+        views.stream().flatMap(view -> view.status().stream()).map(NodeStatus::message).toList(),
+        views.stream()
+            .filter(view -> view.status().isEmpty())
+            .map(view -> new ClusterStatus.Unanswered(view.endpoint(), view.problem().equals(LATE)))
+            .toList());
   }
 
   private static CompletableFuture<NodeView> ask(PalisadeClient client, String endpoint) {
@@ -36,7 +68,7 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
 
   private static String problem(Throwable failure) {
     return switch (failure) {
-      case TimedOutException silent -> "no answer";
+      case TimedOutException silent -> LATE;
       case NodeFailedException failed -> failed.reason();
       default -> String.valueOf(failure.getMessage());
     };

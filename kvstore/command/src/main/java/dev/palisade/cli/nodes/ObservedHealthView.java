@@ -7,8 +7,9 @@ import dev.palisade.client.ObservedHealth;
 import dev.palisade.client.ObservedHealth.Failure;
 import dev.palisade.client.ObservedHealth.Link;
 import dev.palisade.client.ObservedHealth.Node;
+import dev.palisade.kv.health.ClusterStatus;
+import dev.palisade.proto.kv.StatusResponse;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -26,28 +27,30 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
   public static ObservedHealthView of(List<NodeView> views) {
     List<Node> nodes = new ArrayList<>();
     List<Link> links = new ArrayList<>();
-    List<Failure> failures = new ArrayList<>();
-    List<NodeStatus> bestFirst =
-        views.stream()
-            .flatMap(view -> view.status().stream())
-            .sorted(
-                Comparator.comparing(NodeStatus::leads)
-                    .thenComparing(status -> status.observed().nodes().size())
-                    .reversed())
-            .toList();
-    for (NodeStatus status : bestFirst) {
-      // In a large cluster, one node speaks for each group.
-      if (links.stream().noneMatch(link -> link.from() == status.node())
-          && nodes.stream().noneMatch(node -> node.node() == status.node())) {
-        ObservedHealth ofGroup = status.observed();
-        nodes.addAll(ofGroup.nodes());
-        links.addAll(ofGroup.links());
-        Set<Integer> named = failures.stream().map(Failure::node).collect(Collectors.toSet());
-        ofGroup.failures().stream()
-            .filter(each -> !named.contains(each.node()))
-            .forEach(failures::add);
-      }
+    ClusterStatus cluster = NodeView.cluster(views);
+    for (StatusResponse observer : cluster.observers()) {
+      ObservedHealth ofGroup =
+          views.stream()
+              .flatMap(view -> view.status().stream())
+              .filter(status -> status.message().equals(observer))
+              .findFirst()
+              .orElseThrow()
+              .observed();
+      nodes.addAll(ofGroup.nodes());
+      links.addAll(ofGroup.links());
     }
+    List<Failure> failures =
+        cluster.failures().stream()
+            .map(
+                each ->
+                    new Failure(
+                        each.getKind(),
+                        each.getNode(),
+                        each.getTo(),
+                        each.getSentence(),
+                        each.getObserversList(),
+                        each.getAgeMillis()))
+            .toList();
     return new ObservedHealthView(
         new ObservedHealth(nodes, links, failures),
         views.stream()

@@ -6,13 +6,9 @@ import dev.palisade.client.NodeStatus;
 import dev.palisade.client.Surroundings;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /** Shows which members each node reaches, and how busy its machine is. */
 public record SurroundingsView(List<NodeStatus> nodes) {
-  /** With this wait, the default election timeout has reached its ceiling. */
-  private static final long STARVED_MICROS = 8_000;
-
   /** Of the nodes that say it. */
   public static SurroundingsView of(List<NodeView> views) {
     return new SurroundingsView(
@@ -34,20 +30,6 @@ public record SurroundingsView(List<NodeStatus> nodes) {
           probes(around.members()));
     }
     return table;
-  }
-
-  /** Names the nodes that lack processors. No verdict does so if all lack them alike. */
-  public Optional<String> warning() {
-    List<String> starved =
-        nodes.stream()
-            .filter(node -> node.surroundings().processorWaitMicros() >= STARVED_MICROS)
-            .map(node -> "n" + node.node())
-            .toList();
-    return starved.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "the processors of %s are too busy, so calls and failovers take longer; add processors, or move other programs away"
-                .formatted(String.join(", ", starved)));
   }
 
   /** One object for each node. */

@@ -1,7 +1,7 @@
-package dev.palisade.cli;
+package dev.palisade.kv.health;
 
-import dev.palisade.client.Headroom;
-import dev.palisade.client.LimitUse;
+import dev.palisade.proto.kv.LimitUse;
+import dev.palisade.proto.kv.StatusResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,13 +18,10 @@ final class LimitWarnings {
 
   private LimitWarnings() {}
 
-  /** What one node reports. */
-  record Node(int node, Headroom headroom, List<LimitUse> limits) {}
-
   /** One warning for each limit that is nearly reached, as the node with the most use sees it. */
-  static List<String> of(List<Node> nodes) {
+  static List<String> of(List<StatusResponse> nodes) {
     Map<String, Warning> worst = new LinkedHashMap<>();
-    for (Node node : nodes) {
+    for (StatusResponse node : nodes) {
       for (Warning warning : warningsOf(node)) {
         worst.merge(
             warning.name(), warning, (one, other) -> other.share() > one.share() ? other : one);
@@ -35,23 +32,23 @@ final class LimitWarnings {
 
   private record Warning(String name, double share, String text) {}
 
-  private static List<Warning> warningsOf(Node node) {
+  private static List<Warning> warningsOf(StatusResponse node) {
     List<Warning> found = new ArrayList<>();
-    for (LimitUse each : node.limits()) {
-      double share = (double) each.used() / each.limit();
-      if (each.limit() > 0 && share >= LIMIT_FROM) {
+    for (LimitUse each : node.getHeadroom().getLimitsList()) {
+      double share = (double) each.getUsed() / each.getLimit();
+      if (each.getLimit() > 0 && share >= LIMIT_FROM) {
         found.add(
             new Warning(
-                each.name(),
+                each.getName(),
                 share,
                 String.format(
                     Locale.ROOT,
-                    "warning: n%d counts %,d of at most %,d %s; %s",
-                    node.node(),
-                    each.used(),
-                    each.limit(),
-                    each.name(),
-                    each.advice())));
+                    "n%d counts %,d of at most %,d %s; %s",
+                    node.getNode(),
+                    each.getUsed(),
+                    each.getLimit(),
+                    each.getName(),
+                    each.getAdvice())));
       }
     }
     addSpace(found, node, "disk", "its disk or max-state-bytes; delete keys and compact");
@@ -59,15 +56,16 @@ final class LimitWarnings {
     return found;
   }
 
-  private static void addSpace(List<Warning> found, Node node, String resource, String what) {
-    double share = node.headroom().used(resource);
+  private static void addSpace(
+      List<Warning> found, StatusResponse node, String resource, String what) {
+    double share = Warnings.used(node, resource);
     if (share >= SPACE_FROM) {
       found.add(
           new Warning(
               resource,
               share,
               String.format(
-                  Locale.ROOT, "warning: n%d uses %.0f %% of %s", node.node(), 100 * share, what)));
+                  Locale.ROOT, "n%d uses %.0f %% of %s", node.getNode(), 100 * share, what)));
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.palisade.cli;
+package dev.palisade.kv.health;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
-package dev.palisade.cli;
+package dev.palisade.kv.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.cli.OneNodeLess.Load;
+import dev.palisade.kv.health.OneNodeLess.Load;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,145 @@
+package dev.palisade.kv.health;
+
+import dev.palisade.kv.health.ClusterStatus.Unanswered;
+import dev.palisade.proto.kv.Failure;
+import dev.palisade.proto.kv.Member;
+import dev.palisade.proto.kv.StatusResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * Whether all is well with a cluster, and what to do if not.
+ *
+ * @param headline the most urgent finding
+ * @param others the further findings, the most urgent first
+ */
+public record Verdict(Level level, Finding headline, List<Finding> others) {
+  /** An overload delays messages, so these failures may only be symptoms of others. */
+  private static final List<String> OF_THE_NETWORK = List.of("down", "network", "link");
+
+  /** How urgent a verdict is. */
+  public enum Level {
+    GOOD,
+    /** The cluster has a leader, but needs attention. */
+    WARN,
+    /** No leader is known. */
+    BAD;
+
+    /** As JSON has it. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** A member that is still {@link ClusterStatus#unasked} counts as one that does not answer. */
+  public static Verdict of(ClusterStatus cluster) {
+    StatusResponse informed = cluster.bestInformed().orElse(null);
+    if (informed == null || informed.getLeader() == 0) {
+      return new Verdict(Level.BAD, withoutLeader(cluster), failures(cluster).toList());
+    }
+    List<Finding> found =
+        Stream.of(unanswered(cluster), failures(cluster), unready(cluster), warnings(cluster))
+            .flatMap(findings -> findings)
+            .toList();
+    return found.isEmpty()
+        ? new Verdict(Level.GOOD, allIsWell(cluster, informed), List.of())
+        : new Verdict(Level.WARN, found.getFirst(), found.stream().skip(1).toList());
+  }
+
+  private static Finding withoutLeader(ClusterStatus cluster) {
+    if (cluster.nodes().isEmpty()) {
+      return new Finding(
+          "No node answers",
+          "Check the endpoints and your login, and look at the logs of the nodes.");
+    }
+    List<Member> missing = cluster.silent().stream().filter(Member::getVoter).toList();
+    return cluster.spareVoters() < 0 && !missing.isEmpty()
+        ? new SilentMembers(cluster, missing).withoutMajority()
+        : new Finding(
+            "Electing a leader",
+            "Writes wait until a majority agrees. If this lasts, check the network between the nodes.");
+  }
+
+  private static Stream<Finding> unanswered(ClusterStatus cluster) {
+    if (!cluster.silent().isEmpty()) {
+      return Stream.of(new SilentMembers(cluster, cluster.silent()).withLeader());
+    }
+    return cluster.unanswered().stream()
+        .map(Unanswered::endpoint)
+        .map(
+            endpoint ->
+                new Finding(
+                    "Endpoint " + endpoint + " does not answer",
+                    "All members answer at other addresses. Check this one, or stop using it."));
+  }
+
+  /** Leaves out that a node is down if the headline says so already. */
+  private static Stream<Finding> failures(ClusterStatus cluster) {
+    return cluster.failures().stream()
+        .filter(each -> !each.getKind().equals("down") || cluster.answers(each.getNode()))
+        .sorted(Comparator.comparing(each -> OF_THE_NETWORK.contains(each.getKind())))
+        .map(Verdict::observed);
+  }
+
+  /** The nodes say "n2 has a slow disk: what they saw; what to do". */
+  private static Finding observed(Failure failure) {
+    String[] parts = failure.getSentence().split(": ", 2);
+    String evidence = parts.length > 1 ? Finding.spelled(parts[1]) + ". " : "";
+    String more =
+        failure.getKind().equals("down")
+            ? "Node %s answers clients: check the network between the nodes."
+                .formatted(failure.getNode())
+            : "The nodes have observed this for %s."
+                .formatted(Finding.duration(failure.getAgeMillis()));
+    return new Finding(Finding.spelled(parts[0]), evidence + more);
+  }
+
+  private static Stream<Finding> unready(ClusterStatus cluster) {
+    return cluster.nodes().stream()
+        .flatMap(
+            node ->
+                finding(
+                    "Node " + node.getNode() + " is not ready",
+                    node.getChecksList().stream()
+                        .filter(check -> !check.getPassed())
+                        .map(check -> check.getName() + ": " + check.getDetail())));
+  }
+
+  private static Stream<Finding> warnings(ClusterStatus cluster) {
+    Warnings warnings = new Warnings(cluster);
+    List<Stream<Finding>> found = new ArrayList<>();
+    found.add(finding("The backup needs attention", warnings.ofBackup().stream()));
+    found.add(finding("A limit is nearly reached", warnings.ofLimits().stream()));
+    found.add(finding("The processors are too busy", warnings.ofProcessors().stream()));
+    if (cluster.spareVoters() > 0) { // Otherwise the headline says that no more may fail.
+      found.add(finding("The load is too high to lose a node", warnings.ofOneNodeLess().stream()));
+    }
+    return found.stream().flatMap(findings -> findings);
+  }
+
+  /** One finding for all these problems; none if there are none. */
+  private static Stream<Finding> finding(String title, Stream<String> problems) {
+    List<String> sentences = problems.map(each -> Finding.spelled(each) + ".").toList();
+    return sentences.isEmpty()
+        ? Stream.empty()
+        : Stream.of(new Finding(title, String.join(" ", sentences)));
+  }
+
+  private static Finding allIsWell(ClusterStatus cluster, StatusResponse informed) {
+    String since =
+        informed.hasLeadingMillis() ? ", for " + Finding.duration(informed.getLeadingMillis()) : "";
+    long spare = cluster.spareVoters();
+    String answering =
+        cluster.members().size() == 1
+            ? "It is the only node."
+            : "All %s nodes answer; %s of them may fail."
+                .formatted(cluster.members().size(), spare > 0 ? Long.toString(spare) : "none");
+    return new Finding(
+        "All is well",
+        "Node %s leads term %s%s. %s"
+            .formatted(informed.getLeader(), informed.getTerm(), since, answering));
+  }
+}
