@@ -5,6 +5,9 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.gson.JsonObject;
 import dev.palisade.kv.admin.RecentFigures;
+import dev.palisade.kv.health.ClusterStatus;
+import dev.palisade.kv.health.ClusterStatus.Unanswered;
+import dev.palisade.kv.health.Verdict;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.FollowRequest;
 import dev.palisade.proto.kv.FollowResponse;
@@ -15,11 +18,13 @@ import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.StatusResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +44,10 @@ final class ClusterFeed {
     private boolean isDenied;
     private int misses;
     private long lastEvent;
+
+    // At most one of these is set; neither while the first answer is awaited.
+    private @Nullable StatusResponse status;
+    private @Nullable Unanswered unanswered;
   }
 
   private final Feed feed;
@@ -61,7 +70,12 @@ final class ClusterFeed {
   synchronized void wake() {
     if (asking == null) {
       feed.resume();
-      members.values().forEach(seen -> seen.isDenied = false);
+      for (Seen seen : members.values()) {
+        seen.isDenied = false;
+        seen.misses = 0;
+        seen.status = null;
+        seen.unanswered = null;
+      }
       asking = Thread.ofVirtual().name("console").start(this::run);
     }
   }
@@ -86,6 +100,7 @@ final class ClusterFeed {
   private void run() {
     try {
       for (int round = 0; isStillWanted(); round++) {
+        sendVerdict();
         askAll();
         if (round % ROUNDS_OF_OWNERSHIP == 0) {
           ownership.ask();
@@ -104,6 +119,20 @@ final class ClusterFeed {
       return false;
     }
     return true;
+  }
+
+  /** Sends none until every member has answered, or has failed to. */
+  private synchronized void sendVerdict() {
+    if (members.values().stream()
+        .allMatch(seen -> seen.status != null || seen.unanswered != null)) {
+      feed.state("verdict", "", Wire.json(Verdict.of(cluster())));
+    }
+  }
+
+  private ClusterStatus cluster() {
+    return new ClusterStatus(
+        members.values().stream().flatMap(seen -> Stream.ofNullable(seen.status)).toList(),
+        members.values().stream().flatMap(seen -> Stream.ofNullable(seen.unanswered)).toList());
   }
 
   private synchronized void askAll() {
@@ -142,15 +171,18 @@ final class ClusterFeed {
   private synchronized void answered(String endpoint, Seen seen, StatusResponse status) {
     seen.isAsked = false;
     seen.misses = 0;
+    seen.status = status;
+    seen.unanswered = null;
     JsonObject answer = about(endpoint);
     feed.state("status", endpoint, withMessage(answer, "status", Wire.json(status)));
     if (status.getRole().equals("leader") && status.getTerm() >= highestTerm) {
+      highestTerm = status.getTerm();
       channels.leads(endpoint);
     }
-    if (status.getTerm() >= highestTerm && status.getMembersCount() > 0) {
-      highestTerm = status.getTerm();
+    List<Member> known = cluster().members();
+    if (!known.isEmpty()) {
       Set<String> now = new TreeSet<>(Set.of(self));
-      for (Member member : status.getMembersList()) {
+      for (Member member : known) {
         if (!member.getClientEndpoint().isEmpty()) {
           now.add(member.getClientEndpoint());
         }
@@ -167,6 +199,8 @@ final class ClusterFeed {
     seen.misses++;
     boolean isLate = Status.fromThrowable(error).getCode() == Status.Code.DEADLINE_EXCEEDED;
     if (members.containsKey(endpoint) && !(isLate && seen.misses == 1)) { // It may only be busy.
+      seen.status = null;
+      seen.unanswered = new Unanswered(endpoint, isLate);
       JsonObject answer = about(endpoint);
       answer.addProperty("problem", Wire.why(error));
       feed.state("status", endpoint, answer.toString());

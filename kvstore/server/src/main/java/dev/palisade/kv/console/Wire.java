@@ -11,6 +11,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
+import dev.palisade.kv.health.Verdict;
 import io.grpc.Status;
 import java.util.Base64;
 
@@ -44,6 +45,13 @@ final class Wire {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(e); // Only messages of type Any can fail.
     }
+  }
+
+  static String json(Verdict verdict) {
+    JsonObject json = RECORDS.toJsonTree(verdict.headline()).getAsJsonObject();
+    json.addProperty("level", verdict.level().word());
+    json.add("others", RECORDS.toJsonTree(verdict.others()));
+    return json.toString();
   }
 
   /** Why a call failed, for people. */

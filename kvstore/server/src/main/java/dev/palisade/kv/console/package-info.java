@@ -5,8 +5,9 @@
  * answers on to the browsers. The pages themselves are resources in {@code web}; they get the
  * messages of the public interface as JSON.
  *
- * <p>Imports the public interface alone: the console is a client like any other, and changes
- * nothing. {@code ConsoleIT} in the tests of the command shows it in a real browser.
+ * <p>Imports the public interface, and what it shares with the command: the console is a client
+ * like any other, and changes nothing. {@code ConsoleIT} in the tests of the command shows it in a
+ * real browser.
  */
 @NullMarked
 package dev.palisade.kv.console;

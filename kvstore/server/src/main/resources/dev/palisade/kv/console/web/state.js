@@ -8,6 +8,7 @@ const SILENT_MILLIS = 1000; // Nodes hear each other ten times as often.
 const START_MILLIS = 3000;
 
 export const store = {
+  verdict: null, // As the server decided it.
   members: new Map(), // By endpoint: what each node said last.
   figures: new Map(), // By endpoint: the last figures, and the rates since those before.
   readings: new Map(), // By endpoint: its counters in the last minutes.
@@ -29,7 +30,9 @@ export const store = {
 export function forget() {
   for (const each of [store.members, store.figures, store.known, store.places, store.steps,
     store.past, store.denied, store.readings]) each.clear();
-  Object.assign(store, { summed: null, events: [], fences: null, leases: null, outages: [], lostSince: 0 });
+  Object.assign(store, {
+    verdict: null, summed: null, events: [], fences: null, leases: null, outages: [], lostSince: 0,
+  });
 }
 
 export const now = () => Date.now() + store.skew;
@@ -42,6 +45,7 @@ export function receive(type, data) {
   store.denied.delete(type === "figures" ? "events" : type);
   if (type === "earlier" || type === "figures") store.summed = null;
   if (type === "status") status(data);
+  else if (type === "verdict") store.verdict = data;
   else if (type === "earlier") earlier(data);
   else if (type === "figures") figures(data);
   else if (type === "happened") happened(data);
