@@ -110,6 +110,10 @@ public final class WireOutcomes {
       case Answer.Got(var found, var revision) ->
           result.setGet(
               get(found).setRevision(revision).setNewestRevision(newestRevision).setStale(stale));
+      case Answer.LastChanged(var found, var revision, var compactedRevision) -> {
+        write(new Answer.Got(found, revision), stale, newestRevision, result);
+        result.getGetBuilder().setCompactedRevision(compactedRevision);
+      }
       case Answer.Ranged(var range, var revision) ->
           result.setRange(
               range(range).setRevision(revision).setNewestRevision(newestRevision).setStale(stale));

@@ -97,8 +97,10 @@ public final class WireQueries {
         get.hasAsOfToken()
             ? asOf(get.getAsOfToken(), get.getAtRevision(), get.getAtHlc())
             : at(get.getAtRevision(), get.getAtHlc());
+    byte[] key = get.getKey().toByteArray();
+    At moment = get.getAfterCompacted() ? watchable(at) : at;
     return new Lookup(
-        new Query.Get(get.getKey().toByteArray(), get.getAfterCompacted() ? watchable(at) : at),
+        get.getLastChange() ? new Query.LastChange(key, moment) : new Query.Get(key, moment),
         WireCommands.guards(get.getGuardsList()),
         isStale(get.getConsistency()));
   }
