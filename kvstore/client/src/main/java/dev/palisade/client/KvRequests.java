@@ -5,6 +5,7 @@ import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
@@ -14,6 +15,7 @@ import dev.palisade.proto.kv.TxnRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The requests about keys and values. */
 final class KvRequests {
@@ -72,13 +74,21 @@ final class KvRequests {
   }
 
   static Request<GetResult> get(Bytes key, ReadOptions options) {
-    GetRequest.Builder builder =
-        GetRequest.newBuilder()
-            .setKey(key.content())
-            .setConsistency(consistencyOf(options))
-            .setAtRevision(options.revisionOrZero())
-            .setAtHlc(options.hlcBitsOrZero())
-            .addAllGuards(guards(options.tokens()));
+    return get(GetRequest.newBuilder(), key, options, WireResults::get);
+  }
+
+  static Request<LastChange> lastChange(Bytes key, ReadOptions options) {
+    return get(GetRequest.newBuilder().setLastChange(true), key, options, LastChange::new);
+  }
+
+  private static <T> Request<T> get(
+      GetRequest.Builder builder, Bytes key, ReadOptions options, Function<GetResponse, T> reader) {
+    builder
+        .setKey(key.content())
+        .setConsistency(consistencyOf(options))
+        .setAtRevision(options.revisionOrZero())
+        .setAtHlc(options.hlcBitsOrZero())
+        .addAllGuards(guards(options.tokens()));
     options.asOf().ifPresent(token -> builder.setAsOfToken(guard(token)));
     GetRequest get = builder.build();
     return new Request<>(Result.OutcomeCase.GET, kindOf(options), options.timeout(), get) {
@@ -93,8 +103,8 @@ final class KvRequests {
       }
 
       @Override
-      GetResult read(Result result) {
-        return WireResults.get(result.getGet());
+      T read(Result result) {
+        return reader.apply(result.getGet());
       }
     };
   }

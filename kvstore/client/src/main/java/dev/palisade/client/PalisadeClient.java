@@ -132,6 +132,14 @@ public final class PalisadeClient implements AutoCloseable {
     return calls.start(KvRequests.get(key, options));
   }
 
+  /**
+   * As {@link #get}, but it also tells when a key was deleted. Nodes before 0.3.0 tell no
+   * deletions.
+   */
+  public LastChange lastChange(Bytes key, ReadOptions options) {
+    return calls.await(KvRequests.lastChange(key, options));
+  }
+
   // ---- delete
 
   /** Deletes one key; does nothing if it does not exist. */

@@ -536,6 +536,7 @@ public final class NaiveModel {
           new Query.Answer.Transacted(
               new NaiveTxn(new Command.Txn(root, List.of(), Dialect.WHOLE), keys, fences, revision)
                   .run(hlc));
+      case Query.LastChange _ -> throw new IllegalArgumentException("not modelled: " + query);
       case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
           throw new IllegalArgumentException("not a read of keys: " + query);
     };

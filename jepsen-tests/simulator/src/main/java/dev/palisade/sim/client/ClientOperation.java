@@ -43,7 +43,10 @@ sealed interface ClientOperation {
       case Read(Query.Get(_, Query.At.Newest _)) -> Kind.READ;
       case Read(Query.Range(_, Query.At.Newest _)), Read(Query.Txn _) -> Kind.READ;
       case Read(Query.Get _), Read(Query.Range _) -> Kind.READ_AS_OF;
-      case Read(Query.CheckFence _), Read(Query.ListFences _), Read(Query.PastOfFence _) ->
+      case Read(Query.CheckFence _),
+          Read(Query.ListFences _),
+          Read(Query.PastOfFence _),
+          Read(Query.LastChange _) ->
           Kind.READ;
       case Write(var command, _) ->
           switch (command) {

@@ -99,6 +99,7 @@ final class OracleReporter {
       case Query.Answer.Refused _,
           Query.Answer.FenceChecked _,
           Query.Answer.FencesListed _,
+          Query.Answer.LastChanged _,
           Query.Answer.FenceRemembered _ ->
           "refused";
     };

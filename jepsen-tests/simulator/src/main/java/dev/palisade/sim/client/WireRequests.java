@@ -134,7 +134,7 @@ final class WireRequests {
                   .setAtHlc(query.asOfHlc()));
       case Query.Txn(var root) ->
           operation.setTxn(WireWholeRequests.txn(root).setWhole(true).setRead(consistency));
-      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _ ->
+      case Query.CheckFence _, Query.ListFences _, Query.PastOfFence _, Query.LastChange _ ->
           throw new IllegalStateException("simulated clients do not send this query: " + query);
     }
   }

@@ -360,6 +360,7 @@ public final class AppliedLog {
           case Query.Answer.Refused(var reason) -> "it was refused: " + reason;
           case Query.Answer.FenceChecked _,
               Query.Answer.FencesListed _,
+              Query.Answer.LastChanged _,
               Query.Answer.FenceRemembered _ ->
               null;
         };

@@ -63,6 +63,7 @@ public final class Describe {
       case Query.Txn(var root) -> "read " + of(root);
       case Query.CheckFence(var fence, var token) -> "check " + fence + "#" + token;
       case Query.ListFences list -> "list fences after '" + list.afterFence() + "'";
+      case Query.LastChange(var key, var at) -> "last change of " + text(key) + of(at);
       case Query.PastOfFence(var fence) -> "past of " + fence;
     };
   }

@@ -40,6 +40,8 @@ record Reads(Store store, Fences fences, LiveTokens tokens) {
       case Query.Get(var key, var at) ->
           answerAt(
               reader.resolve(at), revision -> new Answer.Got(reader.get(key, revision), revision));
+      case Query.LastChange(var key, var at) ->
+          answerAt(reader.resolve(at), revision -> reader.lastChange(key, revision));
       case Query.Range(var range, var at) ->
           answerAt(reader.resolve(at), revision -> range(range, revision, reader));
       case Query.Txn txn -> Transaction.read(txn, reader, tokens);

@@ -143,7 +143,7 @@ final class StoreText {
               + (range.more() ? ", and more" : "");
       case Answer.FenceChecked(var live, var state, _) ->
           (live ? "live" : "dead") + (state == null ? "" : ": " + now(state));
-      case Answer.FencesListed _, Answer.Transacted _ ->
+      case Answer.FencesListed _, Answer.LastChanged _, Answer.Transacted _ ->
           throw new IllegalArgumentException("not asked: " + query);
       case Answer.FenceRemembered(_, var history, var live, _) -> HistoryText.of(history, live);
       case Answer.Refused(var reason) -> of((Outcome) reason);

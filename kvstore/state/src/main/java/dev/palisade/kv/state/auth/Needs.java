@@ -43,6 +43,7 @@ public final class Needs {
         needs.keys(Verb.READ, Interval.of(key));
         needs.moment(at);
       }
+      case Query.LastChange(var key, var at) -> needs.found.addAll(of(new Query.Get(key, at)));
       case Query.Range(var range, var at) -> needs.read(range, at);
       case Query.Txn(var root) -> needs.walk(root, Verb.READ);
       case Query.PastOfFence(var fence) -> needs.fence(Verb.READ, fence);

@@ -181,6 +181,7 @@ public final class Limits {
   public static @Nullable Breach check(Query query, RequestLimits sizes) {
     return switch (query) {
       case Query.Get(var key, var at) -> first(checkKey(key), checkAt(at));
+      case Query.LastChange(var key, var at) -> first(checkKey(key), checkAt(at));
       case Query.Range(var range, var at) -> first(checkRangeQuery(range), checkAt(at));
 
       case Query.Txn txn -> TxnLimits.check(txn, sizes);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Query {
   record Get(byte[] key, At at) implements Query {}
 
+  /** As {@link Get}, but it also finds the deletion of a key. */
+  record LastChange(byte[] key, At at) implements Query {}
+
   /** A read of possibly many rows; it runs on another thread than the applying one. */
   sealed interface Scan extends Query {
     /** Whether it names only single keys after all, which the applying thread tries itself. */
@@ -100,6 +103,10 @@ public sealed interface Query {
   /** The answer, with the revision that was read. */
   sealed interface Answer {
     record Got(@Nullable KeyValue found, long revision) implements Answer {}
+
+    /** A deletion has version 0. */
+    record LastChanged(@Nullable KeyValue found, long revision, long compactedRevision)
+        implements Answer {}
 
     record Ranged(RangeResult result, long revision) implements Answer {}
 

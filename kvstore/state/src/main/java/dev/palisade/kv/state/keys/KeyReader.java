@@ -86,6 +86,14 @@ public final class KeyReader {
     return found == null || found.pairs().isEmpty() ? null : found.pairs().getFirst();
   }
 
+  /** The pair of a key at a revision that can be read, or else its last deletion until then. */
+  public Query.Answer.LastChanged lastChange(byte[] key, long atRevision) {
+    KeyValue live = get(key, atRevision);
+    RevisionHistory past = source.past();
+    return new Query.Answer.LastChanged(
+        live == null ? past.deletion(key, atRevision) : live, atRevision, past.oldest());
+  }
+
   /** Reads a range at a revision that can be read; null if it exceeds the budget. */
   public @Nullable RangeResult read(RangeQuery range, long atRevision) {
     Deferral deferral = budget.deferral();

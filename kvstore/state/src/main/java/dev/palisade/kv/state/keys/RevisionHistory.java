@@ -78,6 +78,11 @@ public final class RevisionHistory {
     return position.revision;
   }
 
+  /** The compacted revision. */
+  long oldest() {
+    return position.compactedRevision;
+  }
+
   /** Whether the changes after this revision are still there, if it has any. */
   boolean reaches(long revision) {
     return position.compactedRevision <= revision && revision <= position.revision;
@@ -98,6 +103,22 @@ public final class RevisionHistory {
   /** The version of a key at a revision that can be read, with its value; null if it was absent. */
   @Nullable Version find(byte[] key, long atRevision, int beforeSub) {
     return PastScan.find(store, key, atRevision, beforeSub);
+  }
+
+  /**
+   * The tombstone of a key that was absent at a revision; null if it has none, or it is compacted.
+   */
+  Outcome.@Nullable KeyValue deletion(byte[] key, long atRevision) {
+    if (atRevision <= oldest()) {
+      return null;
+    }
+    byte[] from = Layout.historyKey(key, oldest() + 1, 0);
+    byte[] toExclusive = Layout.historyKey(key, atRevision + 1, 0);
+    try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.DESCENDING)) {
+      return rows.valid() && Version.isTombstoneRow(rows.value())
+          ? Version.ofHistoryRow(rows.key(), rows.value()).pair(Version.NO_VALUE)
+          : null;
+    }
   }
 
   /** The versions of a range at a revision that can be read. */

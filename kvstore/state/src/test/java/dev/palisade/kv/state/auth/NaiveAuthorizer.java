@@ -88,6 +88,7 @@ final class NaiveAuthorizer {
       case Query.Get get -> at(who, Verb.READ, get.key()) && maySee(who, get.at());
       case Query.Range(var range, var at) -> all(who, Verb.READ, range.keys()) && maySee(who, at);
       case Query.Txn(var root) -> mayRun(who, root, fence -> mayLookAt(who, fence));
+      case Query.LastChange last -> at(who, Verb.READ, last.key()) && maySee(who, last.at());
       case Query.PastOfFence(var fence) -> mayLookAt(who, fence);
       case Query.CheckFence _, Query.ListFences _ ->
           throw new IllegalArgumentException("the test reads keys only");
