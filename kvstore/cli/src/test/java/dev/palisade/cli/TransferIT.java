@@ -252,6 +252,13 @@ class TransferIT {
         .untilAsserted(
             () -> ok(run("rewind", "f/", at, "--archive=archive", "--keep-new", "--yes")));
     assertThat(content("f/").values()).containsExactly(Bytes.of("old"), Bytes.of("new"));
+
+    client.put("f/1", "spoilt");
+    client.put("f/10", "stays");
+    assertThat(ok(run("rewind", "f/", "--exact", at, "--archive=archive", "--yes")))
+        .contains("changed 0 keys");
+    ok(run("rewind", "f/1", "--exact", at, "--archive=archive", "--yes"));
+    assertThat(content("f/1").values()).containsExactly(Bytes.of("old"), Bytes.of("stays"));
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a prefix at one revision. The cluster reads the next page while one is used. */
+/** The keys of a range at one revision. The cluster reads the next page while one is used. */
 final class Pages extends AbstractIterator<KeyValue> {
   private final PalisadeClient client;
   private final RangeQuery query;
@@ -22,11 +22,19 @@ final class Pages extends AbstractIterator<KeyValue> {
   private @Nullable CompletableFuture<RangeResult> next;
 
   Pages(PalisadeClient client, Bytes prefix, ReadOptions at) {
+    this(client, below(prefix), at);
+  }
+
+  Pages(PalisadeClient client, KeyRange keys, ReadOptions at) {
     this.client = client;
-    query = RangeQuery.over(prefix.isEmpty() ? KeyRange.all() : KeyRange.prefix(prefix));
+    query = RangeQuery.over(keys);
     RangeResult first = client.range(query, at);
     revision = first.revision();
     next = CompletableFuture.completedFuture(first);
+  }
+
+  static KeyRange below(Bytes prefix) {
+    return prefix.isEmpty() ? KeyRange.all() : KeyRange.prefix(prefix);
   }
 
   long revision() {

@@ -13,6 +13,7 @@ import dev.palisade.cli.kv.PastOptions;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.CompactedException;
+import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.ReadOptions;
 import dev.palisade.kv.backup.archive.RestorePoint;
@@ -50,6 +51,14 @@ public final class RewindCommand implements Callable<Integer> {
   private String prefixText = "";
 
   @Option(
+      names = "--exact",
+      description = "Only the key PREFIX itself, not others that begin with it.")
+  private boolean isExact;
+
+  @Option(names = "--hex", description = "PREFIX is in hexadecimal.")
+  private boolean isHex;
+
+  @Option(
       names = "--archive",
       paramLabel = "ARCHIVE",
       description = "Read the moment from this folder or bucket. Default: the cluster's history.")
@@ -85,13 +94,16 @@ public final class RewindCommand implements Callable<Integer> {
                 () ->
                     new IllegalArgumentException(
                         "name the moment with --at-time or --at-revision"));
-    Bytes prefix = Bytes.wrap(BytesText.ESCAPED.parse(prefixText));
+    Bytes prefix = Bytes.wrap((isHex ? BytesText.HEX : BytesText.ESCAPED).parse(prefixText));
+    if (isExact && prefix.isEmpty()) {
+      throw new IllegalArgumentException("--exact needs a key; leave it out to rewind all keys");
+    }
+    KeyRange range = isExact ? KeyRange.key(prefix) : Pages.below(prefix);
     try (PalisadeClient client = Connection.open(options);
         Scratch scratch = new Scratch(options)) {
-      RewindPlan plan = new RewindPlan(scratch.resolve("changes"), keepsNew, mostShown);
+      RewindPlan plan = new RewindPlan(scratch.resolve("changes"), keepsNew, mostShown, isExact);
       if (archive == null) {
-        plan.compare(
-            history(client, prefix), new Pages(client, prefix, ReadOptions.linearizable()));
+        plan.compare(history(client, range), new Pages(client, range, ReadOptions.linearizable()));
       } else {
         StateBuilder state = StateBuilder.in(scratch.resolve("state"));
         try (NamedArchive named = new NamedArchive(options, archive, keyFile)) {
@@ -102,13 +114,19 @@ public final class RewindCommand implements Callable<Integer> {
           if (!allowsForeign) {
             requireOwnPast(new Ancestry(client, options.endpoints(), prefix, store));
           }
+          // The key itself precedes all others that begin with it.
+          var archived =
+              isExact
+                  ? Iterators.filter(
+                      Iterators.limit(keys, 1), each -> Bytes.wrap(each.key()).equals(prefix))
+                  : keys;
           plan.compare(
               Iterators.transform(
-                  keys,
+                  archived,
                   each ->
                       new Pair(
                           Bytes.wrap(each.key()), Bytes.wrap(each.value()), each.lease() != 0)),
-              new Pages(client, prefix, ReadOptions.linearizable()));
+              new Pages(client, range, ReadOptions.linearizable()));
         }
       }
       if (!options.wantsJson()) {
@@ -137,9 +155,9 @@ public final class RewindCommand implements Callable<Integer> {
     }
   }
 
-  private Iterator<Pair> history(PalisadeClient client, Bytes prefix) {
+  private Iterator<Pair> history(PalisadeClient client, KeyRange range) {
     try {
-      return Iterators.transform(new Pages(client, prefix, past.readOptions()), Pair::of);
+      return Iterators.transform(new Pages(client, range, past.readOptions()), Pair::of);
     } catch (CompactedException e) {
       throw new CommandFailed(
           ExitCode.ERROR,

@@ -45,6 +45,7 @@ final class RewindPlan {
   private final Path file;
   private final boolean keepsNew;
   private final int mostShown;
+  private final boolean isOfOneKey;
   private final Map<Action, Long> counts = new EnumMap<>(Action.class);
   private final List<Shown> shown = new ArrayList<>();
   private long size;
@@ -52,10 +53,11 @@ final class RewindPlan {
   private boolean wasEmpty;
   private @Nullable CommandFailed obstacle;
 
-  RewindPlan(Path file, boolean keepsNew, int mostShown) {
+  RewindPlan(Path file, boolean keepsNew, int mostShown, boolean isOfOneKey) {
     this.file = file;
     this.keepsNew = keepsNew;
     this.mostShown = mostShown;
+    this.isOfOneKey = isOfOneKey;
   }
 
   /** Both are ascending. */
@@ -172,7 +174,9 @@ final class RewindPlan {
     shown.forEach(each -> text.append("%-7s %s%n".formatted(nameOf(each.action), show(each.key))));
     if (wasEmpty) {
       text.append(
-          "warning: the prefix had no keys at that moment; check the prefix and the time\n");
+          isOfOneKey
+              ? "the key did not exist at that moment\n"
+              : "warning: the prefix had no keys at that moment; check the prefix and the time\n");
     }
     if (size > shown.size()) {
       text.append("… and %,d more; --show N lists more%n".formatted(size - shown.size()));
