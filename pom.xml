@@ -311,6 +311,12 @@
         <artifactId>snakeyaml</artifactId>
         <version>2.7</version>
       </dependency>
+      <!-- Compares the versions of a key. It needs no other library. -->
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>4.18</version>
+      </dependency>
       <!-- Has bcrypt, with which etcd hashes passwords. It needs nothing else of Spring. -->
       <dependency>
         <groupId>org.springframework.security</groupId>

@@ -64,6 +64,10 @@
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+    </dependency>
     <!-- Over the JDK's HTTP client instead of another one. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -35,13 +35,18 @@ abstract class TopView implements Callable<Integer> {
   @Option(
       names = "--times",
       paramLabel = "N",
-      description = "Exit after this many refreshes; 0 for no limit. Default: 0.")
+      description = "Exit after this many refreshes; 0 for no limit. Default: 0; for a key, 1.")
   private int times;
 
   @Spec private @Nullable CommandSpec spec;
 
   TopView(GlobalOptions options) {
+    this(options, 0);
+  }
+
+  TopView(GlobalOptions options, int defaultTimes) {
     this.options = options;
+    times = defaultTimes;
   }
 
   /** Runs once, first. Returns whether an interval must pass before there is something to show. */
@@ -55,9 +60,9 @@ abstract class TopView implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     // The options may also stand before the name of the view.
     if (spec != null && spec.parent().userObject() instanceof TopView parent) {
-      ParseResult own = spec.commandLine().getParseResult();
-      times = own.hasMatchedOption("--times") ? times : parent.times;
-      interval = own.hasMatchedOption("--interval") ? interval : parent.interval;
+      ParseResult before = spec.parent().commandLine().getParseResult();
+      times = before.hasMatchedOption("--times") ? parent.times : times;
+      interval = before.hasMatchedOption("--interval") ? parent.interval : interval;
     }
     if (times < 0 || interval.toMillis() < 100) {
       throw new CommandFailed(
