@@ -45,6 +45,7 @@ final class View implements AutoCloseable {
       case "load" -> Wire.ofRecord(activity.load());
       case "locks" ->
           Wire.ofRecord(activity.locks(Queries.parameters(address).getOrDefault("leases", "")));
+      case "history" -> queries.history(address);
       default -> Wire.json(queries.answer(what, address));
     };
   }

@@ -107,9 +107,12 @@ export class Keys extends Component {
 
   render(_, { answer, error, round }) {
     const { prefix, key, "as-of": asOf } = wanted();
+    const listedAs = (name) => answer?.kvs.find((kv) => parameter(bytes(kv.key)) === parameter(name));
+    const chosen = listedAs(key);
+    // While this stays the same, so does the history.
+    const stamp = `${chosen?.modRevision ?? answer?.revision ?? round} ${leader()?.status.compactedRevision}`;
     const history = key.length > 0 && (answer || error) &&
-      h(History, { key: link({ prefix: "", from: "" }), name: key, asOf, round });
-    const chosen = answer?.kvs.find((kv) => parameter(bytes(kv.key)) === parameter(key));
+      h(History, { key: link({ prefix: "", from: "" }), name: key, asOf, round, stamp });
     const isInList = narrow.matches && chosen && !error;
     return h("div", { class: "columns" },
       h(Panel, {
@@ -121,7 +124,11 @@ export class Keys extends Component {
         h("label", null, "As of a revision or a time", this.input("as-of", "keys-as-of", asOf, "now"))),
       error
         ? h("p", { class: "empty bad", role: "alert" }, error)
-        : this.list(answer, chosen, isInList && history)),
+        : this.list(answer, chosen, isInList && history),
+      !listedAs(prefix) && h("p", { class: "small muted" }, "A deleted key is not listed. ", prefix.length > 0
+        ? h("a", { id: "unlisted", href: link({ key: prefix }) }, "Show the history of the key ",
+          h("span", { class: "mono name" }, shortened(readable(prefix))))
+        : "Type its whole name to see its history.")),
       history && !isInList && h(Panel, { title: "History of a key", id: "history", tabindex: 0 }, history));
   }
 
