@@ -55,6 +55,8 @@ class ArchitectureTest {
   private static final String FLIGHT = "dev.palisade.kv.flight";
   private static final String CONSOLE = "dev.palisade.kv.console";
   private static final String ACTIVITY = "dev.palisade.kv.activity";
+  static final String HEALTH = "dev.palisade.kv.health";
+  static final String HISTORY = "dev.palisade.kv.history";
   private static final String ADMIN = "dev.palisade.kv.admin";
   private static final String AUDIT = "dev.palisade.kv.audit";
   private static final String CLIENT = "dev.palisade.client..";
@@ -292,9 +294,13 @@ class ArchitectureTest {
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);
 
   @ArchTest
-  static final ArchRule theConsoleIsAClientLikeAnyOther = room(CONSOLE, PROTO_KV, ADMIN, ACTIVITY);
+  static final ArchRule theConsoleIsAClientLikeAnyOther = room(CONSOLE, PROTO_KV, ADMIN, ACTIVITY, HEALTH, HISTORY);
 
   @ArchTest static final ArchRule activityIsMadeOfAnswers = room(ACTIVITY, PROTO_KV);
+  
+
+  @ArchTest static final ArchRule theVerdictImportsProtoAlone = room(HEALTH, PROTO_KV);
+  @ArchTest static final ArchRule theHistoryOfAKeyImportsProtoAlone = room(HISTORY, PROTO_KV);
 
   /** The other packages keep their own counters, which these convert to metrics. */
   @ArchTest

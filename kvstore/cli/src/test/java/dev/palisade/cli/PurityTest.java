@@ -10,6 +10,8 @@ import static dev.palisade.cli.ArchitectureTest.CORE;
 import static dev.palisade.cli.ArchitectureTest.DETECT;
 import static dev.palisade.cli.ArchitectureTest.EDGE;
 import static dev.palisade.cli.ArchitectureTest.ENGINE;
+import static dev.palisade.cli.ArchitectureTest.HEALTH;
+import static dev.palisade.cli.ArchitectureTest.HISTORY;
 import static dev.palisade.cli.ArchitectureTest.LOG;
 import static dev.palisade.cli.ArchitectureTest.MODEL;
 import static dev.palisade.cli.ArchitectureTest.RAFT;
@@ -67,7 +69,7 @@ class PurityTest {
       Stream.of(
               new String[] {
                 RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, ACCESS, STATE, MODEL, EDGE, ENGINE,
-                ARCHIVE, REHEARSAL, SHIP
+                ARCHIVE, REHEARSAL, SHIP, HEALTH, HISTORY
               },
               ETCD,
               SIMULATED)

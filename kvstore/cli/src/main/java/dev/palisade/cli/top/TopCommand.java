@@ -61,6 +61,7 @@ public final class TopCommand extends TopView {
     top.addSubcommand(new TopLoad(options));
     top.addSubcommand(new TopLocks(options));
     top.addSubcommand(new TopPrefixes(options));
+    top.addSubcommand(new KeyView(options));
     return top;
   }
 

@@ -80,6 +80,17 @@ final class Queries {
     };
   }
 
+  /** A page of the history of a key, as JSON. It fails as {@link #answer} does. */
+  String history(URI address) {
+    Map<String, String> given = parameters(address);
+    GetRequest.Builder first =
+        GetRequest.newBuilder()
+            .setKey(bytes(given, "key"))
+            .setAtRevision(number(given, "revision"))
+            .setAtHlc(number(given, "millis") << 16);
+    return new HistoryQuery(channels.toLeader(), first).json();
+  }
+
   private static GetResponse shown(GetResponse got) {
     return got.hasKv() ? got.toBuilder().setKv(shown(got.getKv())).build() : got;
   }

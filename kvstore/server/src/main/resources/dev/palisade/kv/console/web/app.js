@@ -3,8 +3,8 @@
 import { h, render } from "./lib/preact.js";
 import { page as givenPage } from "./address.js";
 import { connect, disconnect, isLost } from "./feed.js";
-import { health } from "./health.js";
 import { Load } from "./callers.js";
+import { Health, health } from "./health.js";
 import { Events } from "./events.js";
 import { Fences } from "./fences.js";
 import { Keys } from "./keys.js";
@@ -54,8 +54,7 @@ function App() {
         h("button", { class: "plain", onClick: nextTheme, "aria-label": `Colours: ${theme}` },
           theme.charAt(0).toUpperCase() + theme.slice(1)))),
     h("main", { id: "main", tabindex: -1 },
-      h("div", { class: "health", "data-level": state.level },
-        h("div", null, h("h1", { role: "status" }, state.title), h("p", null, state.detail))),
+      h(Health, state),
       needsLogin() && h(SignIn, { changed: reconnect, why: session.closed ? `${capital(session.closed)}.`
         : "This cluster shows fences, leases, keys and logs only to its principals. The login stays in"
           + " the memory of this page." }),

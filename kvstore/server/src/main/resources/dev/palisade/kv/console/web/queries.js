@@ -68,3 +68,6 @@ export const version = async (key, at) => (await ask("get", { key: parameter(key
 /** What a prefix holds, and how it grew in so many seconds. */
 export const prefixes = (prefix, seconds, recount) =>
   ask("prefixes", { prefix: parameter(prefix), seconds, ...(recount && { recount }) });
+
+/** A page of what happened to a key up to a moment. */
+export const changes = (key, at) => ask("history", { key: parameter(key), ...at });
