@@ -185,6 +185,22 @@ final class Browser implements AutoCloseable {
         .until(() -> textOf(selector), shown -> shown.contains(text));
   }
 
+  /**
+   * Waits until every node answers and is ready, and no failure is observed. A verdict names a full
+   * or busy machine, which a test cannot rule out, only if nothing else is wrong.
+   */
+  void awaitNoFault() {
+    List<String> titles =
+        List.of(
+            "All is well",
+            "A limit is nearly reached",
+            "The processors are too busy",
+            "The load is too high to lose a node");
+    Awaitility.await("a verdict without a fault")
+        .atMost(Duration.ofSeconds(100))
+        .until(() -> textOf("h1"), titles::contains);
+  }
+
   String textOf(String selector) throws Exception {
     return evaluate("document.querySelector('%s')?.innerText ?? ''".formatted(selector))
         .getAsString();

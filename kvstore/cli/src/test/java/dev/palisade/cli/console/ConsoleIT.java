@@ -3,6 +3,8 @@ package dev.palisade.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
 import dev.palisade.cli.nodes.LocalClusterStart;
@@ -19,7 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -47,6 +52,10 @@ class ConsoleIT {
   private static final List<String> PAGES =
       List.of("overview", "fences", "keys", "space", "members", "events");
 
+  private static final String VERDICT =
+      "[...document.querySelectorAll('.health, .health h1, .health h1 + p, .health .finding')]"
+          + ".map(each => each.dataset.level ?? each.textContent).join('. ')";
+
   private TemporaryCluster temporary;
   private Browser browser;
   private PalisadeClient client;
@@ -69,7 +78,7 @@ class ConsoleIT {
     browser = Browser.start(program.orElseThrow(), profile);
     firstLeader = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
     browser.open(ConsoleAddress.find(client, endpoints));
-    browser.await("h1", "All is well");
+    browser.awaitNoFault();
   }
 
   @AfterAll
@@ -121,9 +130,90 @@ class ConsoleIT {
     int next = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
     browser.await("#terms", "node %d leads term".formatted(next));
     browser.await("#terms", "node %d led term".formatted(killed));
+    JsonObject health =
+        awaitSameVerdict(temporary.cluster().file().clientEndpoints().get(next - 1));
+    assertThat(health.getAsJsonArray("nodes")).as("only the node that was named").hasSize(1);
 
     temporary.cluster().start(killed);
-    browser.await("h1", "All is well");
+    browser.awaitNoFault();
+  }
+
+  @Test
+  void theVerdictIsThatOfTheCommandWhicheverNodesItIsGiven() throws Exception {
+    List<String> endpoints = temporary.cluster().file().clientEndpoints();
+    String all = String.join(",", endpoints);
+    awaitSameVerdict(all);
+    endpoints.forEach(this::awaitSameVerdict);
+
+    palisade(all, "quota", "set", "tight/", "10000");
+    try {
+      client.put("tight/1", "x".repeat(9_000));
+      browser.await(".health", "% of a quota");
+      assertThat(awaitSameVerdict(all).get("limit_warnings").toString())
+          .containsPattern("warning: n. uses 9. % of a quota");
+    } finally {
+      client.delete("tight/1");
+    }
+  }
+
+  /** The two look at different moments, so times and shares may differ. */
+  private JsonObject awaitSameVerdict(String endpoints) {
+    AtomicReference<JsonObject> agreed = new AtomicReference<>(new JsonObject());
+    String figures = "\\d+ (s|min|%)";
+    Awaitility.await("the same verdict")
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              JsonObject health = palisade(endpoints, "health");
+              JsonObject verdict = health.getAsJsonObject("verdict");
+              StringBuilder said = new StringBuilder(verdict.get("level").getAsString());
+              said.append(sentences(verdict));
+              verdict
+                  .getAsJsonArray("others")
+                  .forEach(each -> said.append(sentences(each.getAsJsonObject())));
+              assertThat(browser.evaluate(VERDICT).getAsString().replaceAll(figures, ""))
+                  .isEqualTo(said.toString().replaceAll(figures, ""));
+              agreed.set(health);
+            });
+    return Objects.requireNonNull(agreed.get());
+  }
+
+  private static String sentences(JsonObject finding) {
+    return ". " + finding.get("title").getAsString() + ". " + finding.get("detail").getAsString();
+  }
+
+  private static JsonObject palisade(String endpoints, String... args) {
+    List<String> words = new ArrayList<>(List.of(args));
+    words.addAll(List.of("--output=json", "--timeout=60s"));
+    String shown = Stage.run(Map.of("PALISADE_ENDPOINTS", endpoints), words.toArray(String[]::new));
+    return JsonParser.parseString(shown.lines().findFirst().orElseThrow()).getAsJsonObject();
+  }
+
+  @Test
+  void aDeletedKeyShowsItsDifferencesAndHowToBringItBack() throws Exception {
+    String key = "apps/bob's shop";
+    for (int replicas = 1; replicas <= 21; replicas++) {
+      client.put(key, "{\"image\":\"<b>shop\",\"spec\":{\"replicas\":%d}}".formatted(replicas));
+    }
+    long deleted = client.delete(key).revision();
+    browser.evaluate("location.hash = 'keys?prefix=apps/bob%27s%20shop'");
+    browser.await("#unlisted", key);
+    browser.evaluate("document.querySelector('#unlisted').click()");
+
+    browser.await("#history", "This key does not exist");
+    assertThat(browser.textOf("#history"))
+        .containsSubsequence(
+            "deleted", "<b>shop", "-     \"replicas\":20", "+     \"replicas\":21");
+    assertThat(browser.textOf(".undo"))
+        .isEqualTo("palisade rewind --exact --at-revision %d 'apps/bob'\\''s shop'", deleted - 1);
+    browser.evaluate("document.querySelector('#history summary').click()");
+    browser.await("#history details", "{\"replicas\":21}}");
+    assertThat(browser.seriousFindings()).isEmpty();
+
+    client.put(key, "again");
+    browser.await("#history", "+ again");
+    browser.evaluate("document.querySelector('#history button').click()");
+    browser.await("#history", "This is its whole history");
   }
 
   @Test
@@ -215,7 +305,7 @@ class ConsoleIT {
     } finally {
       temporary.cluster().start(killed);
     }
-    browser.await("h1", "All is well");
+    browser.awaitNoFault();
   }
 
   /** The first group of this pattern; 0 if the text has none. */

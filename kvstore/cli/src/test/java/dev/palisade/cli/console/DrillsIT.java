@@ -62,7 +62,7 @@ class DrillsIT {
       stage.repeat(50, () -> stage.client().put("load", "x"));
       long[] logged = logged(stage);
       browser.open(stage.palisade(Map.of(), "console", "--print").strip());
-      browser.await("h1", "All is well");
+      browser.awaitNoFault();
       int node = drill.injection().into(stage);
       Files.createDirectories(FOLDER);
       Path seen = FOLDER.resolve(drill.name() + ".txt");

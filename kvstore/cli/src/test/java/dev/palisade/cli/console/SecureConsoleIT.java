@@ -58,13 +58,17 @@ class SecureConsoleIT {
       browser.await("#sign-in [role=alert]", "no principal of this cluster has this token");
 
       signIn(browser, billing);
-      browser.await("h1", "All is well");
+      browser.awaitNoFault();
       browser.evaluate("location.hash = 'keys'");
       browser.await("main", "principal 'billing' may not read");
       browser.type("#keys-begin", "jobs/");
       browser.await("main", "jobs/1");
       browser.evaluate("location.hash = 'space'");
       browser.await("#space", "principal 'billing' lacks the verb admin");
+      browser.evaluate("location.hash = 'keys?key=jobs/1'");
+      browser.await("#history", "+ done");
+      browser.evaluate("location.hash = 'keys?key=payroll'");
+      browser.await("#history", "principal 'billing' may not read");
       browser.evaluate("location.hash = 'events'");
       browser.await("#log", "You may not see this: principal 'billing' lacks the verb admin");
       browser.evaluate("[...document.querySelectorAll('.bar button')][0].click()");
@@ -77,7 +81,7 @@ class SecureConsoleIT {
       browser.await("main", "worker-a");
 
       browser.open(withKey); // The page has forgotten the login; the key shows the nodes.
-      browser.await("h1", "All is well");
+      browser.awaitNoFault();
       for (int width : List.of(1440, 390)) {
         browser.show(width, 900, "light");
         browser.await("#sign-in", "only to its principals");
@@ -123,6 +127,8 @@ class SecureConsoleIT {
             .timeout(Duration.ofSeconds(60))
             .build()) {
       admin.put("jobs/1", "done");
+      admin.put("payroll", "secret");
+      admin.delete("payroll");
       admin.fences().grant("jobs/lock", "worker-a");
     }
   }

@@ -82,15 +82,15 @@ final class Stage implements AutoCloseable {
 
   /** What a command writes to a terminal, with its problems. */
   String palisade(Map<String, String> environment, String... args) {
-    return palisade(String.join(",", endpoints()), environment, args);
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.put("PALISADE_ENDPOINTS", String.join(",", endpoints()));
+    return run(variables, args);
   }
 
   /** The same for any cluster. */
-  static String palisade(String endpoints, Map<String, String> environment, String... args) {
+  static String run(Map<String, String> variables, String... args) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(out, true, StandardCharsets.UTF_8);
-    Map<String, String> variables = new HashMap<>(environment);
-    variables.put("PALISADE_ENDPOINTS", endpoints);
     Palisade.run(
         new CommandEnvironment(
             new ByteArrayInputStream(new byte[0]), both, both, false, variables, Path.of("")),
