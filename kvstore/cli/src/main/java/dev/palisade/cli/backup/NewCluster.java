@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.kv.backup.recovery.NewNode;
+import dev.palisade.kv.history.UndoCommand;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.RevisionJump;
@@ -97,6 +98,6 @@ final class NewCluster {
   /** The command that starts the node. */
   String startLine(Path folder) {
     return "palisade server --node-id %d --cluster-id %d --data %s --members '%s' --expect-log true"
-        .formatted(self.value(), clusterId, folder, membersText);
+        .formatted(self.value(), clusterId, UndoCommand.quoted(folder.toString()), membersText);
   }
 }

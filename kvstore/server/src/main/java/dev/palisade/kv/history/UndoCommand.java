@@ -33,7 +33,8 @@ public record UndoCommand(ByteString key, List<String> options) {
     return words.stream().map(UndoCommand::quoted).collect(Collectors.joining(" "));
   }
 
-  private static String quoted(String word) {
+  /** One word of any command that an operator will paste. */
+  public static String quoted(String word) {
     return NEEDS_NO_QUOTES.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }
