@@ -294,10 +294,10 @@ class ArchitectureTest {
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);
 
   @ArchTest
-  static final ArchRule theConsoleIsAClientLikeAnyOther = room(CONSOLE, PROTO_KV, ADMIN, ACTIVITY, HEALTH, HISTORY);
+  static final ArchRule theConsoleIsAClientLikeAnyOther =
+      room(CONSOLE, PROTO_KV, ADMIN, ACTIVITY, HEALTH, HISTORY);
 
   @ArchTest static final ArchRule activityIsMadeOfAnswers = room(ACTIVITY, PROTO_KV);
-  
 
   @ArchTest static final ArchRule theVerdictImportsProtoAlone = room(HEALTH, PROTO_KV);
   @ArchTest static final ArchRule theHistoryOfAKeyImportsProtoAlone = room(HISTORY, PROTO_KV);

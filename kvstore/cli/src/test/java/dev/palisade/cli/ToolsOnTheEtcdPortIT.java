@@ -86,7 +86,7 @@ class ToolsOnTheEtcdPortIT {
                   .contains("root@127.0.0.1:");
             });
     Files.writeString(file("guest"), "guest:secret");
-    for (String view : List.of("load", "locks")) {
+    for (String view : List.of("load", "locks", "prefixes")) {
       assertThat(run("top", view, "--times=1", "--login=guest").err())
           .contains("principal 'guest' lacks the verb admin");
     }

@@ -330,7 +330,8 @@ public final class Nodes {
         .prefixes(
             PrefixesRequest.newBuilder()
                 .setPrefix(prefix.content())
-                .setWindowSeconds((int) Math.max(1, Math.min(window.toSeconds(), Integer.MAX_VALUE)))
+                .setWindowSeconds(
+                    (int) Math.max(1, Math.min(window.toSeconds(), Integer.MAX_VALUE)))
                 .setRecount(recount)
                 .build(),
             answer);

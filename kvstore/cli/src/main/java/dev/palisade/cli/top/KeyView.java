@@ -65,8 +65,6 @@ final class KeyView extends TopView {
   }
 
   /** A history is longer than a screen, and people copy from it. */
-  
-
   @Override
   Screen look(PalisadeClient client) {
     if (limit < 1 || limit > MOST_CHANGES) {

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> PAGES =
-      List.of("overview", "fences", "keys", "space", "members", "events");
+      List.of("overview", "fences", "keys", "members", "events", "load", "space");
 
   private static final String VERDICT =
       "[...document.querySelectorAll('.health, .health h1, .health h1 + p, .health .finding')]"

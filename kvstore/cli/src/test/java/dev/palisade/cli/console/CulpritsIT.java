@@ -128,6 +128,20 @@ class CulpritsIT {
   }
 
   @Test
+  void aPrefixThatLeaks() throws Exception {
+    try (EtcdUser leaker = user("leaker")) {
+      long began = System.nanoTime();
+      leaker.repeat(20, round -> leaker.put("shop/sessions/eu/" + round, "x".repeat(500), 0));
+
+      awaitTop(
+          "prefixes",
+          tree ->
+              assertThat(tree.at("/growing/0/prefix").asString()).isEqualTo("shop/sessions/eu/"));
+      awaitPage("leak", began, "space", "#growing tbody tr", "shop/sessions/eu/");
+    }
+  }
+
+  @Test
   void aWatcherThatDoesNotRead() throws Exception {
     try (EtcdUser writer = user("writer")) {
       try (EtcdUser sleeper = user("sleeper")) {
@@ -277,7 +291,7 @@ class CulpritsIT {
         Stream.concat(
                 Stream.of("top", "--times=1", "--interval=100ms", "--timeout=60s"), Stream.of(more))
             .toArray(String[]::new);
-    return Stage.palisade(endpoints.getFirst(), Map.of(), args);
+    return Stage.run(Map.of("PALISADE_ENDPOINTS", endpoints.getFirst()), args);
   }
 
   private void awaitTop(String view, Consumer<JsonNode> check) {

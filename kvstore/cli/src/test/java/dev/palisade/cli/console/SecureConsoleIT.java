@@ -63,6 +63,10 @@ class SecureConsoleIT {
       browser.await("main", "principal 'billing' may not read");
       browser.type("#keys-begin", "jobs/");
       browser.await("main", "jobs/1");
+      browser.evaluate("location.hash = 'load'");
+      browser.await("#callers", "principal 'billing' lacks the verb admin");
+      browser.evaluate("location.hash = 'fences'");
+      browser.await("#holders", "principal 'billing' lacks the verb admin");
       browser.evaluate("location.hash = 'space'");
       browser.await("#space", "principal 'billing' lacks the verb admin");
       browser.evaluate("location.hash = 'keys?key=jobs/1'");

@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.service;
 
-import dev.palisade.kv.edge.read.RangeReader;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.node.ObserverRead;
+import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
@@ -20,16 +20,14 @@ import dev.palisade.proto.kv.PrefixesRequest;
 import dev.palisade.proto.kv.PrefixesResponse;
 import dev.palisade.raft.replica.Replica;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the tree of prefixes. The applier only opens a view. The thread for inspections reads it, one call at a time. Thread-safe.
+ * Serves the tree of prefixes. The applier only opens a view. The thread for inspections reads it,
+ * one call at a time. Thread-safe.
  */
 public final class PrefixesCall {
   private static final long DEFAULT_WINDOW_SECONDS = 10;
@@ -48,8 +46,13 @@ public final class PrefixesCall {
   /**
    * @param views is called by the applying thread
    */
-  public PrefixesCall(int node, Replica<?> replica, Supplier<StateView> views, LongReads longReads, ClientLoop clients) {
-this.longReads = longReads;
+  public PrefixesCall(
+      int node,
+      Replica<?> replica,
+      Supplier<StateView> views,
+      LongReads longReads,
+      ClientLoop clients) {
+    this.longReads = longReads;
     this.node = node;
     this.replica = replica;
     this.views = views;
@@ -75,17 +78,23 @@ this.longReads = longReads;
         () -> {
           StateView view = views.get();
           long wallMillis = System.currentTimeMillis();
-          longReads.inspect(view, new RangeReader.LongRead() {
-@Override public void run(StateView state, Runnable pause) {
-if (!caller.isCancelled()) { caller.answer(answer(request, state, wallMillis)); }
-places.release();
-}
+          longReads.inspect(
+              view,
+              new RangeReader.LongRead() {
+                @Override
+                public void run(StateView state, Runnable pause) {
+                  if (!caller.isCancelled()) {
+                    caller.answer(answer(request, state, wallMillis));
+                  }
+                  places.release();
+                }
 
-@Override public void failed(String why) {
-places.release();
-caller.onError(ErrorStatus.of(WireErrors.overloaded(why)));
-}
-});
+                @Override
+                public void failed(String why) {
+                  places.release();
+                  caller.onError(ErrorStatus.of(WireErrors.overloaded(why)));
+                }
+              });
         };
     Runnable missed =
         () -> {
@@ -109,15 +118,18 @@ caller.onError(ErrorStatus.of(WireErrors.overloaded(why)));
         : null;
   }
 
-  private synchronized PrefixesResponse answer(PrefixesRequest request, StateView view, long wallMillis) {
-      byte[] prefix = request.getPrefix().toByteArray();
-      if (request.getRecount()) {
-        tree.expire(prefix);
-      }
-      long seconds =
-          request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
-return wire(prefix, tree.report(view.prefixes(), prefix, wallMillis, TimeUnit.SECONDS.toMillis(seconds)));
-}
+  private synchronized PrefixesResponse answer(
+      PrefixesRequest request, StateView view, long wallMillis) {
+    byte[] prefix = request.getPrefix().toByteArray();
+    if (request.getRecount()) {
+      tree.expire(prefix);
+    }
+    long seconds =
+        request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
+    return wire(
+        prefix,
+        tree.report(view.prefixes(), prefix, wallMillis, TimeUnit.SECONDS.toMillis(seconds)));
+  }
 
   private PrefixesResponse wire(byte[] prefix, PrefixTree.Report report) {
     Growth growth = report.growth();

@@ -2,13 +2,12 @@
 
 import { Component } from "./lib/preact.js";
 import { address, given, givenBytes } from "./address.js";
-import { bytes, count, duration, readable } from "./format.js";
+import { bytes, count, duration, readable, size as inUnits } from "./format.js";
 import { prefixes } from "./queries.js";
 import { Empty, Panel, Table, h } from "./view.js";
 
 const REFRESH_MILLIS = 2000;
 const WINDOWS = [["", "10 s"], ["60", "1 min"], ["600", "10 min"]];
-const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 const SLASH = 47;
 
 const link = (changes) =>
@@ -146,9 +145,6 @@ const counted = ({ count: many, countEstimated }, unit, plus = "") =>
   `${countEstimated ? "~" : ""}${many > 0 ? plus : ""}${count(many)} ${unit}${Math.abs(many) === 1 ? "" : "s"}`;
 
 function size(amount, plus = "") {
-  let value = Number(amount.bytes);
-  let unit = 0;
-  for (; Math.abs(value) >= 1000 && unit < UNITS.length - 1; unit++) value /= 1024;
-  const digits = value.toFixed(unit > 0 && Math.abs(value) < 100 ? 1 : 0);
-  return `${amount.bytesEstimated ? "~" : ""}${value > 0 ? plus : ""}${digits} ${UNITS[unit]}`;
+  const sign = amount.bytes > 0 ? plus : amount.bytes < 0 ? "-" : "";
+  return `${amount.bytesEstimated ? "~" : ""}${sign}${inUnits(Math.abs(amount.bytes))}`;
 }
