@@ -11,6 +11,7 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.kv.health.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ final class StatusCommand implements Callable<Integer> {
     ObservedHealthView observed = ObservedHealthView.of(views);
     options.show(() -> json(views, problem, observed), () -> table(views).toString());
     observed.failures().forEach(options::note);
-    HeadroomView.of(views).warning().ifPresent(options::note);
+    new Warnings(NodeView.cluster(views)).ofOneNodeLess().ifPresent(options::note);
     if (problem.isEmpty()) {
       return ExitCode.OK;
     }
@@ -128,7 +129,7 @@ final class StatusCommand implements Callable<Integer> {
         .put("problem", problem.orElse(null))
         .put("nodes", nodes)
         .put("failures", observed.failuresAsJson())
-        .put("warning", HeadroomView.of(views).warning().orElse(null));
+        .put("warning", new Warnings(NodeView.cluster(views)).ofOneNodeLess().orElse(null));
   }
 
   private static Json compared(NodeStatus.ComparedStates states) {
