@@ -356,8 +356,17 @@ class ArchitectureTest {
   @ArchTest static final ArchRule goldenScriptsImportNothing = room(GOLDEN);
 
   @ArchTest
-  static final ArchRule theHarnessImportsCheckerClientProcessesAndProto =
-      room(HARNESS, CHECKER, "dev.palisade.client", PROCESSES, PROTO_KV, PROTO_RAFT, PROTO_ETCD);
+  static final ArchRule theHarnessImportsCheckerClientProcessesTlsAndProto =
+      room(
+          HARNESS,
+          CHECKER,
+          "dev.palisade.client",
+          PROCESSES,
+          TLS,
+          TLS_ISSUE,
+          PROTO_KV,
+          PROTO_RAFT,
+          PROTO_ETCD);
 
   @ArchTest
   static final ArchRule nothingImportsTheCommand =

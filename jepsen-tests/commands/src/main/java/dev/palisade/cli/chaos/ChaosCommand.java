@@ -109,7 +109,10 @@ public final class ChaosCommand implements Runnable {
     List<Workload> workloads = flags.workloads();
     ChaosOptions chosen = flags.options(options, budget());
     ResultsPrinter text;
-    try (ChaosRun run = ChaosRun.prepare(target(flags.system(), workloads), workloads, chosen)) {
+    try (ChaosRun run = ChaosRun.prepare(target(flags, workloads), workloads, chosen)) {
+      if (flags.checkGrowth()) {
+        run.enableGrowthCheck();
+      }
       JsonFields results;
       if (flags.json() || options.wantsJson()) {
         results = run.run();
@@ -126,24 +129,35 @@ public final class ChaosCommand implements Runnable {
     return text.exitCode();
   }
 
-  private static Target target(ChaosFlags.System system, List<Workload> workloads)
-      throws IOException {
-    return switch (system) {
+  private static Target target(ChaosFlags flags, List<Workload> workloads) throws IOException {
+    return switch (flags.system()) {
       case etcd -> new EtcdTarget();
-      case palisade -> new PalisadeTarget(servers(workloads));
-      case palisade_etcd -> new PalisadeEtcdTarget(servers(workloads));
+      case palisade -> new PalisadeTarget(servers(flags, workloads));
+      case palisade_etcd -> new PalisadeEtcdTarget(servers(flags, workloads));
     };
   }
 
-  private static PalisadeSystem servers(List<Workload> workloads) throws IOException {
+  private static PalisadeSystem servers(ChaosFlags flags, List<Workload> workloads)
+      throws IOException {
     List<String> server = new ArrayList<>(ServerProgram.command());
     server.add("--until-stdin-closes");
+    if (flags.checkGrowth()) {
+      // Otherwise resident memory rises until garbage has touched every page of the heap.
+      server.add(1, "-XX:+AlwaysPreTouch");
+    }
     long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     Map<String, String> settings =
         workloads.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)
             ? Map.of("max-state-bytes", Long.toString(OrdinaryLifeWorkload.STATE_BYTES))
             : Map.of();
-    return new PalisadeSystem(server, clusterId, settings);
+    PalisadeSystem servers = new PalisadeSystem(server, clusterId, settings);
+    if (flags.secure()) {
+      servers.enableTls();
+    }
+    if (flags.backup()) {
+      servers.enableBackup();
+    }
+    return servers;
   }
 
   @Command(

@@ -102,6 +102,23 @@ final class ChaosFlags {
       description = "System under test: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private System system = System.palisade;
 
+  @Option(
+      names = "--secure",
+      description = "Use mutual TLS between the nodes, and for all clients.")
+  private boolean secure;
+
+  @Option(
+      names = "--backup",
+      description = "Keep an encrypted continuous backup, and check that it restores the state.")
+  private boolean backup;
+
+  @Option(
+      names = "--check-growth",
+      description =
+          "Check that the memory, threads and open files of the nodes do not grow. Needs more"
+              + " than ten minutes.")
+  private boolean checkGrowth;
+
   @Option(names = "--keep", description = "Keep the data of the nodes even without a violation.")
   private boolean keep;
 
@@ -150,7 +167,8 @@ final class ChaosFlags {
   /**
    * The workloads, with their sizes.
    *
-   * @throws IllegalArgumentException if one is unknown, or a size is invalid or fits none
+   * @throws IllegalArgumentException if one is unknown, a size is invalid, or an option does not
+   *     apply
    */
   List<Workload> workloads() {
     List<Workload> named = new ArrayList<>(Workloads.named(workload));
@@ -160,7 +178,28 @@ final class ChaosFlags {
               + workload
               + "; use them with ordinary-life");
     }
+    if (secure) {
+      requireOnePalisadeCluster("--secure", named);
+    }
+    if (backup) {
+      requireOnePalisadeCluster("--backup", named);
+    }
+    if (checkGrowth) {
+      requireOnePalisadeCluster("--check-growth", named);
+    }
     return named;
+  }
+
+  /** Certificates, archives and heaps are those of one cluster of Palisade. */
+  private void requireOnePalisadeCluster(String option, List<Workload> named) {
+    if (system == System.etcd) {
+      throw new IllegalArgumentException(
+          option + " does not apply to --system etcd; use palisade or palisade-etcd");
+    }
+    if (named.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)) {
+      throw new IllegalArgumentException(
+          option + " does not apply to ordinary-life, which restores a new cluster; leave it out");
+    }
   }
 
   private OrdinaryLifeWorkload sized() {
@@ -173,6 +212,18 @@ final class ChaosFlags {
 
   System system() {
     return system;
+  }
+
+  boolean secure() {
+    return secure;
+  }
+
+  boolean backup() {
+    return backup;
+  }
+
+  boolean checkGrowth() {
+    return checkGrowth;
   }
 
   boolean json() {
@@ -227,6 +278,15 @@ final class ChaosFlags {
     }
     if (system != System.palisade) {
       words.addAll(List.of("--system", system.toString()));
+    }
+    if (secure) {
+      words.add("--secure");
+    }
+    if (backup) {
+      words.add("--backup");
+    }
+    if (checkGrowth) {
+      words.add("--check-growth");
     }
     if (rate != 300) {
       words.addAll(List.of("--rate", Double.toString(rate)));

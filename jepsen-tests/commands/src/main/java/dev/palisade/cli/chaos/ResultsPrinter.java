@@ -88,7 +88,7 @@ final class ResultsPrinter {
       line(
           text,
           "not run",
-          "not available here: %d of the requested faults; see 'palisade chaos list'"
+          "not available here: %d of the requested faults; run.json says why"
               .formatted(run.notRun().size()));
     }
     line(text, "report", shown(workingFolder, directory.path().resolve("report.html")));

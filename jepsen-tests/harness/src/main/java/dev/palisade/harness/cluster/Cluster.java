@@ -197,6 +197,11 @@ public final class Cluster implements AutoCloseable {
     return plan(node).client();
   }
 
+  /** How clients connect to the nodes. */
+  public ClientTls clientTls() {
+    return system.clientTls(plan(1));
+  }
+
   /** The log file with a node's output. */
   public Path log(int node) {
     return process(node).log();

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +81,8 @@ public final class NodeWatch implements AutoCloseable {
     }
   }
 
-  private synchronized void write(int node, NodeObservation look, long time) throws IOException {
+  private synchronized void write(int node, NodeObservation look, long time)
+      throws IOException, InterruptedException {
     latest.put(node, look);
     if (closed) {
       return;
@@ -97,7 +97,8 @@ public final class NodeWatch implements AutoCloseable {
     line.put("leader", (long) view.leader());
     line.put("commit", view.commit());
     line.put("applied", view.applied());
-    line.put("rssKib", residentKib(node));
+    OptionalLong resident = Resource.RESIDENT_KIB.measure(cluster, node);
+    line.put("rssKib", resident.isPresent() ? resident.getAsLong() : null);
     if (!view.failures().isEmpty()) {
       line.put(
           "failures",
@@ -105,26 +106,6 @@ public final class NodeWatch implements AutoCloseable {
     }
     out.write(JsonText.of(line));
     out.newLine();
-  }
-
-  /**
-   * Resident memory of the process; null where it cannot be measured, for example outside Linux.
-   */
-  private @Nullable Long residentKib(int node) {
-    OptionalLong pid = cluster.pid(node);
-    if (pid.isEmpty()) {
-      return null;
-    }
-    try (Stream<String> lines =
-        Files.lines(Path.of("/proc", Long.toString(pid.getAsLong()), "status"))) {
-      return lines
-          .filter(line -> line.startsWith("VmRSS:"))
-          .map(line -> Long.valueOf(line.replaceAll("[^0-9]", "")))
-          .findFirst()
-          .orElse(null);
-    } catch (IOException | UncheckedIOException gone) {
-      return null;
-    }
   }
 
   /** The last observation of each node that has been observed. */

@@ -46,6 +46,21 @@ public interface SystemUnderTest {
     return Optional.empty();
   }
 
+  /** How clients connect to the cluster of this node, once that has started. */
+  default ClientTls clientTls(NodePlan any) {
+    return ClientTls.NONE;
+  }
+
+  /**
+   * Restores the continuous backup of these running nodes, and compares it with their state.
+   *
+   * @return what was restored, in one sentence; empty if they keep no backup
+   * @throws ClusterException if the backup is damaged, incomplete or different
+   */
+  default Optional<String> verifyBackup(List<NodePlan> all) {
+    return Optional.empty();
+  }
+
   /** The directory of a node's log. */
   Path logDirectory(NodePlan node);
 

@@ -29,7 +29,10 @@ record EtcdClients(
   Optional<ClientFactory> of(String workload) {
     if (GrpcClients.WORKLOADS.contains(workload)) {
       return Optional.of(
-          grpc.of(workload, () -> cluster.nodes().stream().map(gateways::apply).toList()));
+          grpc.of(
+              workload,
+              cluster.clientTls(),
+              () -> cluster.nodes().stream().map(gateways::apply).toList()));
     }
     return switch (workload) {
       case "register" -> Optional.of(worker -> new EtcdRegister(gateway(worker)));
@@ -49,6 +52,7 @@ record EtcdClients(
           List<Integer> members = cluster.nodes();
           return gateways.apply(members.get(worker % members.size()));
         },
+        cluster.clientTls(),
         TIMEOUT);
   }
 }

@@ -2,6 +2,7 @@ package dev.palisade.harness.etcd;
 
 import dev.palisade.checker.format.JsonText;
 import dev.palisade.checker.history.MalformedHistoryException;
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.net.Address;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class EtcdGateway implements AutoCloseable {
   private final HttpClient http;
   private final Supplier<Address> nodes;
+  private final String scheme;
   private final Duration timeout;
 
   /**
@@ -31,15 +33,16 @@ final class EtcdGateway implements AutoCloseable {
    * @param timeout for each call
    */
   EtcdGateway(Address node, Duration timeout) {
-    this(() -> node, timeout);
+    this(() -> node, ClientTls.NONE, timeout);
   }
 
   /** The same for a node that is chosen for each call, because the members may change. */
-  EtcdGateway(Supplier<Address> nodes, Duration timeout) {
+  EtcdGateway(Supplier<Address> nodes, ClientTls tls, Duration timeout) {
     this.nodes = nodes;
+    this.scheme = tls.scheme();
     this.timeout = timeout;
     this.http =
-        HttpClient.newBuilder()
+        tls.http()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(timeout)
             .proxy(HttpClient.Builder.NO_PROXY)
@@ -96,7 +99,7 @@ final class EtcdGateway implements AutoCloseable {
       throws EtcdException, InterruptedException {
     Address node = nodes.get();
     HttpRequest post =
-        HttpRequest.newBuilder(URI.create("http://" + node + "/v3/" + path))
+        HttpRequest.newBuilder(URI.create(scheme + "://" + node + "/v3/" + path))
             .timeout(timeout)
             .POST(HttpRequest.BodyPublishers.ofString(JsonText.of(request)))
             .build();

@@ -1,6 +1,7 @@
 package dev.palisade.harness.etcd;
 
 import dev.palisade.harness.cluster.Attacks;
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.cluster.Membership;
 import dev.palisade.harness.cluster.NodePlan;
 import dev.palisade.harness.cluster.NodeView;
@@ -77,6 +78,16 @@ final class PalisadeEtcdSystem implements SystemUnderTest, AutoCloseable {
   @Override
   public Optional<Attacks> attacks() {
     return servers.attacks();
+  }
+
+  @Override
+  public ClientTls clientTls(NodePlan any) {
+    return servers.clientTls(any);
+  }
+
+  @Override
+  public Optional<String> verifyBackup(List<NodePlan> all) {
+    return servers.verifyBackup(all);
   }
 
   @Override

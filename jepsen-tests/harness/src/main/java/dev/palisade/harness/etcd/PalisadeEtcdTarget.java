@@ -65,7 +65,9 @@ public final class PalisadeEtcdTarget implements Target {
   private synchronized PalisadeClient operator(Cluster cluster) {
     if (operator == null) {
       operator =
-          PalisadeClient.builder()
+          cluster
+              .clientTls()
+              .palisade()
               .endpoints(
                   cluster.nodes().stream()
                       .map(node -> cluster.clientAddress(node).toString())

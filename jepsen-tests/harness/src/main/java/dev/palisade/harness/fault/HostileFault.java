@@ -55,7 +55,7 @@ record HostileFault(String name, String explanation) implements Fault {
   public Optional<String> unavailableReason(Environment here) {
     return here.attacks()
         ? Optional.empty()
-        : Optional.of("no attacks are defined for this system");
+        : Optional.of("no attacks are defined for this system, or it uses TLS");
   }
 
   @Override

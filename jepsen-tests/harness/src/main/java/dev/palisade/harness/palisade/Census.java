@@ -2,6 +2,7 @@ package dev.palisade.harness.palisade;
 
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.Resource;
 import dev.palisade.harness.workload.OrdinaryLifeWorkload;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,19 +10,14 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads what each node holds: counts from its metrics, and its heap after a full collection. */
 final class Census {
   private static final int PATIENCE_MILLIS = 20_000;
-  private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
   private static final Map<String, String> METRICS =
       Map.of(
           "sessions", "palisade_sessions",
@@ -55,7 +51,7 @@ final class Census {
     Map<String, Map<String, Long>> nodes = new TreeMap<>();
     for (int node : cluster.nodes()) {
       Map<String, Long> counts = counts(node);
-      heapBytes(node).ifPresent(bytes -> counts.put("heap", bytes));
+      Resource.HEAP_BYTES.measure(cluster, node).ifPresent(bytes -> counts.put("heap", bytes));
       nodes.put("n" + node, counts);
     }
     return nodes;
@@ -84,29 +80,5 @@ final class Census {
       counts.put(each.getKey(), (long) Double.parseDouble(line.group(1)));
     }
     return counts;
-  }
-
-  /** A histogram of classes begins with a full collection, and ends with the bytes that live. */
-  private OptionalLong heapBytes(int node) throws IOException, InterruptedException {
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    if (!Files.isExecutable(jcmd)) {
-      return OptionalLong.empty();
-    }
-    long pid = cluster.pid(node).orElseThrow(() -> new IOException("node " + node + " is down"));
-    Path histogram = cluster.log(node).resolveSibling("heap.txt");
-    Process tool =
-        new ProcessBuilder(jcmd.toString(), Long.toString(pid), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .redirectOutput(histogram.toFile())
-            .start();
-    try {
-      boolean hasEnded = tool.waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-      Matcher total = TOTAL.matcher(Files.readString(histogram));
-      return hasEnded && total.find()
-          ? OptionalLong.of(Long.parseLong(total.group(1)))
-          : OptionalLong.empty();
-    } finally {
-      tool.destroyForcibly();
-    }
   }
 }

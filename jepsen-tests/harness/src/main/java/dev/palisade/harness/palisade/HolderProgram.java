@@ -5,12 +5,14 @@ import dev.palisade.checker.history.OpType;
 import dev.palisade.harness.client.Completion;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.client.UnknownOutcome;
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.json.JsonFields;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +28,20 @@ public final class HolderProgram {
 
   /**
    * Arguments: the worker's number, endpoints separated by commas, how it gets tokens ({@link
-   * Holders.Hold}), and text that identifies the process in a process list.
+   * Holders.Hold}), text that identifies the process in a process list, and with TLS the folder of
+   * its certificate.
    */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     int worker = Integer.parseInt(arguments[0]);
     List<String> endpoints = List.of(arguments[1].split(",", -1));
     Holders.Hold hold = Holders.Hold.valueOf(arguments[2]);
+    ClientTls tls = arguments.length > 4 ? new ClientTls(Path.of(arguments[4])) : ClientTls.NONE;
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try (RecordingClient client =
-        RecordingClient.of(told -> hold.client(PalisadeClients.open(endpoints, told), worker))) {
+        RecordingClient.of(
+            told -> hold.client(PalisadeClients.open(endpoints, tls, told), worker))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         JsonFields asked = JsonFields.parse(line, 1);
         Operation operation =

@@ -6,6 +6,7 @@ import dev.palisade.harness.client.ClientFactory;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.processes.JavaProgram;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,7 +48,10 @@ final class Holders implements ClientFactory {
   @Override
   public Client open(int worker) {
     return new PausedHolderClient(
-        this, worker, new FencedRegisterClient(PalisadeClients.open(endpoints, _ -> {}), worker));
+        this,
+        worker,
+        new FencedRegisterClient(
+            PalisadeClients.open(endpoints, cluster.clientTls(), _ -> {}), worker));
   }
 
   /** The process of a worker; starts it if it is not running. */
@@ -64,12 +68,17 @@ final class Holders implements ClientFactory {
 
   private HolderProcess start(String name) {
     Path log = cluster.plan(1).directory().resolveSibling(name + ".log");
+    // In a process list, the log shows to which run the holder belongs.
     List<String> arguments =
-        List.of(
-            name.substring(name.indexOf('-') + 1),
-            String.join(",", endpoints),
-            hold.name(),
-            log.toString()); // In a process list, this shows to which run it belongs.
+        new ArrayList<>(
+            List.of(
+                name.substring(name.indexOf('-') + 1),
+                String.join(",", endpoints),
+                hold.name(),
+                log.toString()));
+    if (cluster.clientTls().folder() instanceof Path certificate) {
+      arguments.add(certificate.toString());
+    }
     List<String> line = JavaProgram.line(HolderProgram.class, 64, arguments);
     return new HolderProcess(cluster.startClient(name, line, log), isOneClockForAll());
   }

@@ -4,6 +4,7 @@ import dev.palisade.client.Acknowledgement;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.harness.client.Client;
 import dev.palisade.harness.client.ClientFactory;
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.net.ReplyLosingRelay;
 import java.time.Duration;
@@ -44,8 +45,7 @@ public final class PalisadeClients {
           noting(cluster, (client, _) -> new StaleReadsClient(client, cluster, STALE_READ_MILLIS));
       case "membership" -> noting(cluster, (client, _) -> new MembersClient(client, cluster));
       case "counter" ->
-          Optional.of(
-              worker -> RecordingClient.of(told -> counter(endpoints(cluster), worker, told)));
+          Optional.of(worker -> RecordingClient.of(told -> counter(cluster, worker, told)));
       default -> Optional.empty();
     };
   }
@@ -58,15 +58,18 @@ public final class PalisadeClients {
   /** Wraps clients so that they record which node acknowledged an operation, and in which term. */
   private static Optional<ClientFactory> noting(Cluster cluster, Made made) {
     return Optional.of(
-        worker -> RecordingClient.of(told -> made.of(open(endpoints(cluster), told), worker)));
+        worker ->
+            RecordingClient.of(
+                told -> made.of(open(endpoints(cluster), cluster.clientTls(), told), worker)));
   }
 
-  private static Client counter(
-      List<String> endpoints, int worker, Consumer<Acknowledgement> told) {
+  private static Client counter(Cluster cluster, int worker, Consumer<Acknowledgement> told) {
     ReplyLosingRelay relay = ReplyLosingRelay.open(ONE_LOST_IN, new SplittableRandom(worker));
     PalisadeClient client =
-        PalisadeClient.builder()
-            .endpoints(endpoints)
+        cluster
+            .clientTls()
+            .palisade()
+            .endpoints(endpoints(cluster))
             .timeout(TIMEOUT)
             .httpProxy(relay.address().toString())
             .onAcknowledgement(told)
@@ -78,11 +81,8 @@ public final class PalisadeClients {
     return cluster.nodes().stream().map(node -> cluster.clientAddress(node).toString()).toList();
   }
 
-  static PalisadeClient open(List<String> endpoints, Consumer<Acknowledgement> told) {
-    return PalisadeClient.builder()
-        .endpoints(endpoints)
-        .timeout(TIMEOUT)
-        .onAcknowledgement(told)
-        .build();
+  static PalisadeClient open(
+      List<String> endpoints, ClientTls tls, Consumer<Acknowledgement> told) {
+    return tls.palisade().endpoints(endpoints).timeout(TIMEOUT).onAcknowledgement(told).build();
   }
 }

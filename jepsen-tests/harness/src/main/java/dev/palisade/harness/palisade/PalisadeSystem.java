@@ -5,12 +5,15 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.harness.cluster.Attacks;
+import dev.palisade.harness.cluster.ClientTls;
+import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.Membership;
 import dev.palisade.harness.cluster.NodePlan;
 import dev.palisade.harness.cluster.NodeView;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.hostile.PalisadeAttacks;
 import dev.palisade.harness.net.Commands;
+import dev.palisade.harness.net.NetException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +35,8 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private volatile long clusterId;
   private final Map<String, String> settings;
   private final UnaryOperator<PalisadeClientBuilder> observing;
+  private volatile boolean hasTls;
+  private volatile boolean hasBackup;
   private @Nullable PalisadeClient observer;
 
   /**
@@ -62,6 +67,16 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
     this.settings = Map.copyOf(settings);
   }
 
+  /** Makes peers and clients use mutual TLS. Call it before the cluster starts. */
+  public void enableTls() {
+    hasTls = true;
+  }
+
+  /** Makes the cluster keep an encrypted continuous backup. Call it before the cluster starts. */
+  public void enableBackup() {
+    hasBackup = true;
+  }
+
   @Override
   public String name() {
     return "palisade";
@@ -79,8 +94,15 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
     line.add("--cluster-id=" + clusterId);
     line.add("--data=" + data(node));
     line.add("--members=" + members(all));
-    if (!node.client().toString().startsWith("127.")) {
+    if (hasTls) {
+      line.add("--tls=" + new RunCertificates(node).ofNode(node, clusterId));
+    } else if (!node.client().toString().startsWith("127.")) {
       line.add("--insecure=true"); // In a network namespace of this run.
+    }
+    if (hasBackup) {
+      RunArchive archive = RunArchive.of(node);
+      line.add("--backup-to=" + archive.target());
+      line.add("--backup-key-file=" + archive.keyFile());
     }
     if (node.generation() > 0) {
       line.add("--join=true");
@@ -91,9 +113,26 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
 
   /** Saves a backup of the running cluster. */
   void save(List<NodePlan> all, Path backup) {
-    String endpoints =
-        all.stream().map(node -> node.client().toString()).collect(Collectors.joining(","));
-    snapshot("save", backup.toString(), "--endpoints=" + endpoints, "--timeout=60s");
+    snapshotOf(all, "save", backup.toString());
+  }
+
+  @Override
+  public Optional<String> verifyBackup(List<NodePlan> all) {
+    if (!hasBackup) {
+      return Optional.empty();
+    }
+    RunArchive archive = RunArchive.of(all.getFirst());
+    String key = "--key-file=" + archive.keyFile();
+    try {
+      String restored = snapshotOf(all, "rehearse", archive.target().toString(), key);
+      // A rehearsal reads only what the newest moment needs.
+      snapshot("verify", archive.target().toString(), key);
+      return Optional.of(restored.strip().lines().toList().getLast());
+    } catch (NetException failed) {
+      throw new ClusterException(
+          String.valueOf(failed.getMessage()).replace(String.join(" ", program()), "palisade"),
+          failed);
+    }
   }
 
   /** Replaces the data of all nodes, which are stopped, by a backup. The cluster gets a new id. */
@@ -111,12 +150,28 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
     }
   }
 
+  /** Runs a {@code palisade snapshot} that calls these nodes. */
+  private String snapshotOf(List<NodePlan> all, String... arguments) {
+    String endpoints =
+        all.stream().map(node -> node.client().toString()).collect(Collectors.joining(","));
+    List<String> line = new ArrayList<>(List.of(arguments));
+    line.addAll(List.of("--endpoints=" + endpoints, "--timeout=60s"));
+    if (clientTls(all.getFirst()).folder() instanceof Path certificate) {
+      line.add("--tls=" + certificate);
+    }
+    return snapshot(line.toArray(String[]::new));
+  }
+
   /** Runs {@code palisade snapshot} with the program of the servers. */
-  private void snapshot(String... arguments) {
-    List<String> line = new ArrayList<>(server.subList(0, server.lastIndexOf("server")));
+  private String snapshot(String... arguments) {
+    List<String> line = new ArrayList<>(program());
     line.add("snapshot");
     line.addAll(List.of(arguments));
-    Commands.run(line, "");
+    return Commands.run(line, "");
+  }
+
+  private List<String> program() {
+    return server.subList(0, server.lastIndexOf("server"));
   }
 
   /**
@@ -183,14 +238,20 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
 
   @Override
   public Optional<Attacks> attacks() {
-    return Optional.of(new PalisadeAttacks());
+    // The attackers have no TLS, so they would test only the handshake.
+    return hasTls ? Optional.empty() : Optional.of(new PalisadeAttacks());
+  }
+
+  @Override
+  public ClientTls clientTls(NodePlan any) {
+    return hasTls ? new ClientTls(new RunCertificates(any).ofClients()) : ClientTls.NONE;
   }
 
   private synchronized PalisadeClient observer(NodePlan any) {
     if (observer == null) {
       observer =
           observing
-              .apply(PalisadeClient.builder())
+              .apply(clientTls(any).palisade())
               .endpoints(any.client().toString())
               .timeout(LOOK)
               .build();

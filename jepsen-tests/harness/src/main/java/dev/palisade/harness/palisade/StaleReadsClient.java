@@ -11,14 +11,12 @@ import dev.palisade.harness.client.Client;
 import dev.palisade.harness.client.Completion;
 import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.cluster.Cluster;
-import dev.palisade.harness.net.Address;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.KvGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,8 +121,7 @@ final class StaleReadsClient implements Client {
   }
 
   private ManagedChannel open(int node) {
-    Address address = cluster.clientAddress(node);
-    return NettyChannelBuilder.forAddress(address.host(), address.port()).usePlaintext().build();
+    return cluster.clientTls().channel(cluster.clientAddress(node)).build();
   }
 
   @Override

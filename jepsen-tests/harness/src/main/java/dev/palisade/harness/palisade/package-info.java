@@ -1,7 +1,7 @@
 /**
  * Palisade as a system under test, and the clients that workloads use to reach it.
  *
- * <p>Imports {@code cluster}, Palisade's Java client and, to call one chosen node, the wire
+ * <p>Imports {@code cluster}, Palisade's Java client, its CA and, to call one chosen node, the wire
  * contract. Does not depend on the server's code: it starts the server by a command line. {@code
  * PalisadeSystemTest} shows it best.
  */

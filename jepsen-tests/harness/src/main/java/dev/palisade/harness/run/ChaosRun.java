@@ -6,7 +6,9 @@ import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.ClusterShape;
 import dev.palisade.harness.cluster.Life;
+import dev.palisade.harness.cluster.NodePlan;
 import dev.palisade.harness.cluster.NodeWatch;
+import dev.palisade.harness.cluster.UsageWatch;
 import dev.palisade.harness.fault.FaultPlan;
 import dev.palisade.harness.fault.Nemesis;
 import dev.palisade.harness.generator.Generator;
@@ -65,6 +67,7 @@ public final class ChaosRun implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final List<String> notes = new ArrayList<>();
   private boolean readAgain;
+  private boolean checksGrowth;
   private volatile boolean interrupted;
   private volatile String phase = "starting";
   private volatile @Nullable Interpreter interpreter;
@@ -126,6 +129,11 @@ public final class ChaosRun implements AutoCloseable {
   /** Requested faults that are not available here. */
   public List<FaultPlan.NotRun> notRun() {
     return plan.notRun();
+  }
+
+  /** Also checks that memory, threads and open files do not grow. Call it before {@link #run}. */
+  public void enableGrowthCheck() {
+    checksGrowth = true;
   }
 
   /** Whether this process got a signal to terminate. */
@@ -210,6 +218,11 @@ public final class ChaosRun implements AutoCloseable {
           readAgain(cluster, working);
         }
         if (!interrupted) {
+          // Before the workloads are torn down, so that the state still has their keys.
+          List<NodePlan> all = cluster.nodes().stream().map(cluster::plan).toList();
+          BackupCheck.record(directory.backup(), () -> cluster.system().verifyBackup(all));
+        }
+        if (!interrupted) {
           notes.addAll(assignment.tearDown(clients));
         }
       }
@@ -265,7 +278,9 @@ public final class ChaosRun implements AutoCloseable {
     Nemesis.Timing timing =
         new Nemesis.Timing(startNanos, options.calm(), options.duration(), options.seed());
     long end = System.nanoTime() + options.duration().toNanos();
-    try (Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults())) {
+    try (UsageWatch _ =
+            checksGrowth ? UsageWatch.start(cluster, startNanos, directory.usage()) : null;
+        Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults())) {
       nemesis = doing;
       phase = "running";
       Generator load = Generators.rate(options.perSecond(), assignment.load(options.seed()));

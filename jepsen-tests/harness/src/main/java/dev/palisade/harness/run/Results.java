@@ -67,6 +67,7 @@ final class Results {
     if (!outcome.interrupted()) {
       checks.addAll(results.unread(assignment));
       CoverageCheck.endOfReads(outcome).ifPresent(checks::add);
+      BackupCheck.judge(directory.backup()).ifPresent(checks::add);
     }
     Map<String, @Nullable Object> fields = results.fields(checks, outcome);
     Files.writeString(directory.results(), JsonText.of(fields) + "\n");
@@ -101,6 +102,7 @@ final class Results {
     CoverageCheck.faults(run, faults).ifPresent(checks::add);
     Optional<UnderAttack> attacks = UnderAttack.of(directory, faults);
     checks.addAll(attacks.isPresent() ? attacks.get().judge() : UnderAttack.unattacked(run));
+    checks.addAll(GrowthCheck.judge(directory.usage()));
     if (run.system().equals(PALISADE)) {
       checks.addAll(
           new SplitBrain(directory.faults(), directory.nodes(), run.nodes())

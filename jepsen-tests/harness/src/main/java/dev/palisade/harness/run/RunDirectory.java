@@ -82,17 +82,37 @@ public record RunDirectory(Path path) {
     return path.resolve("nodes.jsonl");
   }
 
+  /** What the restore of the continuous backup found. */
+  Path backup() {
+    return path.resolve("backup.json");
+  }
+
+  /** The memory, threads and open files of the nodes. */
+  Path usage() {
+    return path.resolve("usage.jsonl");
+  }
+
   /** Verdict and statistics. */
   public Path results() {
     return path.resolve("results.json");
   }
 
-  /** Deletes the nodes' data; keeps their output in {@code node.log}. */
+  /** Deletes the nodes' data, certificates and backup; keeps their output in {@code node.log}. */
   public void deleteData() throws IOException {
     try (Stream<Path> entries = Files.list(path)) {
       for (Path node : entries.filter(RunDirectory::isNode).toList()) {
         deleteBelow(node);
       }
+    }
+    deleteFolder("certs");
+    deleteFolder("backup");
+  }
+
+  private void deleteFolder(String name) throws IOException {
+    Path folder = path.resolve(name);
+    if (Files.exists(folder)) {
+      deleteBelow(folder);
+      Files.delete(folder);
     }
   }
 

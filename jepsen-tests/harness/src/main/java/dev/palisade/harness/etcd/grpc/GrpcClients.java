@@ -2,16 +2,16 @@ package dev.palisade.harness.etcd.grpc;
 
 import dev.palisade.harness.client.Client;
 import dev.palisade.harness.client.ClientFactory;
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.net.Address;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The clients of one run, and the connections that they share. Thread-safe. */
@@ -26,9 +26,10 @@ public final class GrpcClients implements AutoCloseable {
    *
    * @param members where the current members serve etcd's API
    */
-  public ClientFactory of(String workload, Supplier<List<Address>> members) {
+  public ClientFactory of(String workload, ClientTls tls, Supplier<List<Address>> members) {
+    Function<Address, Channel> connect = node -> channel(node, tls);
     Keys keys = new Keys("/" + workload + "/");
-    ResumingWatch history = ResumingWatch.ofHistory(new Nodes(members, this::channel, 0), keys);
+    ResumingWatch history = ResumingWatch.ofHistory(new Nodes(members, connect, 0), keys);
     compactionLimit.keepFor(history);
     // As in etcd's libraries, a lease and a watch outlive a call with an unknown outcome.
     Map<Integer, Client> byWorker = new ConcurrentHashMap<>();
@@ -37,7 +38,7 @@ public final class GrpcClients implements AutoCloseable {
             worker,
             _ ->
                 new GrpcClient(
-                    new Nodes(members, this::channel, worker), keys, history, compactionLimit));
+                    new Nodes(members, connect, worker), keys, history, compactionLimit));
   }
 
   /** No client has asked to compact beyond this revision. */
@@ -45,16 +46,10 @@ public final class GrpcClients implements AutoCloseable {
     return compactionLimit.highest();
   }
 
-  private Channel channel(Address node) {
+  private Channel channel(Address node, ClientTls tls) {
     ManagedChannel channel =
         channels.computeIfAbsent(
-            node,
-            _ ->
-                NettyChannelBuilder.forAddress(new InetSocketAddress(node.host(), node.port()))
-                    .usePlaintext()
-                    .disableRetry()
-                    .directExecutor()
-                    .build());
+            node, _ -> tls.channel(node).disableRetry().directExecutor().build());
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff(); // Calls should reach a node as soon as it has restarted.
     }

@@ -1,0 +1,43 @@
+package dev.palisade.harness.palisade;
+
+import dev.palisade.harness.cluster.ClusterException;
+import dev.palisade.harness.cluster.NodePlan;
+import dev.palisade.tls.issue.CertificateFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The CA of one run, in {@code certs} beside the directories of its nodes. */
+final class RunCertificates {
+  private static final String CLIENT = "chaos";
+  private static final Duration LIFE = Duration.ofDays(365);
+
+  private final CertificateFolder folder;
+
+  RunCertificates(NodePlan any) {
+    folder = new CertificateFolder(any.directory().resolveSibling("certs"), LIFE);
+  }
+
+  /** Issues a node's certificate at its first start. The first node also creates the CA. */
+  Path ofNode(NodePlan node, long clusterId) {
+    Path own = folder.nodeFolder(node.member());
+    try {
+      if (!folder.exists()) {
+        folder.create(clusterId);
+        folder.issueClient(CLIENT);
+      }
+      List<String> hosts =
+          Stream.of(node.client().host(), node.peerBind().host()).distinct().toList();
+      return folder.has(own) ? own : folder.issueNode(node.member(), hosts);
+    } catch (IOException e) {
+      throw new ClusterException("could not issue " + own + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Exists once a node has started. */
+  Path ofClients() {
+    return folder.clientFolder(CLIENT);
+  }
+}
