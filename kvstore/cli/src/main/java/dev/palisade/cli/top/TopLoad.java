@@ -78,7 +78,7 @@ final class TopLoad extends TopView {
           number(row.calls()),
           number(row.bytes() / 1_024),
           number(row.rows()),
-          row.operation() + " " + subject(row));
+          row.operation() + " " + subject(row.subject(), row.isPrefix()));
     }
     return table;
   }

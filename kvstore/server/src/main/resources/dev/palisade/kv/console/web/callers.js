@@ -49,7 +49,8 @@ function Rates({ title, id, head, rows, windowMillis, first, note }) {
 const Callers = ({ callers, windowMillis }) => h(Rates, {
   title: "Callers", id: "callers", head: "Caller", rows: callers, windowMillis,
   note: "The share weighs calls, rows read and bytes. The address is that of the caller's busiest connection.",
-  first: (row) => [h(Client, row), h("span", { class: "evidence" }, `mostly ${row.operation} `, h(Subject, row))],
+  first: (row) => [h(Client, row), h("span", { class: "evidence" }, `mostly ${row.operation} `,
+    h(Subject, { ...row, isRest: false }))],
 });
 
 const Prefixes = ({ prefixes, windowMillis }) => h(Rates, {
