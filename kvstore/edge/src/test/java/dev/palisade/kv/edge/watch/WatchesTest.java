@@ -12,6 +12,7 @@ import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.proto.kv.CarriedToken;
+import dev.palisade.proto.kv.ClientName;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GrantRequest;
@@ -74,8 +75,14 @@ class WatchesTest {
     ByteString endOfKeys = ByteString.copyFrom(new byte[1]);
     assertThat(node.edge.openWatches(50))
         .containsExactly(
-            OpenWatch.newBuilder().setRangeEnd(endOfKeys).setRevisionsBehind(2).build(),
             OpenWatch.newBuilder()
+                .setRangeEnd(endOfKeys)
+                .setRevisionsBehind(2)
+                .setBlocked(true)
+                .setCaller(ClientName.getDefaultInstance())
+                .build(),
+            OpenWatch.newBuilder()
+                .setCaller(ClientName.getDefaultInstance())
                 .setKey(copyFromUtf8("a"))
                 .setRangeEnd(copyFromUtf8("a").concat(endOfKeys))
                 .build());
