@@ -39,7 +39,6 @@ function Call({ each }) {
     h("div", null,
       h("strong", null, duration(whole)), ` ${each.call.operation} `,
       h("code", null, text(each.call.subject)),
-      each.call.caller && h("span", { class: "evidence" }, "from ", h(Client, each.call)),
       h("div", { class: "bars", "aria-hidden": "true" }, all.map((part) =>
         h("div", { style: {
           width: `${(100 * part.took) / whole}%`, background: colour(part.node),
@@ -47,6 +46,7 @@ function Call({ each }) {
         } }))),
       h("span", { class: "evidence" }, `${duration(longest.took)} until ${longest.name}, by node `,
         `${longest.node}`),
+      each.call.caller && h("span", { class: "evidence" }, "from ", h(Client, each.call)),
       h("details", { class: "small muted" }, h("summary", null, "All stages"),
         h("ul", null, all.map((part) =>
           h("li", { style: { display: "block", border: 0, padding: 0 } },
