@@ -43,10 +43,11 @@ class KubernetesJourneyIT {
     List<Machine> first = List.of(store.newMachine(), store.newMachine(), store.newMachine());
     Kubeadm kubeadm = new Kubeadm(store, first);
     fill(desk, kubeadm);
+    // Without pings: they would end the watch once this test has frozen the API server for 45 s.
     Process watch =
         desk.start(
             "watched",
-            "exec "
+            "HTTP2_READ_IDLE_TIMEOUT_SECONDS=0 exec "
                 + Kubeadm.KUBECTL
                 + "get configmaps --watch --chunk-size 0 -o jsonpath='"
                 + VERSION
