@@ -60,7 +60,8 @@ class PatroniJourneyIT {
   @Test
   void postgresNeitherRestartsNorFailsOver(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
       throws Exception {
-    Outcome.assumeInstalled("patroni", "patronictl", "pg_ctl", "psql");
+    Outcome.assumeInstalled(
+        "patroni", "patronictl", "pg_ctl", "pg_controldata", "pg_basebackup", "pg_isready", "psql");
     InstalledStore store = new InstalledStore(folder, "http");
     try {
       travel(store, store.desk());
