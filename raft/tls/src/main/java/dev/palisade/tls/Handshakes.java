@@ -5,6 +5,9 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -107,7 +110,18 @@ public final class Handshakes extends ServerTransportFilter {
       // From the same port to another address of this machine; the two could be confused.
       AcceptedConnections.abort(twin.channel(), 0);
     }
+    channel.pipeline().addFirst(new HangUpCheck());
     channel.closeFuture().addListener(closed -> end(remote, channel));
+  }
+
+  /** Adds the handler of TLS as near to the socket as {@link #began} allows. */
+  public static void addFirst(ChannelPipeline pipeline, ChannelHandler handler) {
+    ChannelHandlerContext check = pipeline.context(HangUpCheck.class);
+    if (check == null) {
+      pipeline.addFirst(handler);
+    } else {
+      pipeline.addAfter(check.name(), null, handler);
+    }
   }
 
   /** gRPC calls this when the handshake has succeeded. */

@@ -1,20 +1,27 @@
 package dev.palisade.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.tls.issue.CertificateFolder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +90,61 @@ class HandshakesTest {
       }
     } finally {
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
+    }
+  }
+
+  @Test
+  void onlyTheHelloOfAClientThatStillWaitsReachesTls(@TempDir Path folder) throws Exception {
+    CertificateFolder certificates =
+        new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
+    certificates.create(7);
+    BlockingQueue<String> read = new LinkedBlockingQueue<>();
+    EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (Tls tls = Tls.open(certificates.issueNode(1, List.of("127.0.0.1")));
+        ServerSocketChannel port =
+            ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+        SocketChannel gone = SocketChannel.open(port.getLocalAddress());
+        SocketChannel waiting = SocketChannel.open(port.getLocalAddress())) {
+      gone.write(UTF_8.encode("gone"));
+      gone.shutdownOutput();
+      waiting.write(UTF_8.encode("waiting"));
+      Handshakes handshakes = new Handshakes(tls);
+      for (int i = 0; i < 2; i++) {
+        Channel accepted = new NioSocketChannel(port.accept());
+        handshakes.began(accepted, 0);
+        Handshakes.addFirst(accepted.pipeline(), new Reader(read));
+        loop.register(accepted).get();
+      }
+
+      assertThat(read.poll(1, TimeUnit.MINUTES)).isEqualTo("waiting");
+      waiting.write(UTF_8.encode("more"));
+      assertThat(read.poll(1, TimeUnit.MINUTES)).isEqualTo("more");
+    } finally {
+      loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
+    }
+  }
+
+  @Test
+  void moreThanAHelloIsNotHeldBack() {
+    BlockingQueue<String> read = new LinkedBlockingQueue<>();
+    EmbeddedChannel stranger = new EmbeddedChannel(new HangUpCheck(), new Reader(read));
+    String record = "x".repeat(16 << 10);
+    stranger.pipeline().fireChannelRead(Unpooled.copiedBuffer(record, UTF_8));
+    assertThat(read).isEmpty();
+    stranger.pipeline().fireChannelRead(Unpooled.copiedBuffer("y", UTF_8));
+    assertThat(read).containsExactly(record, "y");
+  }
+
+  private static final class Reader extends SimpleChannelInboundHandler<ByteBuf> {
+    private final BlockingQueue<String> read;
+
+    Reader(BlockingQueue<String> read) {
+      this.read = read;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+      read.add(bytes.toString(UTF_8));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.PartialMessages;
+import dev.palisade.tls.Handshakes;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -73,7 +74,7 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
   /** Handshakes are costly in a new process, and those of its peers must come first. */
   private void shakeHands(ChannelPipeline pipeline, SslHandler tls) {
     HeldBytes hello = new HeldBytes();
-    pipeline.addFirst(hello);
+    Handshakes.addFirst(pipeline, hello);
     gate.pass(pipeline.channel(), () -> pipeline.replace(hello, null, tls));
   }
 
