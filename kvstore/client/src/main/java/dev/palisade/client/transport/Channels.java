@@ -33,6 +33,10 @@ public final class Channels {
   private static final long KEEP_ALIVE_SECONDS = 10;
 
   private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 3;
+
+  /** Below the ten seconds after which Netty ends a handshake. */
+  private static final long HANDSHAKE_NANOS = 8_000_000_000L;
+
   private static final long CLOSE_NANOS = 500_000_000;
 
   private static final Metadata.Key<String> AUTHORIZATION =
@@ -94,7 +98,16 @@ public final class Channels {
     if (closed) {
       connection.shutdownNow();
     }
-    return connection.forCall();
+    return connection.forCall(leastAttemptNanos());
+  }
+
+  /**
+   * After a restart, a node computes the TLS handshakes of all its clients in turn. A client that
+   * began again would lose its place and add to that work, so it waits, and its calls try other
+   * nodes meanwhile. A sole endpoint may be a load balancer, where only a new attempt can do that.
+   */
+  long leastAttemptNanos() {
+    return areEncrypted() && connections.size() > 1 ? HANDSHAKE_NANOS : 0;
   }
 
   private ManagedChannel open(String endpoint) {

@@ -43,8 +43,12 @@ final class Connection {
     this.sinceNanos = System.nanoTime();
   }
 
-  /** The channel for the next call. An earlier failed attempt does not delay it. */
-  synchronized ManagedChannel forCall() {
+  /**
+   * The channel for the next call. An earlier failed attempt does not delay it.
+   *
+   * @param leastNanos a running attempt gets at least this time
+   */
+  synchronized ManagedChannel forCall(long leastNanos) {
     long now = System.nanoTime();
     switch (channel.getState(false)) {
       case READY, IDLE -> {
@@ -53,7 +57,7 @@ final class Connection {
       }
       case TRANSIENT_FAILURE -> replace(now);
       case CONNECTING -> {
-        if (now - sinceNanos >= waitNanos) {
+        if (now - sinceNanos >= Math.max(waitNanos, leastNanos)) {
           waitNanos = Math.min(2 * waitNanos, LONGEST_NANOS);
           replace(now);
         }

@@ -25,7 +25,7 @@ final class ConnectionTest {
     Connection connection = new Connection(() -> channel, HOUR_NANOS);
     channel.state = ConnectivityState.CONNECTING;
     for (int i = 0; i < 100; i++) {
-      assertThat(connection.forCall()).isSameAs(channel);
+      assertThat(connection.forCall(0)).isSameAs(channel);
     }
     assertThat(channel.shutDown).isFalse();
   }
@@ -36,7 +36,7 @@ final class ConnectionTest {
     Iterator<StateOnly> channels = List.of(channel, next).iterator();
     Connection connection = new Connection(channels::next, HOUR_NANOS);
     channel.state = ConnectivityState.TRANSIENT_FAILURE;
-    assertThat(connection.forCall()).isSameAs(next);
+    assertThat(connection.forCall(0)).isSameAs(next);
   }
 
   /** gRPC ends the calls of a channel on the thread that shuts it down. */
@@ -50,9 +50,9 @@ final class ConnectionTest {
     channel.ended =
         () -> {
           channel.state = ConnectivityState.SHUTDOWN;
-          retried.add(connection.forCall());
+          retried.add(connection.forCall(0));
         };
-    connection.forCall();
+    connection.forCall(0);
     assertThat(retried).containsExactly(next);
   }
 
@@ -63,16 +63,27 @@ final class ConnectionTest {
     Iterator<StateOnly> channels = List.of(channel, next).iterator();
     Connection connection = new Connection(channels::next, 0);
     channel.state = state;
-    assertThat(connection.forCall()).isSameAs(next);
+    assertThat(connection.forCall(0)).isSameAs(next);
     assertThat(channel.shutDown).isTrue();
     assertThat(channel.begunAnew).as("calls that start during enterIdle throw").isZero();
+  }
+
+  @Test
+  void aLongerTimeKeepsARunningAttemptButNoFailedOne() {
+    StateOnly next = new StateOnly();
+    Iterator<StateOnly> channels = List.of(channel, next).iterator();
+    Connection connection = new Connection(channels::next, 0);
+    channel.state = ConnectivityState.CONNECTING;
+    assertThat(connection.forCall(HOUR_NANOS)).isSameAs(channel);
+    channel.state = ConnectivityState.TRANSIENT_FAILURE;
+    assertThat(connection.forCall(HOUR_NANOS)).isSameAs(next);
   }
 
   @Test
   void aConnectionThatIsThereIsLeftAlone() {
     Connection connection = new Connection(() -> channel, 0);
     channel.state = ConnectivityState.READY;
-    assertThat(connection.forCall()).isSameAs(channel);
+    assertThat(connection.forCall(0)).isSameAs(channel);
     assertThat(channel.begunAnew).isZero();
     assertThat(channel.shutDown).isFalse();
   }
