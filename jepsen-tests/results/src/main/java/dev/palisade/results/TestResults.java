@@ -70,9 +70,11 @@ public final class TestResults {
   }
 
   private void add(String module, Element report) {
-    named("testcase", report).forEach(test -> addTest(module, test));
+    List<Element> tests = named("testcase", report);
+    tests.forEach(test -> addTest(module, test));
     // Surefire reports nothing else of a class whose set-up finds an assumption unmet.
-    if (report.getAttribute("tests").equals("0")) {
+    // Its own count is also 0 if all tests are in nested classes.
+    if (tests.isEmpty() && report.getAttribute("tests").equals("0")) {
       reasonsToSkip.add(
           "No test ran in %s: its set-up may need a program or a right that is missing"
               .formatted(report.getAttribute("name")));

@@ -60,6 +60,16 @@ class TestResultsTest {
         .startsWith("No test ran in OneTest: ");
   }
 
+  @Test
+  void aClassWhoseTestsAreAllNestedHasRun() throws IOException {
+    write(
+        "a/target/surefire-reports/TEST-OneTest.xml",
+        "<testsuite name='OneTest' tests='0'><testcase classname='OneTest$Inner'/></testsuite>");
+
+    assertThat(TestResults.read(root, BEGAN).summary())
+        .containsExactly("Tests: 1 passed, 0 failed, 0 skipped");
+  }
+
   private void judge() throws IOException {
     TestResults.read(root, BEGAN).requireNoFailure();
   }
