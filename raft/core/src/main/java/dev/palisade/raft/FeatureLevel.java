@@ -17,6 +17,7 @@ package dev.palisade.raft;
  *   <li>7: {@link #ANY_SIZE}
  *   <li>8: {@link #IN_PLACE}
  *   <li>9: {@link #BLOB_FILES}
+ *   <li>10: {@link #TRAILING_SLASH}
  * </ul>
  */
 public final class FeatureLevel {
@@ -62,7 +63,12 @@ public final class FeatureLevel {
   /** From this level on, a state and its snapshots may keep long values in files of their own. */
   public static final int BLOB_FILES = 9;
 
-  private static final int NEWEST = 9;
+  /**
+   * From this level on, the mutex {@code job/} proves the lock key {@code job} if nothing else can.
+   */
+  public static final int TRAILING_SLASH = 10;
+
+  private static final int NEWEST = 10;
 
   private FeatureLevel() {}
 

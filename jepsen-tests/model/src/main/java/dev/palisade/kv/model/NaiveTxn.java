@@ -31,6 +31,7 @@ final class NaiveTxn {
   private final long before;
   private final Dialect dialect;
   private boolean hasLegacyRules;
+  private boolean allowsTrailingSlash;
 
   /** The guards, and the tokens of the choices that succeeded. */
   final List<Guard> carried = new ArrayList<>();
@@ -121,6 +122,7 @@ final class NaiveTxn {
   /** Refuses the transaction if the state before it does not allow one of its writes. */
   void checkWrites(NaiveOwnership ownership, int level) {
     hasLegacyRules = level < FeatureLevel.ONE_TRANSACTION;
+    allowsTrailingSlash = level >= FeatureLevel.TRAILING_SLASH;
     for (Node node : root.all().toList()) {
       if (node.step instanceof Step.Delete delete) {
         fences.checkProtections(delete.range(), tokensIn(node.held), lock -> isHolder(node, lock));
@@ -160,6 +162,9 @@ final class NaiveTxn {
     }
     if (rest.isEmpty()) {
       return pair.lease() != 0 ? 1 : 3;
+    }
+    if (allowsTrailingSlash && pair.lease() != 0 && rest.matches("//+[^/]*")) {
+      return 4;
     }
     return pair.lease() != 0 && rest.lastIndexOf('/') == 0 ? 2 : 0;
   }

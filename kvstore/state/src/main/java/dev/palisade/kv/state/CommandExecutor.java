@@ -353,7 +353,7 @@ final class CommandExecutor {
   private byte[] holderOf(LockKeys lock, KeyReader reader) {
     return hasLegacyRules()
         ? OldestKey.of(lock, reader)
-        : LockHolder.of(lock, reader, past.restoredAt());
+        : LockHolder.of(lock, reader, past.restoredAt(), membership.featureLevel());
   }
 
   private boolean hasLegacyRules() {

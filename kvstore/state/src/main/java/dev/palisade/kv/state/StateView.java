@@ -19,6 +19,7 @@ import dev.palisade.kv.state.prefixes.PrefixReader;
 import dev.palisade.kv.state.store.AppliedPosition;
 import dev.palisade.kv.state.store.Epochs;
 import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.MembershipRow;
 import dev.palisade.kv.state.store.Scratch;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
@@ -118,7 +119,9 @@ public final class StateView implements AutoCloseable {
 
   /** Searches for the locks that clients build from keys. */
   public KeyLocks keyLocks() {
-    return new KeyLocks(snapshot, keyspace);
+    MembershipRow membership = new MembershipRow(new StateHash(0, 0));
+    membership.load(snapshot);
+    return new KeyLocks(snapshot, keyspace, membership.featureLevel());
   }
 
   /** Prepares to read what an answer has left out, in pieces of this size. */

@@ -1,6 +1,7 @@
 package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.kv.state.keys.LockHolder.Rank;
 import dev.palisade.kv.state.store.BigEndian;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
@@ -47,14 +48,16 @@ public final class KeyLocks {
 
   private final Store store;
   private final Keyspace keyspace;
+  private final int featureLevel;
   private final TreeMap<byte[], Integer> keysByName = new TreeMap<>(Arrays::compareUnsigned);
   private long nameBytes;
   private int rowsLeft;
   private boolean isPartial;
 
-  public KeyLocks(Store store, Keyspace keyspace) {
+  public KeyLocks(Store store, Keyspace keyspace, int featureLevel) {
     this.store = store;
     this.keyspace = keyspace;
+    this.featureLevel = featureLevel;
   }
 
   /**
@@ -136,7 +139,8 @@ public final class KeyLocks {
             Comparator.comparingLong(Version::createRevision)
                 .thenComparing(Version::key, Arrays::compareUnsigned));
     long members = 0;
-    if (own == null || own.lease() == 0) {
+    Rank best = own == null ? Rank.NONE : LockHolder.rankOf(lock, own, featureLevel);
+    if (best != Rank.OWN_KEY) {
       int limit = rowsLeft - MOST_ROWS_OF_A_QUEUE;
       try (VersionScan scan = keyspace.scan(lock.queue(), Store.Direction.ASCENDING)) {
         for (Version key = scan.next(); key != null; key = scan.next()) {
@@ -144,16 +148,31 @@ public final class KeyLocks {
             isPartial = true;
             return Optional.empty();
           }
-          if (LockHolder.isInQueue(lock, key) && first.add(key) && ++members > mostMembers) {
+          Rank rank = LockHolder.rankOf(lock, key, featureLevel);
+          if (rank.compareTo(best) < 0) {
+            best = rank;
+            first.clear();
+            members = 0;
+          }
+          if (rank == best && rank != Rank.NONE && first.add(key) && ++members > mostMembers) {
             first.removeLast();
           }
         }
       }
     }
+    if (best == Rank.AFTER_SLASHES && isFoundByFullName(first.first())) {
+      return Optional.empty();
+    }
     return members == 0
         ? Optional.ofNullable(own).map(key -> new Queue(lock.key(), List.of(memberOf(key)), 0))
         : Optional.of(
             new Queue(lock.key(), first.stream().map(this::memberOf).toList(), members - 1));
+  }
+
+  /** The mutex {@code job/} is shown once, although it also holds the lock {@code job}. */
+  private boolean isFoundByFullName(Version holder) {
+    int nameEnd = new String(holder.key(), StandardCharsets.ISO_8859_1).lastIndexOf('/');
+    return keysByName.containsKey(Arrays.copyOf(holder.key(), nameEnd));
   }
 
   private Member memberOf(Version key) {

@@ -2,21 +2,39 @@ package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.LockKeys;
+import dev.palisade.raft.FeatureLevel;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the key that holds a lock of keys. Other data may lie below the lock's name, so a key there
- * is in its queue only if it looks like one of etcd's clients: it has a lease, and no further
- * slash.
+ * Finds the key that holds a lock of keys: the oldest of the best {@link Rank}. Other data may lie
+ * below the lock's name, so a key there counts only if it looks like one of etcd's clients.
  */
 public final class LockHolder {
-  private final LockKeys lock;
-  private @Nullable Version own;
-  private @Nullable Version firstInQueue;
+  /**
+   * The forms of the keys of the lock {@code job}, best first. A new form comes after the others,
+   * so that a rise of the feature level deposes no holder.
+   */
+  enum Rank {
+    /** {@code job} with a lease. */
+    OWN_KEY,
+    /** {@code job/ID} with a lease. */
+    IN_QUEUE,
+    OWN_KEY_WITHOUT_LEASE,
+    /** {@code job//ID} with a lease: the name of the mutex ends with one or more slashes. */
+    AFTER_SLASHES,
+    /** Never the holder, such as a setting or a key of the lock {@code job/part}. */
+    NONE
+  }
 
-  private LockHolder(LockKeys lock) {
+  private final LockKeys lock;
+  private final int featureLevel;
+  private Rank best = Rank.NONE;
+  private @Nullable Version oldest;
+
+  private LockHolder(LockKeys lock, int featureLevel) {
     this.lock = lock;
+    this.featureLevel = featureLevel;
   }
 
   /**
@@ -25,8 +43,8 @@ public final class LockHolder {
    * @param restoredAt the revision of the last restore. An older key proves nothing: the cluster of
    *     the backup may have deposed its holder since
    */
-  public static byte[] of(LockKeys lock, KeyReader reader, long restoredAt) {
-    LockHolder search = new LockHolder(lock);
+  public static byte[] of(LockKeys lock, KeyReader reader, long restoredAt, int featureLevel) {
+    LockHolder search = new LockHolder(lock, featureLevel);
     Version holder = search.find(reader);
     return holder != null && holder.createRevision() > restoredAt ? holder.key() : new byte[0];
   }
@@ -34,25 +52,40 @@ public final class LockHolder {
   /** If the budget ends the search, the caller refuses the whole transaction. */
   private @Nullable Version find(KeyReader reader) {
     reader.allMatch(Command.KeyRange.ofKey(lock.key()), this::offer);
-    if (own == null || own.lease() == 0) {
+    if (best != Rank.OWN_KEY) {
       reader.allMatch(lock.queue(), this::offer);
     }
-    return firstInQueue != null ? firstInQueue : own;
+    return oldest;
   }
 
   private boolean offer(Version version) {
-    if (version.key().length == lock.key().length) {
-      own = version;
-    } else if (isInQueue(lock, version)
-        && (firstInQueue == null || version.createRevision() < firstInQueue.createRevision())) {
-      firstInQueue = version;
+    Rank rank = rankOf(lock, version, featureLevel);
+    boolean isOlder = oldest != null && version.createRevision() < oldest.createRevision();
+    if (rank.compareTo(best) < 0 || (rank == best && isOlder)) {
+      best = rank;
+      oldest = version;
     }
     return true;
   }
 
-  static boolean isInQueue(LockKeys lock, Version version) {
+  /** The rank of the lock's own key, or of a key in {@link LockKeys#queue}. */
+  static Rank rankOf(LockKeys lock, Version version, int featureLevel) {
     byte[] key = version.key();
-    return version.lease() != 0
-        && IntStream.range(lock.key().length + 1, key.length).noneMatch(at -> key[at] == '/');
+    int nameEnd = lock.key().length;
+    if (key.length == nameEnd) {
+      return version.lease() != 0 ? Rank.OWN_KEY : Rank.OWN_KEY_WITHOUT_LEASE;
+    }
+    int idStart = nameEnd;
+    while (idStart < key.length && key[idStart] == '/') {
+      idStart++;
+    }
+    if (version.lease() == 0
+        || IntStream.range(idStart, key.length).anyMatch(at -> key[at] == '/')) {
+      return Rank.NONE;
+    }
+    if (idStart == nameEnd + 1) {
+      return Rank.IN_QUEUE;
+    }
+    return featureLevel >= FeatureLevel.TRAILING_SLASH ? Rank.AFTER_SLASHES : Rank.NONE;
   }
 }

@@ -1,8 +1,10 @@
 package dev.palisade.kv.state.keys;
 
 import static dev.palisade.kv.state.TestMachine.bytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.KeyRange;
@@ -14,10 +16,12 @@ import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.raft.FeatureLevel;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may write below "data/", which the lock "job" protects. */
 class LockHolderTest {
@@ -43,6 +47,79 @@ class LockHolderTest {
     assertThat(writeAs(other, otherAt)).isInstanceOf(Outcome.NotHolder.class);
     assertThat(writeAs(holder, heldAt)).isInstanceOf(Outcome.TxnDone.class);
     assertThat(store.value("data/a")).isEqualTo(holder);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"job/", "job//"})
+  void aMutexWithATrailingSlashProvesTheLockFromItsLevelOn(String mutex) {
+    store.atLevel(FeatureLevel.TRAILING_SLASH - 1);
+    long holder = create(mutex + "/2", true);
+    long waiter = create(mutex + "/1", true);
+    assertThat(writeAs(mutex + "/2", holder)).isInstanceOf(Outcome.NotHolder.class);
+
+    store.atLevel(FeatureLevel.TRAILING_SLASH);
+    writeAs(mutex + "/2", holder);
+    assertThat(writeAs(mutex + "/1", waiter)).isInstanceOf(Outcome.NotHolder.class);
+    assertThat(store.value("data/a")).isEqualTo(mutex + "/2");
+
+    store.run(TestMachine.delete(mutex + "/2"));
+    writeAs(mutex + "/1", waiter);
+    writeAs(mutex + "/2", holder);
+    assertThat(store.value("data/a")).isEqualTo(mutex + "/1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"job, true", "job, false", "job/1f, true", "job/, true", "job/-1f, true"})
+  void theHolderOfAnEarlierLevelStaysTheOnlyOne(String holder, boolean hasLease) {
+    long older = create("job//1", true);
+    long heldAt = create(holder, hasLease);
+    assertThat(writeAs(holder, heldAt)).isInstanceOf(Outcome.TxnDone.class);
+
+    store.atLevel(FeatureLevel.TRAILING_SLASH);
+
+    assertThat(writeAs("job//1", older)).isInstanceOf(Outcome.NotHolder.class);
+    assertThat(writeAs(holder, heldAt)).isInstanceOf(Outcome.TxnDone.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "job/config, false",
+    "job//config, false",
+    "job/part/2e, true",
+    "job//part/2e, true",
+    "job/part//2e, true"
+  })
+  void otherKeysNeitherProveAFreeLockNorBlockAMutexWithASlash(String other, boolean hasLease) {
+    store.atLevel(FeatureLevel.TRAILING_SLASH);
+
+    assertThat(writeAs(other, create(other, hasLease))).isInstanceOf(Outcome.NotHolder.class);
+    writeAs("job//1", create("job//1", true));
+    assertThat(store.value("data/a")).isEqualTo("job//1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"job", "job/1", "job//1"})
+  void aRestoreDoesNotPassTheLockToAMutexWithASlash(String holder) {
+    store.atLevel(FeatureLevel.TRAILING_SLASH);
+    long heldAt = create(holder, true);
+    store.machine.continueIn(Continuation.NEW_EPOCH);
+
+    assertThat(writeAs(holder, heldAt)).isInstanceOf(Outcome.NotHolder.class);
+    assertThat(writeAs("job//2", create("job//2", true))).isInstanceOf(Outcome.NotHolder.class);
+  }
+
+  @Test
+  void operatorsSeeTheHolderThatMayWriteOnce() {
+    create("job//b", true);
+    create("job//a", true);
+    assertThat(shown("job")).isEmpty();
+
+    store.atLevel(FeatureLevel.TRAILING_SLASH);
+    assertThat(shown("job")).containsExactly("job: job//b and 1 waiting");
+    assertThat(shown("job", "job/")).containsExactly("job/: job//b and 1 waiting");
+
+    create("job/c", true);
+    assertThat(shown("job")).containsExactly("job: job/c and 0 waiting");
   }
 
   @Test
@@ -73,11 +150,26 @@ class LockHolderTest {
     assertThat(store.value("data/a")).isEqualTo("job/1");
   }
 
+  private List<String> shown(String... lockKeys) {
+    List<LockKeys> known = Stream.of(lockKeys).map(key -> new LockKeys(bytes(key))).toList();
+    try (StateView view = store.machine.view()) {
+      return view.keyLocks().find(known, 10, 10).stream()
+          .map(
+              lock ->
+                  "%s: %s and %d waiting"
+                      .formatted(
+                          new String(lock.name(), UTF_8),
+                          new String(lock.first().getFirst().value(), UTF_8),
+                          lock.waiting()))
+          .toList();
+    }
+  }
+
   private long create(String key, boolean hasLease) {
     long lease =
         hasLease ? ((Outcome.LeaseGranted) store.run(new Command.GrantLease(60_000))).lease() : 0;
     return ((Outcome.PutDone)
-            store.run(new Command.Put(bytes(key), bytes("x"), List.of(), false, lease)))
+            store.run(new Command.Put(bytes(key), bytes(key), List.of(), false, lease)))
         .revision();
   }
 
