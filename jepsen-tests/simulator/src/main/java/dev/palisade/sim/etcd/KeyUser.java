@@ -31,6 +31,9 @@ import java.util.function.LongConsumer;
 final class KeyUser {
   private static final int MOST_SEEN = 12;
 
+  /** Other recipes put one of these between the name of a lock and their id. */
+  private static final List<String> RIVALS = List.of("/", "//", "//", "///", "/part/", "//part/");
+
   private final EtcdClient client;
   private final Session session;
   private final Workload workload;
@@ -51,10 +54,13 @@ final class KeyUser {
     repeat("lists between puts", 1_500, this::listBetweenPuts);
     repeat("fences", 2_000, this::takeFence);
     repeat("tokens", 700, this::writeWithToken);
-    repeat("locks of one key", 1_500, this::takeKeyLock);
+    repeat("locks of one key", 1_500, () -> takeLock(""));
     repeat("compares", 400, this::writeWithSeenKey);
     if (Rng.of(workload.world().seed(), "wide transactions").chance(0.25)) {
       workload.repeat(2_000 * Workload.MILLI, this::writeWide);
+    }
+    if (Rng.of(workload.world().seed(), "rival recipes").chance(0.25)) {
+      workload.repeat(1_000 * Workload.MILLI, () -> takeLock(rng.pick(RIVALS) + rng.below(2)));
     }
   }
 
@@ -234,9 +240,9 @@ final class KeyUser {
     }
   }
 
-  private void takeKeyLock() {
+  private void takeLock(String suffix) {
     putIfAbsent(
-        Messages.put(Workload.KEY_LOCK, workload.newValue(), session.lease()),
+        Messages.put(Workload.KEY_LOCK + suffix, workload.newValue(), session.lease()),
         client.anyTokens(),
         _ -> list(Workload.KEY_LOCK));
   }

@@ -23,8 +23,8 @@ public final class Workload {
   static final List<String> USERS = List.of("e1", "e2", "e3", "e4");
   static final List<String> FENCES = List.of("f", "g");
 
-  /** Each is used as a lock and as an election. */
-  static final List<String> QUEUES = List.of("mutex", "chief");
+  /** Each is used as a lock and as an election. Its lock key is its name without the slash. */
+  static final List<String> QUEUES = List.of("mutex", "chief/");
 
   /** A lock of one key, as Python's client makes it. */
   static final String KEY_LOCK = "job";
@@ -33,7 +33,10 @@ public final class Workload {
 
   /** Each protects the keys below its {@link #prefixOf}. */
   static final List<String> OWNERS =
-      Stream.of(FENCES, QUEUES, List.of(KEY_LOCK)).flatMap(List::stream).toList();
+      Stream.of(FENCES, QUEUES, List.of(KEY_LOCK))
+          .flatMap(List::stream)
+          .map(name -> name.replace("/", ""))
+          .toList();
 
   private final World world;
   private final Rng rng;

@@ -8,6 +8,7 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Protector;
 import dev.palisade.kv.state.command.Step;
 import dev.palisade.kv.state.command.StepResult;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.oracle.KeyState.Pair;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,7 +115,8 @@ public final class OwnershipOracle {
 
   /**
    * The lock's own key if it has a lease; else the oldest key with a lease in its queue; else its
-   * own key. Older releases take the oldest of all.
+   * own key; else the oldest key of a mutex whose name has further slashes at its end. Below
+   * feature level 5, it is the oldest of all.
    */
   private @Nullable Pair holderOf(String lock, Transition entry) {
     List<Pair> byAge =
@@ -133,6 +135,15 @@ public final class OwnershipOracle {
                 .filter(pair -> pair.lease() != 0 && pair.key().lastIndexOf('/') == lock.length())
                 .findFirst()
                 .orElse(own);
+    if (holder == null && entry.featureLevel() >= FeatureLevel.TRAILING_SLASH) {
+      holder =
+          byAge.stream()
+              .filter(
+                  pair ->
+                      pair.lease() != 0 && pair.key().substring(lock.length()).matches("/+[^/]*"))
+              .findFirst()
+              .orElse(null);
+    }
     return holder != null && holder.createRevision() > restoredRevision ? holder : null;
   }
 
