@@ -90,7 +90,9 @@ class RolesIT {
     ok("auth", "add", "billing", "--roles=worker,importer");
 
     assertThat(palisade("import", "both", "--dry-run", "--login=token").err())
-        .contains("may not write key 'shown/1'", "nothing was written");
+        .contains("may not write key 'shown/1'", "--input-only", "nothing was written");
+    assertThat(ok("import", "both", "--dry-run", "--input-only", "--login=token"))
+        .isEqualTo("would write 2 keys\n");
     Run blind = palisade("import", "inbox", "--overwrite", "--login=token");
     assertThat(blind.out()).as(blind.err()).isEqualTo("wrote 1 keys\n");
     assertThat(blind.err()).contains("prefixes were not checked", "quotas were not checked");

@@ -191,6 +191,26 @@ class TransferIT {
   }
 
   @Test
+  void aDryRunOfOnlyTheInputNeedsNoToken() {
+    client.put("held/1", "mine");
+    client.fences().declareExternal("held", 5);
+    client.fences().protect("held/", "held");
+    String input = lines("held/", 3);
+
+    Run refused = pipe(input, "import", "--dry-run");
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FENCED);
+    assertThat(refused.err()).contains("no token", "--input-only");
+    assertThat(ok(pipe(input, "import", "--dry-run", "--input-only")))
+        .contains("would write 2 keys", "1 existed");
+    assertThat(pipe(input + "{", "import", "--dry-run", "--input-only").err())
+        .contains("cut off")
+        .doesNotContain("--input-only");
+    assertThat(pipe(input, "import", "--input-only", "--fence=held:5").exitCode())
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(content("held/")).hasSize(1);
+  }
+
+  @Test
   void aDryRunComparesWithValuesThatFitNoSingleAnswer() {
     IntStream.range(0, 6).forEach(i -> client.put("n/" + i, "x".repeat(1_000_000)));
 

@@ -1,10 +1,16 @@
 package dev.palisade.cli.transfer;
 
 import com.google.common.hash.Hashing;
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.Failures;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Works out what an import would do, and whether the cluster would accept it. Not thread-safe. */
 final class ImportCheck {
@@ -12,7 +18,8 @@ final class ImportCheck {
   private static final int MOST_REMEMBERED_KEYS = 250_000;
 
   private final ImportRules rules;
-  private final Preflight preflight;
+  private final @Nullable Preflight preflight;
+  private final boolean isDry;
   private final StoredSizes stored;
 
   /** The sizes of the values that earlier pairs would write, by the hash of their keys. */
@@ -23,20 +30,22 @@ final class ImportCheck {
   private long existing;
 
   /**
-   * @param countsExisting whether {@link #existing} is wanted, which takes a read of every key
+   * @param preflight null to check only the input
+   * @param isDry a dry run counts the {@link #existing} keys, which takes a read of every key
    */
   ImportCheck(
-      PalisadeClient client, ImportRules rules, Preflight preflight, boolean countsExisting) {
+      PalisadeClient client, ImportRules rules, @Nullable Preflight preflight, boolean isDry) {
     this.rules = rules;
     this.preflight = preflight;
+    this.isDry = isDry;
     stored =
         new StoredSizes(
             client,
             pair ->
-                countsExisting
+                isDry
                     || !rules.overwrites()
                     || rules.isDoubtful(pair)
-                    || preflight.hasQuota(pair.key()),
+                    || (preflight != null && preflight.hasQuota(pair.key())),
             this::plan);
   }
 
@@ -46,7 +55,7 @@ final class ImportCheck {
 
   void finish() {
     stored.flush();
-    preflight.finish();
+    ask(Preflight::finish);
   }
 
   long written() {
@@ -67,14 +76,30 @@ final class ImportCheck {
         return;
       }
     }
-    preflight.add(rules.changeOf(pair, before));
+    Change change = rules.changeOf(pair, before);
+    ask(cluster -> cluster.add(change));
     written++;
     if (planned.size() < MOST_REMEMBERED_KEYS || planned.containsKey(hash)) {
       planned.put(hash, pair.value().size());
     } else if (pair.key().compareTo(highestForgotten) > 0) {
       highestForgotten = pair.key();
-    } else {
+    } else if (preflight != null) {
       preflight.growthIsEstimated();
+    }
+  }
+
+  private void ask(Consumer<Preflight> question) {
+    if (preflight == null) {
+      return;
+    }
+    try {
+      question.accept(preflight);
+    } catch (CommandFailed | PalisadeException | CompletionException e) {
+      CommandFailed refusal = Failures.of(e);
+      String advice =
+          isDry ? "; a dry run fails as the import would, unless you give --input-only" : "";
+      throw new CommandFailed(
+          refusal.exitCode(), refusal.getMessage() + advice, refusal.evidence());
     }
   }
 }

@@ -59,6 +59,12 @@ public final class ImportCommand implements Callable<Integer> {
           "Check the input and whether the cluster would accept it, count, and change nothing.")
   private boolean isDry;
 
+  @Option(
+      names = "--input-only",
+      description =
+          "With --dry-run, do not ask whether the cluster would accept the writes. It then needs no token, and only the right to read.")
+  private boolean checksOnlyInput;
+
   @Mixin private FenceOptions fences = new FenceOptions();
 
   private final Set<String> warnings = new TreeSet<>();
@@ -72,6 +78,9 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (checksOnlyInput && !isDry) {
+      throw new CommandFailed(ExitCode.USAGE, "--input-only needs --dry-run; nothing was written");
+    }
     try (PalisadeClient client = Connection.open(options)) {
       try {
         if (isDry) {
@@ -121,8 +130,9 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private ImportCheck checkEachKey(PalisadeClient client) throws IOException {
-    ImportCheck check =
-        new ImportCheck(client, rules, new Preflight(client, fences.tokens(), this::warn), isDry);
+    Preflight preflight =
+        checksOnlyInput ? null : new Preflight(client, fences.tokens(), this::warn);
+    ImportCheck check = new ImportCheck(client, rules, preflight, isDry);
     read("compared", check::add);
     check.finish();
     return check;
