@@ -60,7 +60,7 @@ public final class Failures {
         ExitCode.FENCED,
         "refused: "
             + refusal.getMessage()
-            + ": palisade txn --whole --if 'create(YOUR_KEY) = REVISION' --then 'put KEY VALUE'",
+            + "; the transaction is: palisade txn --whole --if 'create(YOUR_KEY) = REVISION' --then 'put KEY VALUE'",
         Optional.of(
             Json.object()
                 .put("reason", "unguarded")

@@ -26,6 +26,10 @@ import java.util.HexFormat;
 
 /** Every error that a client can get. */
 public final class WireErrors {
+  /** For a client that holds its lock and compares its key, but is refused. */
+  public static final String HOLDER_RULES =
+      "if you do, check that your key is newer than the last restore; for a key NAME/ID, also that it has a lease and that the prefix has --lock-key NAME";
+
   /** The shortest pause that a client is asked for after a refusal. */
   public static final long LEAST_RETRY_MILLIS = 20;
 
@@ -107,11 +111,12 @@ public final class WireErrors {
   private static Error notHolder(Outcome.NotHolder refusal) {
     return refused(
             ErrorCode.UNGUARDED,
-            "key %s lies below the protected prefix %s; hold the lock %s, and write in a transaction that compares the create revision of your key in it"
+            "key %s lies below the protected prefix %s; hold the lock %s, and write in a transaction that compares the create revision of your key in it; %s"
                 .formatted(
                     Keys.show(refusal.key()),
                     Keys.show(refusal.prefix()),
-                    Keys.show(refusal.lock().key())))
+                    Keys.show(refusal.lock().key()),
+                    HOLDER_RULES))
         .setUnguarded(
             UnguardedDetail.newBuilder()
                 .setKey(WireValues.bytes(refusal.key()))

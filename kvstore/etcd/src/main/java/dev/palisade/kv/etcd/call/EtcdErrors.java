@@ -2,6 +2,7 @@ package dev.palisade.kv.etcd.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.FencedDetail;
@@ -135,8 +136,8 @@ public final class EtcdErrors {
             ? "take the fence with a put of %s%s, and write in a transaction that compares %s"
                 .formatted(
                     FenceKeys.PREFIX, detail.getFence(), FenceKeys.compareOf(detail.getFence()))
-            : "hold the lock %s, and write in a transaction that compares your key of that lock: create(\"KEY\") = \"REVISION\""
-                .formatted(show(detail.getLockKey()));
+            : "hold the lock %s, and write in a transaction that compares your key of that lock: create(\"KEY\") = \"REVISION\"; %s"
+                .formatted(show(detail.getLockKey()), WireErrors.HOLDER_RULES);
     return "unguarded: key %s lies below the protected prefix %s; %s"
         .formatted(show(detail.getKey()), show(detail.getPrefix()), advice);
   }

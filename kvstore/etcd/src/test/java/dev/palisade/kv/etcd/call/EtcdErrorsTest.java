@@ -40,6 +40,7 @@ class EtcdErrorsTest {
                 Error.newBuilder().setCode(ErrorCode.UNGUARDED).setUnguarded(detail).build()))
         .hasMessageStartingWith("FAILED_PRECONDITION: palisade: unguarded: key 'jobs/kkk")
         .hasMessageContaining("hold the lock 'locks/jobs'")
-        .hasMessageEndingWith("create(\"KEY\") = \"REVISION\"");
+        .hasMessageContainingAll("create(\"KEY\") = \"REVISION\"", "restore", "lease")
+        .hasMessageEndingWith("--lock-key NAME");
   }
 }
