@@ -161,9 +161,10 @@ public final class Fences {
   /**
    * Protects a prefix by a lock that clients build from keys, as those of etcd do: {@code lockKey}
    * itself, or keys with a lease directly below it and a slash, of which the oldest is the
-   * holder's. Every write below the prefix must then be in a transaction that {@linkplain
-   * Txn#ifCreateRevisionEquals(Bytes, long) compares} the create or mod revision of the holder's
-   * key; before feature level 5, in a {@linkplain Txn#whole whole} one. Returns the revision.
+   * holder's. Without any of these, keys after several slashes count. Every write below the prefix
+   * must then be in a transaction that {@linkplain Txn#ifCreateRevisionEquals(Bytes, long)
+   * compares} the create or mod revision of the holder's key; before feature level 5, in a
+   * {@linkplain Txn#whole whole} one. Returns the revision.
    */
   public long protectByLock(Bytes prefix, Bytes lockKey) {
     return calls.await(FenceRequests.protectByLock(prefix, lockKey));

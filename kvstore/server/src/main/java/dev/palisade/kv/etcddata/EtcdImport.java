@@ -181,7 +181,10 @@ public final class EtcdImport {
       return Optional.of(users.toPolicy());
     } catch (IllegalArgumentException e) {
       if (users.isEnabled()) {
-        excesses.add("users and roles cannot be converted: " + e.getMessage());
+        excesses.add(
+            "users and roles cannot be converted: "
+                + e.getMessage()
+                + "; 'snapshot from-etcd' leaves them behind if its --user-file names a user that may only read all keys");
       } else {
         warnings.accept("users and roles are not enabled, and stay behind: " + e.getMessage());
       }

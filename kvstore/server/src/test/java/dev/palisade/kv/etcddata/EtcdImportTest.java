@@ -192,7 +192,8 @@ class EtcdImportTest {
   void aProtectedStoreIsRefusedRatherThanOpened() {
     bucket(EtcdSchema.AUTH).put(EtcdSchema.AUTH_ENABLED.getBytes(UTF_8), new byte[] {1});
 
-    assertThatThrownBy(this::convert).hasMessageContaining("users and roles cannot be converted");
+    assertThatThrownBy(this::convert)
+        .hasMessageContainingAll("users and roles cannot be converted", "--user-file");
   }
 
   @Test
