@@ -38,16 +38,23 @@ if jdk=$(cd "$(dirname "$0")" && fail() { exit 1; } && . ./scripts/jdk && find_j
 fi
 
 # Nor is this: a failed test stops no module if the last one, which reports it, is sure to run.
+# Such a build prints only its progress, failures and results, unless its output is its purpose.
 verifies=no
+quiet=yes
 for word in "$@"; do
   case $word in
   verify) verifies=yes ;;
+  -Dtests.verbose | -Dtests.verbose=true | -Dtest=* | -Dit.test=* | -P*advice*) quiet=no ;;
   clean | -[DPT]?* | -[BUeoq] | -ntp) ;;
   *) verifies=no && break ;;
   esac
 done
 if [ $verifies = yes ] && [ -d jepsen-tests/results ] && [ -z "${MAVEN_ARGS-}" ]; then
   set -- -Dtests.failLast "$@"
+  if [ $quiet = yes ]; then
+    set -- -q -Dmaven.test.redirectTestOutputToFile "$@"
+    ./scripts/build-progress $$ &
+  fi
 fi
 
 set -euf

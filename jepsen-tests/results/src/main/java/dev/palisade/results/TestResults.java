@@ -6,8 +6,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -20,8 +23,15 @@ import org.xml.sax.SAXException;
 public final class TestResults {
   private static final int MOST_CHARACTERS_OF_A_REASON = 200;
 
+  /** What JUnit and Surefire put before a reason, or say instead of one. */
+  private static final Pattern NO_REASON =
+      Pattern.compile(
+          "^\\S+Exception(: |$)|Assumption failed(: |$)"
+              + "|assumption is not (true|false)$|^.* is @Disabled$");
+
   private final List<String> failures = new ArrayList<>();
-  private final Set<String> reasonsToSkip = new TreeSet<>();
+  private final Map<String, Set<String>> skippedByReason = new TreeMap<>();
+  private final Set<String> complaints = new TreeSet<>();
   private int passed;
   private int skipped;
 
@@ -46,7 +56,7 @@ public final class TestResults {
       for (String folder : List.of("target/surefire-reports", "target/failsafe-reports")) {
         for (Path report : reportsIn(root.resolve(module).resolve(folder))) {
           if (!Files.getLastModifiedTime(report).toInstant().isBefore(began)) {
-            results.add(module, parse(report));
+            results.add(module, report.normalize());
           }
         }
       }
@@ -57,53 +67,75 @@ public final class TestResults {
   List<String> summary() {
     String counts =
         "Tests: %d passed, %d failed, %d skipped".formatted(passed, failures.size(), skipped);
-    return Stream.concat(reasonsToSkip.stream(), Stream.of(counts)).toList();
+    List<String> lines = new ArrayList<>();
+    skippedByReason.forEach(
+        (reason, types) -> lines.add("Skipped in " + String.join(", ", types) + ": " + reason));
+    lines.addAll(complaints);
+    lines.add(counts);
+    return lines;
   }
 
   void requireNoFailure() {
     if (!failures.isEmpty()) {
       throw new IllegalStateException(
-          "These tests failed; the reports in the target folder of their module say more:\n"
+          "These tests failed; each report has the trace and the output of its test:\n"
               + String.join("\n", failures)
               + "\n");
     }
   }
 
-  private void add(String module, Element report) {
+  private void add(String module, Path file) throws IOException {
+    Element report = parse(file);
     List<Element> tests = named("testcase", report);
-    tests.forEach(test -> addTest(module, test));
+    tests.forEach(test -> addTest(module, file, test));
     // Surefire reports nothing else of a class whose set-up finds an assumption unmet.
     // Its own count is also 0 if all tests are in nested classes.
     if (tests.isEmpty() && report.getAttribute("tests").equals("0")) {
-      reasonsToSkip.add(
-          "No test ran in %s: its set-up may need a program or a right that is missing"
+      complaints.add(
+          "No test ran in %s: an assumption in @BeforeAll loses its reason; use @EnabledIf"
               .formatted(report.getAttribute("name")));
     }
   }
 
-  private void addTest(String module, Element test) {
+  private void addTest(String module, Path file, Element test) {
     String type = test.getAttribute("classname").replaceFirst(".*\\.", "");
     List<Element> faults =
         Stream.of("failure", "error").flatMap(kind -> named(kind, test).stream()).toList();
     List<Element> skips = named("skipped", test);
+    String name = "%s: %s.%s".formatted(module, type, test.getAttribute("name"));
     if (!faults.isEmpty()) {
-      failures.add(
-          "%s: %s.%s: %s"
-              .formatted(module, type, test.getAttribute("name"), reasonOf(faults.getFirst())));
-    } else if (!skips.isEmpty()) {
-      skipped++;
-      reasonsToSkip.add("Skipped in " + type + ": " + reasonOf(skips.getFirst()));
-    } else {
+      addFailure(name, messageOf(faults.getFirst()), file);
+    } else if (skips.isEmpty()) {
       passed++;
+    } else if (reasonToSkip(skips.getFirst()).isEmpty()) {
+      addFailure(name, "skipped without a reason; give its assumption or annotation one", file);
+    } else {
+      skipped++;
+      skippedByReason
+          .computeIfAbsent(reasonToSkip(skips.getFirst()), _ -> new TreeSet<>())
+          .add(type);
     }
   }
 
-  private static String reasonOf(Element outcome) {
+  private void addFailure(String test, String message, Path report) {
+    failures.add(test + ": " + shortened(message) + "\n  " + report);
+  }
+
+  /** JUnit puts an arrow between a condition and the reason that the test gives for it. */
+  private static String reasonToSkip(Element skip) {
+    return shortened(
+        NO_REASON.matcher(messageOf(skip)).replaceAll("").replaceFirst("^.* ==> ", ""));
+  }
+
+  private static String messageOf(Element outcome) {
     String text =
         outcome.getAttribute("message").isBlank()
-            ? outcome.getTextContent().strip().lines().findFirst().orElse("no reason given")
+            ? outcome.getTextContent().strip().lines().findFirst().orElse("")
             : outcome.getAttribute("message");
-    String line = text.strip().replaceAll("\\s+", " ").replaceFirst("^.*Assumption failed: ", "");
+    return text.strip().replaceAll("\\s+", " ");
+  }
+
+  private static String shortened(String line) {
     return line.substring(0, Math.min(line.length(), MOST_CHARACTERS_OF_A_REASON));
   }
 

@@ -11,6 +11,8 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TestResultsTest {
   private static final Instant BEGAN = Instant.parse("2020-01-01T00:00:00Z");
@@ -24,11 +26,27 @@ class TestResultsTest {
 
   @Test
   void theFailuresOfAllModulesFailTheBuildTogether() throws IOException {
-    report("a/target/surefire-reports", "OneTest", "<failure message='1 is&#10;not 2'/>");
-    report("b/c/target/failsafe-reports", "TwoIT", "<error>NoLeader\n at x</error>");
+    Path one =
+        report("a/target/surefire-reports", "OneTest", "<failure message='1 is&#10;not 2'/>");
+    Path two = report("b/c/target/failsafe-reports", "TwoIT", "<error>NoLeader\n at x</error>");
 
     assertThatThrownBy(this::judge)
-        .hasMessageEndingWith("\na: OneTest.holds: 1 is not 2\nb/c: TwoIT.holds: NoLeader\n");
+        .hasMessageEndingWith(
+            "\na: OneTest.holds: 1 is not 2\n  %s\nb/c: TwoIT.holds: NoLeader\n  %s\n", one, two);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<skipped/>",
+        "<skipped message='void x.OneTest.holds() is @Disabled'/>",
+        "<skipped>org.opentest4j.TestAbortedException\n at x</skipped>",
+        "<skipped>x.TestAbortedException: Assumption failed: assumption is not true</skipped>"
+      })
+  void aSkipWithoutAReasonFailsTheBuild(String skip) throws IOException {
+    report("a/target/surefire-reports", "OneTest", skip);
+
+    assertThatThrownBy(this::judge).hasMessageContaining("OneTest.holds: skipped without a reason");
   }
 
   @Test
@@ -44,12 +62,16 @@ class TestResultsTest {
     Files.setLastModifiedTime(old, FileTime.from(BEGAN.minusSeconds(1)));
     report("a/target/surefire-reports", "OneTest", "");
     report(
-        "a/target/failsafe-reports", "TwoIT", "<skipped>X: Assumption failed: no etcd</skipped>");
+        "a/target/failsafe-reports",
+        "TwoIT",
+        "<skipped>XException: Assumption failed: no etcd</skipped>");
+    report("b/c/target/failsafe-reports", "SixIT", "<skipped message='Not set ==> no etcd'/>");
 
     judge();
 
     assertThat(TestResults.read(root, BEGAN).summary())
-        .containsExactly("Skipped in TwoIT: no etcd", "Tests: 1 passed, 0 failed, 1 skipped");
+        .containsExactly(
+            "Skipped in SixIT, TwoIT: no etcd", "Tests: 1 passed, 0 failed, 2 skipped");
   }
 
   @Test

@@ -43,7 +43,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(
     named = FarBehindIT.PROPERTY,
     matches = "\\d+",
-    disabledReason = "SnapshotIT tests the same with fewer keys")
+    disabledReason =
+        "SnapshotIT tests the same with fewer keys; run this with -Dpalisade.behind=1000000")
 @Timeout(1200)
 class FarBehindIT {
   /** The number of keys. */

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ToEtcdIT {
   @TempDir Path folder;
 
-  @BeforeAll
-  static void needsEtcd() {
+  @BeforeEach
+  void needsEtcd() {
     assumeTrue(Programs.find("etcd").isPresent(), "etcd is not installed");
   }
 

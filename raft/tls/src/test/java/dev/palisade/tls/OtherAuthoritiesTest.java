@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +16,12 @@ import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys, chains and revocation lists that openssl wrote. */
 @Tag("slow")
+@EnabledIf(value = "hasOpenssl", disabledReason = "openssl is not installed")
 class OtherAuthoritiesTest {
   private static final String EC = "ec -pkeyopt ec_paramgen_curve:P-256";
   private static final String AUTHORITY = "basicConstraints=critical,CA:TRUE";
@@ -29,13 +30,16 @@ class OtherAuthoritiesTest {
 
   @TempDir private static Path pki;
 
+  static boolean hasOpenssl() throws InterruptedException {
+    try {
+      return new ProcessBuilder("openssl", "version").start().waitFor() == 0;
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
   @BeforeAll
   static void makeCertificates() throws Exception {
-    try {
-      openssl("version");
-    } catch (IOException missing) {
-      abort("openssl is not installed");
-    }
     openssl(
         "req -x509 -days 900 -nodes -subj /CN=root -keyout root.key -out root.crt -newkey " + EC);
     issue("nodes", "root", 20, EC, AUTHORITY);

@@ -2,8 +2,8 @@ package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.deploy.ControlPlane;
 import dev.palisade.cli.local.TemporaryCluster;
@@ -274,9 +274,7 @@ class CulpritsIT {
 
   @Test
   void thePagesReportNoErrors() {
-    assumeThat(browser)
-        .as("a Chromium on the path; without it only the command is tested")
-        .isNotNull();
+    assumeTrue(browser != null, "no Chromium on the path");
     assertThat(browser.errors()).isEmpty();
   }
 

@@ -1,8 +1,8 @@
 package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.client.Bytes;
 import dev.palisade.harness.cluster.Preloaded;
@@ -67,7 +67,7 @@ class ExplainIT {
       checkTrace(collector, "n" + leader, slow);
 
       Optional<Path> program = Browser.program();
-      assumeThat(program).as("a Chromium on the path, for the last of three checks").isPresent();
+      assumeTrue(program.isPresent(), "no Chromium on the path, for the last of three checks");
       try (Browser browser = Browser.start(program.orElseThrow(), profile)) {
         browser.open(stage.palisade(Map.of(), "console", "--print").strip() + "#events");
         browser.await("#slow", STALLED_KEY);

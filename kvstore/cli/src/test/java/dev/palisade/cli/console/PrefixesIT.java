@@ -2,7 +2,7 @@ package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.Palisade;
 import dev.palisade.cli.base.CommandEnvironment;
@@ -88,7 +88,7 @@ class PrefixesIT {
   @Test
   void thePageNamesALeakAndLeadsToItsKeys(@TempDir(cleanup = CleanupMode.NEVER) Path profile)
       throws Exception {
-    assumeThat(Browser.program()).as("Chromium on the path").isPresent();
+    assumeTrue(Browser.program().isPresent(), "no Chromium on the path");
     try (Browser browser = Browser.start(Browser.program().orElseThrow(), profile)) {
       browser.open(ConsoleAddress.find(client, List.of(endpoint)) + "#space?window=600");
       browser.await("#largest", "Largest");

@@ -1,7 +1,7 @@
 package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.Palisade;
 import dev.palisade.cli.base.CommandEnvironment;
@@ -42,7 +42,7 @@ class SecureConsoleIT {
   void eachPrincipalSeesInTheConsoleWhatItMayRead(
       @TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
-    assumeThat(program).as("a Chromium on the path, which this test drives").isPresent();
+    assumeTrue(program.isPresent(), "no Chromium on the path");
     palisade("cluster", "up", "--secure");
     palisade("auth", "add", "admin", "--roles=root");
     String root = palisade("auth", "add", "admin", "--token").strip();
@@ -102,7 +102,7 @@ class SecureConsoleIT {
   void everySpaceOfAPasswordCounts(@TempDir(cleanup = CleanupMode.NEVER) Path profile)
       throws Exception {
     Optional<Path> program = Browser.program();
-    assumeThat(program).as("a Chromium on the path, which this test drives").isPresent();
+    assumeTrue(program.isPresent(), "no Chromium on the path");
     palisade("cluster", "up", "--secure", "--nodes=1");
     palisade("auth", "add", "admin", "--roles=root");
     Path password = Files.writeString(folder.resolve("password"), " with spaces \n");

@@ -1,7 +1,5 @@
 package dev.palisade.cli.console;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 import dev.palisade.cli.Palisade;
 import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.local.ServerProgram;
@@ -26,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Assumptions;
 
 /** A cluster of three real nodes on which tests inject their faults. */
 final class Stage implements AutoCloseable {
@@ -45,7 +44,7 @@ final class Stage implements AutoCloseable {
 
   static Stage open(Path folder, Map<String, String> settings) throws Exception {
     for (Preload each : Preload.values()) {
-      assumeThat(Libraries.unavailableReason(each)).isEmpty();
+      Libraries.unavailableReason(each).ifPresent(Assumptions::abort);
     }
     List<String> server = new ArrayList<>(ServerProgram.command());
     server.add("--until-stdin-closes");

@@ -17,12 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The comparison finds no difference between two servers of etcd, and finds planted ones. */
 @Tag("slow")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledIf(
+    value = "dev.palisade.cli.differential.RealEtcd#isInstalled",
+    disabledReason = "etcd is not installed")
 class ComparisonIT {
   @AutoClose private RealEtcd one;
   @AutoClose private RealEtcd another;

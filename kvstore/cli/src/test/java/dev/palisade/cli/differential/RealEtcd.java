@@ -22,7 +22,7 @@ public final class RealEtcd implements AutoCloseable {
 
   /** Starts it, or skips the test if etcd is not installed. */
   public RealEtcd(Path parent, String... flags) throws IOException {
-    assumeTrue(Programs.find("etcd").isPresent(), "etcd is not installed");
+    assumeTrue(isInstalled(), "etcd is not installed");
     Path folder = Files.createTempDirectory(parent, "etcd");
     List<Integer> ports = FreePorts.choose(2, new Random());
     address = "127.0.0.1:" + ports.getFirst();
@@ -75,5 +75,9 @@ public final class RealEtcd implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
+  }
+
+  static boolean isInstalled() {
+    return Programs.find("etcd").isPresent();
   }
 }

@@ -18,10 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a MariaDB server of its own, with both drivers and both ways of counting rows. */
 @Tag("slow")
+@EnabledIf(
+    value = "dev.palisade.guards.jdbc.MariaDbServer#isInstalled",
+    disabledReason = "MariaDB is not installed")
 final class MariaDbGuardTest {
   private static @Nullable MariaDbServer server;
 

@@ -1,7 +1,7 @@
 package dev.palisade.guards.jdbc;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -30,9 +31,10 @@ final class MariaDbServer implements AutoCloseable {
 
   /** Starts a server with an empty database. Where none is installed, the test is skipped. */
   static MariaDbServer start(Path folder) throws IOException, InterruptedException {
-    Path program = find("mariadbd");
+    assumeTrue(isInstalled(), "MariaDB is not installed");
+    Path program = find("mariadbd").orElseThrow();
     Path log = folder.resolve("log");
-    Process install = launch(find("mariadb-install-db"), folder, "--skip-test-db");
+    Process install = launch(find("mariadb-install-db").orElseThrow(), folder, "--skip-test-db");
     if (!install.waitFor(120, TimeUnit.SECONDS) || install.exitValue() != 0) {
       install.destroyForcibly();
       throw new IllegalStateException("mariadb-install-db failed: " + Files.readString(log));
@@ -62,13 +64,16 @@ final class MariaDbServer implements AutoCloseable {
     return server;
   }
 
-  private static Path find(String program) {
+  static boolean isInstalled() {
+    return find("mariadbd").isPresent() && find("mariadb-install-db").isPresent();
+  }
+
+  private static Optional<Path> find(String program) {
     String folders = System.getenv("PATH") + File.pathSeparator + "/usr/sbin";
     return Stream.of(folders.split(File.pathSeparator))
         .map(folder -> Path.of(folder, program))
         .filter(Files::isExecutable)
-        .findFirst()
-        .orElseGet(() -> abort("no " + program + " on the PATH: install mariadb-server"));
+        .findFirst();
   }
 
   private static Process launch(Path program, Path folder, String... flags) throws IOException {

@@ -9,9 +9,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a PostgreSQL server of its own; skipped where Debian's package is not installed. */
+@EnabledIf(
+    value = "dev.palisade.guards.jdbc.PostgresServer#isInstalled",
+    disabledReason = "PostgreSQL is not installed")
 final class PostgresGuardTest extends JdbcGuardTest {
   private static @Nullable PostgresServer server;
 

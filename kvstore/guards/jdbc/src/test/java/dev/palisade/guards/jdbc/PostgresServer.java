@@ -41,6 +41,10 @@ public final class PostgresServer implements AutoCloseable {
     return server;
   }
 
+  static boolean isInstalled() throws IOException {
+    return newestPrograms().isPresent();
+  }
+
   private static int freePort() throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return free.getLocalPort();

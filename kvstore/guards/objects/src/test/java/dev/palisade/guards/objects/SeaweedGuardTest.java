@@ -23,11 +23,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a real S3 server, with signed requests. */
 @Tag("slow")
 @Timeout(180)
+@EnabledIf(
+    value = "dev.palisade.guards.objects.SeaweedServer#isInstalled",
+    disabledReason = "no weed on the PATH: install SeaweedFS")
 final class SeaweedGuardTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern LISTED = Pattern.compile("<Key>keys/(.*?)</Key>");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
@@ -42,7 +43,8 @@ public final class SeaweedServer implements AutoCloseable {
 
   /** Starts a server with an empty bucket. Where none is installed, the test is skipped. */
   public static SeaweedServer start(Path folder) throws IOException {
-    List<String> command = new ArrayList<>(List.of(program(), "server", "-filer", "-s3"));
+    String weed = program().orElseGet(() -> abort("no weed on the PATH: install SeaweedFS"));
+    List<String> command = new ArrayList<>(List.of(weed, "server", "-filer", "-s3"));
     command.addAll(List.of("-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"));
     command.addAll(List.of("-master.volumeSizeLimitMB=16", "-volume.max=32", "-dir=" + folder));
     command.add("-s3.config=" + Files.writeString(folder.resolve("s3.json"), IDENTITIES));
@@ -74,13 +76,16 @@ public final class SeaweedServer implements AutoCloseable {
     return server;
   }
 
-  private static String program() {
+  static boolean isInstalled() {
+    return program().isPresent();
+  }
+
+  private static Optional<String> program() {
     return Stream.of(System.getenv("PATH").split(File.pathSeparator))
         .map(folder -> Path.of(folder, "weed").toAbsolutePath())
         .filter(Files::isExecutable)
         .map(Path::toString)
-        .findFirst()
-        .orElseGet(() -> abort("no weed on the PATH: install SeaweedFS"));
+        .findFirst();
   }
 
   private static List<Integer> freePorts(int count) throws IOException {
