@@ -7,13 +7,25 @@ import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Starts and restores local clusters, and runs commands against them. */
-final class Clusters {
+public final class Clusters {
   private Clusters() {}
+
+  /**
+   * Gives the nodes these settings, and others with which a pause of a busy machine does not depose
+   * their leader. For tests that expect one leader, or whose clients repeat no call.
+   */
+  public static void keepLeader(TemporaryCluster temporary, String... settings) throws IOException {
+    Stream<String> patient =
+        Stream.of(
+            "election-timeout-millis=3000", "disk-deadline-millis=60000", "evacuate-leader=false");
+    temporary.configure(Stream.concat(patient, Stream.of(settings)).toArray(String[]::new));
+  }
 
   static LocalCluster start(TemporaryCluster temporary) throws Exception {
     LocalClusterStart.startAll(temporary.cluster());

@@ -69,7 +69,7 @@ class DemoIT {
       assertThat(page).asString(StandardCharsets.UTF_8).contains("<title>Palisade");
     }
     demo.destroyForcibly();
-    await("no node is left").atMost(Duration.ofSeconds(20)).until(() -> nodesLeft().isEmpty());
+    await("no node is left").atMost(Duration.ofSeconds(60)).until(() -> nodesLeft().isEmpty());
   }
 
   private Process start(String... options) throws IOException {

@@ -134,6 +134,6 @@ class EtcdSnapshotIT {
   }
 
   private Run run(String... words) {
-    return Run.in(folder).palisade(words);
+    return Run.in(folder).patient().palisade(words);
   }
 }

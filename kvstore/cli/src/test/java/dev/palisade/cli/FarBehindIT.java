@@ -93,7 +93,7 @@ class FarBehindIT {
       int leader = LocalClusterStart.awaitLeader(cluster, START);
       int away = leader % 3 + 1;
       cluster.kill(away);
-      try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints).build()) {
+      try (PalisadeClient client = Clusters.client(throwAway.cluster())) {
         fill(client);
         letTheLogGo(endpoints, away);
         Measured before = new Measured();

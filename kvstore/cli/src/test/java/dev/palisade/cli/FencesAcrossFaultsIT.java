@@ -40,10 +40,7 @@ class FencesAcrossFaultsIT {
   @Tag("slow")
   void deadTokensStayDeadAfterALeaderIsKilledAndAfterAllAreRestarted() throws Exception {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3);
-        PalisadeClient client =
-            PalisadeClient.builder()
-                .endpoints(throwAway.cluster().file().clientEndpoints())
-                .build()) {
+        PalisadeClient client = Clusters.client(throwAway.cluster())) {
       LocalCluster cluster = throwAway.cluster();
       LocalClusterStart.startAll(cluster);
       int leader = LocalClusterStart.awaitLeader(cluster, START);

@@ -37,7 +37,7 @@ class HealthIT {
   @Test
   void everyNodeSaysWhetherItIsReadyAndWhereItsMetricsAre() throws Exception {
     assertThat(palisade("cluster", "up", "--nodes", "3").exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(palisade("put", "a", "1").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(palisade("put", "a", "1", "--timeout=60s").exitCode()).isEqualTo(ExitCode.OK);
 
     Run healthy =
         Awaitility.await("all nodes are ready")

@@ -38,6 +38,7 @@ class HoldingCommandsIT {
 
   @BeforeAll
   void start() throws Exception {
+    Clusters.keepLeader(throwAway);
     LocalClusterStart.startAll(throwAway.cluster());
     // Three JVMs start at once, which takes long on a busy machine.
     LocalClusterStart.awaitLeader(throwAway.cluster(), Duration.ofMinutes(4));
@@ -72,7 +73,7 @@ class HoldingCommandsIT {
 
   @Test
   void anIdOfEtcdctlNeverNamesAnotherLease() {
-    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints.split(",")).build()) {
+    try (PalisadeClient client = Clusters.client(throwAway.cluster())) {
       for (long id : new long[] {10, 0x10, 0x6a, 1234567890123456L, 0x1234567890123456L}) {
         client.leases().grantUnrenewed(id, Duration.ofHours(1));
       }
@@ -120,7 +121,7 @@ class HoldingCommandsIT {
 
   @Test
   void aSharedLockAdmitsReadersAndKeepsAWriterOut() throws IOException {
-    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints.split(",")).build();
+    try (PalisadeClient client = Clusters.client(throwAway.cluster());
         LockHandle reader = client.locks().acquire("l3", AcquireOptions.standard().shared())) {
       ok("lock", "l3", "--shared", "--no-wait", "--", "sh", "-c", "echo $PALISADE_TOKEN > token");
       assertThat(Long.parseLong(text("token"))).isGreaterThan(reader.token().token());
@@ -166,7 +167,7 @@ class HoldingCommandsIT {
                     "-c",
                     "timeout 600 sh ./slow-to-end & wait"));
     await("the command runs")
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofSeconds(60))
         .until(() -> Files.exists(folder.resolve("child")) && !text("child").isEmpty());
     Run refused = run("lock", "l2", "--no-wait", "--", "true");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FENCED);
@@ -179,7 +180,7 @@ class HoldingCommandsIT {
     assertThat(text("tidied")).as("it had time to tidy up").isEqualTo("yes");
     long child = Long.parseLong(text("child"));
     await("what it started has ended")
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofSeconds(60))
         .until(() -> ProcessHandle.of(child).filter(ProcessHandle::isAlive).isEmpty());
     ok("fence", "release", "l2:" + taken);
   }
@@ -212,6 +213,6 @@ class HoldingCommandsIT {
   }
 
   private Run run(String... args) {
-    return Run.in(folder).with("PALISADE_ENDPOINTS", endpoints).palisade(args);
+    return Run.in(folder).patient().with("PALISADE_ENDPOINTS", endpoints).palisade(args);
   }
 }

@@ -39,6 +39,7 @@ class KeyCommandsIT {
 
   @BeforeAll
   void start() throws Exception {
+    Clusters.keepLeader(throwAway);
     LocalClusterStart.startAll(throwAway.cluster());
     LocalClusterStart.awaitLeader(throwAway.cluster(), Duration.ofSeconds(60));
   }
@@ -353,7 +354,7 @@ class KeyCommandsIT {
     ok("fence", "protect", "held/", "--lock-key", "mutex");
 
     Run refused = run("put", "held/1", "x");
-    try (PalisadeClient client = PalisadeClient.builder().endpoints(endpoints.split(",")).build()) {
+    try (PalisadeClient client = Clusters.client(throwAway.cluster())) {
       long lease = client.leases().grantUnrenewed(-7, Duration.ofMinutes(1));
       Txn lock = client.txn().thenPut("mutex/7", "", WriteOptions.none().attachedTo(lease));
       long created = lock.commit().revision();
@@ -460,6 +461,6 @@ class KeyCommandsIT {
   }
 
   private Run.Place place() {
-    return Run.in(folder).with("PALISADE_ENDPOINTS", endpoints);
+    return Run.in(folder).patient().with("PALISADE_ENDPOINTS", endpoints);
   }
 }

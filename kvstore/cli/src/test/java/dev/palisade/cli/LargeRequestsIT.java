@@ -107,11 +107,10 @@ class LargeRequestsIT {
 
   private void start() throws Exception {
     String archive = "backup-to=" + Files.createDirectory(folder.resolve("archive"));
-    temporary.configure(
-        archive, "evacuate-leader=false", "max-request-bytes=10485760", "max-txn-ops=4096");
+    Clusters.keepLeader(temporary, archive, "max-request-bytes=10485760", "max-txn-ops=4096");
     cluster.start(RAISED);
     eventually(() -> client.status(endpoint(RAISED)));
-    temporary.configure(archive, "evacuate-leader=false", "segment-bytes=1048576");
+    Clusters.keepLeader(temporary, archive, "segment-bytes=1048576");
     Clusters.start(temporary);
     lead(PLAIN);
     eventually(

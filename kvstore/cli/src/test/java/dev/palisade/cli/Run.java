@@ -7,7 +7,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * One run of the command within the test's process.
@@ -22,20 +24,30 @@ record Run(int exitCode, String out, String err) {
     return new Place(folder, new LinkedHashMap<>(), new byte[0], 0);
   }
 
-  /** A folder, environment variables and an input. */
-  record Place(Path folder, Map<String, String> variables, byte[] input, int columns) {
+  /** A folder, environment variables, an input, and flags for every command. */
+  record Place(
+      Path folder, Map<String, String> variables, byte[] input, int columns, List<String> flags) {
+    Place(Path folder, Map<String, String> variables, byte[] input, int columns) {
+      this(folder, variables, input, columns, List.of());
+    }
+
     Place with(String variable, String value) {
       Map<String, String> more = new LinkedHashMap<>(variables);
       more.put(variable, value);
-      return new Place(folder, more, input, columns);
+      return new Place(folder, more, input, columns, flags);
     }
 
     Place typing(String text) {
-      return new Place(folder, variables, text.getBytes(StandardCharsets.UTF_8), columns);
+      return new Place(folder, variables, text.getBytes(StandardCharsets.UTF_8), columns, flags);
     }
 
     Place onATerminal(int width) {
-      return new Place(folder, variables, input, width);
+      return new Place(folder, variables, input, width, flags);
+    }
+
+    /** For calls that must succeed: on a busy machine, the default timeout is too short. */
+    Place patient() {
+      return new Place(folder, variables, input, columns, List.of("--timeout=60s"));
     }
 
     Run palisade(String... args) {
@@ -49,7 +61,8 @@ record Run(int exitCode, String out, String err) {
               columns,
               variables,
               folder);
-      int exitCode = Palisade.run(environment, args);
+      String[] words = Stream.concat(flags.stream(), Stream.of(args)).toArray(String[]::new);
+      int exitCode = Palisade.run(environment, words);
       return new Run(
           exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

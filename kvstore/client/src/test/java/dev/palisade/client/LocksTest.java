@@ -115,8 +115,8 @@ final class LocksTest {
                         .setCode(ErrorCode.OVERLOADED)
                         .setOverloaded(OverloadedDetail.newBuilder().setRetryAfterMillis(150)))
                 : store.apply(operation));
-    CompletableFuture<LockHandle> next = queueBehind(holder);
     long start = System.nanoTime();
+    CompletableFuture<LockHandle> next = queueBehind(holder);
     until("it asked again", () -> waits() > 3);
     assertThat(System.nanoTime() - start).isGreaterThan(Duration.ofMillis(300).toNanos());
     assertThatThrownBy(() -> client.locks().acquire("job", BRIEF.wait(Duration.ofMillis(20))))
@@ -359,9 +359,8 @@ final class LocksTest {
   @Test
   void aProbeThatThrowsEndsItsOwnLockAndNoOther() {
     AtomicReference<LossReason> reason = new AtomicReference<>();
-    LockHandle broken =
-        client.locks().acquire("job", BRIEF.withTtl(Duration.ofSeconds(1))).onLost(reason::set);
-    Lease other = client.leases().grant(Duration.ofSeconds(1));
+    LockHandle broken = client.locks().acquire("job", BRIEF).onLost(reason::set);
+    Lease other = client.leases().grant(Duration.ofSeconds(3));
     broken
         .renewWhile(
             () -> {

@@ -29,7 +29,7 @@ final class ProbesTest {
     Path disk = Files.createDirectory(folder.resolve("disk"));
     try (DiskProbe probe = new DiskProbe(disk, LIMIT)) {
       await("it writes").until(() -> filesIn(disk) == 1);
-      assertThat(probe.isHealthy()).isTrue();
+      await("it has synced").atMost(Duration.ofSeconds(30)).until(probe::isHealthy);
       Files.move(disk, folder.resolve("gone"));
       await("the limit is over").atMost(Duration.ofSeconds(30)).until(() -> !probe.isHealthy());
       Files.move(folder.resolve("gone"), disk);

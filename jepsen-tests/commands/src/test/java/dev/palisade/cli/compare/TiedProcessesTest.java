@@ -23,7 +23,7 @@ class TiedProcessesTest {
       processes.start(
           "node1", List.of("/bin/sh", "-c", "echo ready; echo $$ >pid; exec sleep 1000"));
       await()
-          .atMost(Duration.ofSeconds(20))
+          .atMost(Duration.ofSeconds(60))
           .until(() -> Files.exists(pid) && !Files.readString(pid).isBlank());
       server = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
       assertThat(server.isAlive()).isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.palisade.cli.Clusters;
 import dev.palisade.cli.deploy.ControlPlane;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
@@ -58,6 +59,7 @@ class CulpritsIT {
   @BeforeAll
   void open(@TempDir(cleanup = CleanupMode.NEVER) Path folder) throws Exception {
     TemporaryCluster store = keep(TemporaryCluster.create(3));
+    Clusters.keepLeader(store);
     LocalClusterStart.startAll(store.cluster());
     LocalClusterStart.awaitLeader(store.cluster(), PATIENCE);
     endpoints = store.cluster().file().clientEndpoints();

@@ -112,7 +112,10 @@ class NamesLostWithThePowerIT {
   }
 
   private static PalisadeClient client(Cluster cluster) {
-    return PalisadeClient.builder().endpoints(cluster.clientAddress(1).toString()).build();
+    return PalisadeClient.builder()
+        .endpoints(cluster.clientAddress(1).toString())
+        .timeout(START)
+        .build();
   }
 
   private static PalisadeSystem system(Path home) throws IOException {

@@ -41,7 +41,7 @@ class DirectMemoryTest {
           });
       loop.add(() -> sent.add("the next"));
       // As in a call that comes in: what this throws would end that call.
-      thread.submit((Runnable) loop::run).get(10, TimeUnit.SECONDS);
+      thread.submit((Runnable) loop::run).get(60, TimeUnit.SECONDS);
       assertThat(sent).containsExactly("the next");
       assertThat(broken).isEmpty();
     } finally {

@@ -1,18 +1,15 @@
 package dev.palisade.kv.server;
 
-import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.awaitility.Awaitility;
 
 /** A {@link ServerCluster} whose nodes serve etcd's API. It starts with a leader. */
 public final class EtcdCluster implements AutoCloseable {
@@ -26,10 +23,6 @@ public final class EtcdCluster implements AutoCloseable {
       ports.add(LoopbackPorts.next());
     }
     nodes = new ServerCluster(directory, id -> settingsOf(id, settings), size, 0);
-    Awaitility.await("the newest feature level")
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(10))
-        .until(() -> nodes.running().stream().allMatch(this::hasAppliedNewestLevel));
   }
 
   public static EtcdCluster ofOne(Path directory) throws IOException {
@@ -74,12 +67,6 @@ public final class EtcdCluster implements AutoCloseable {
     Map<String, String> own = new TreeMap<>(settings);
     own.put("listen-etcd", endpoint(id));
     return own;
-  }
-
-  private boolean hasAppliedNewestLevel(NodeId id) {
-    var replica = nodes.server(id).node().replica();
-    return replica.membership().featureLevel() == FeatureLevel.newest()
-        && replica.applier().appliedIndex() >= replica.status().lastIndex();
   }
 
   @Override

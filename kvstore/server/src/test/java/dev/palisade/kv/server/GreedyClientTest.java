@@ -72,12 +72,12 @@ class GreedyClientTest {
       waiting.add(NodeGrpc.newFutureStub(greedy).stateHash(never));
     }
     await("those beyond the share are refused")
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofSeconds(60))
         .until(() -> waiting.stream().filter(Future::isDone).count() >= 300 - 256);
 
     StateHashResponse answer =
         NodeGrpc.newBlockingStub(other)
-            .withDeadlineAfter(20, TimeUnit.SECONDS)
+            .withDeadlineAfter(60, TimeUnit.SECONDS)
             .stateHash(StateHashRequest.getDefaultInstance());
     assertThat(answer.getHash().size()).isPositive();
   }

@@ -40,7 +40,7 @@ class HistoryKeptTest {
 
       for (NodeId id : cluster.running()) {
         Awaitility.await("history of " + id)
-            .atMost(Duration.ofSeconds(10))
+            .atMost(Duration.ofSeconds(60))
             .untilAsserted(
                 () ->
                     assertThat(status(cluster, id).getCompactedRevision())
@@ -63,7 +63,7 @@ class HistoryKeptTest {
         puts.add(Operation.newBuilder().setPut(put(i)));
       }
       for (int batch = 0; batch < 5; batch++) {
-        stream.runAll(puts);
+        stream.applyAll(puts);
       }
       StatusResponse before = status(cluster, cluster.leader());
       assertThat(before.getRevision()).isEqualTo(2_501);

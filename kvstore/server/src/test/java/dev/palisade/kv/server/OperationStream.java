@@ -1,5 +1,8 @@
 package dev.palisade.kv.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OperationBatch;
@@ -7,12 +10,15 @@ import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.ResultBatch;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 
 /** One client's stream of operations, each with a future. */
 final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseable {
@@ -28,7 +34,7 @@ final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseabl
     long id = waiting.size() + 1L;
     waiting.put(id, result);
     requests.onNext(OperationBatch.newBuilder().addOperations(operation.setId(id)).build());
-    return result.get(5, TimeUnit.SECONDS);
+    return result.get(60, TimeUnit.SECONDS);
   }
 
   /** Like {@link #run}, as a client that finds the leader itself. */
@@ -41,6 +47,31 @@ final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseabl
     return runAll(operations, OperationBatch.newBuilder());
   }
 
+  /**
+   * Returns once each operation has succeeded once, in any order. A busy node sheds a part of a
+   * long batch; only that part is sent again.
+   */
+  void applyAll(List<Operation.Builder> operations) {
+    List<Operation.Builder> left = new ArrayList<>(operations);
+    Awaitility.await("room for all operations")
+        .atMost(Duration.ofMinutes(2))
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> {
+              Iterator<Result> results = runAll(left).iterator();
+              left.removeIf(_ -> !isShed(results.next()));
+              return left.isEmpty();
+            });
+  }
+
+  private static boolean isShed(Result result) {
+    if (result.hasError()) {
+      assertThat(result.getError().getCode()).as("%s", result).isEqualTo(ErrorCode.OVERLOADED);
+    }
+    return result.hasError();
+  }
+
   private List<Result> runAll(List<Operation.Builder> operations, OperationBatch.Builder batch)
       throws Exception {
     long first = waiting.size() + 1L;
@@ -51,7 +82,7 @@ final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseabl
     requests.onNext(batch.build());
     List<Result> results = new ArrayList<>();
     for (int i = 0; i < operations.size(); i++) {
-      results.add(future(first + i).get(5, TimeUnit.SECONDS));
+      results.add(future(first + i).get(60, TimeUnit.SECONDS));
     }
     return results;
   }

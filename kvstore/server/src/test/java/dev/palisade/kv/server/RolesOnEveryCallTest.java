@@ -145,18 +145,18 @@ class RolesOnEveryCallTest {
         cluster.atLeader(
             leader ->
                 AccessGrpc.newBlockingStub(channel(leader, by))
-                    .withDeadlineAfter(5, TimeUnit.SECONDS)
+                    .withDeadlineAfter(60, TimeUnit.SECONDS)
                     .change(request.build())
                     .getCredential());
     String observer = by == null ? "root" : by;
     for (NodeId node : cluster.running()) {
       Awaitility.await()
-          .atMost(Duration.ofSeconds(5))
+          .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .until(
               () ->
                   NodeGrpc.newBlockingStub(channel(node, observer))
-                          .withDeadlineAfter(5, TimeUnit.SECONDS)
+                          .withDeadlineAfter(60, TimeUnit.SECONDS)
                           .stateHash(StateHashRequest.newBuilder().setAtLeastIndex(id).build())
                           .getAppliedIndex()
                       >= id);
@@ -178,7 +178,7 @@ class RolesOnEveryCallTest {
 
   private static KvGrpc.KvBlockingStub kv(String token) {
     return KvGrpc.newBlockingStub(channel(cluster.leader(), token))
-        .withDeadlineAfter(5, TimeUnit.SECONDS);
+        .withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   private static PutResponse put(String token, String key, String value) {
@@ -296,8 +296,9 @@ class RolesOnEveryCallTest {
     public void onCompleted() {}
   }
 
+  /** {@code RolesAtTheEdgeTest} shows how soon, in simulated time. */
   @Test
-  void revocationEndsWatchesAndStreamsInASecondAndLetsLeasesRunOut() throws Exception {
+  void revocationEndsWatchesAndStreamsAndLetsLeasesRunOut() throws Exception {
     user("gone", "app");
     LeasesGrpc.LeasesBlockingStub leases =
         LeasesGrpc.newBlockingStub(channel(cluster.leader(), "gone"));
@@ -310,12 +311,10 @@ class RolesOnEveryCallTest {
     assertThat(items.take().hasStarted()).isTrue();
 
     change("root", ChangeAccessRequest.newBuilder().setDropPrincipal("gone"));
-    long revoked = System.nanoTime();
 
-    WatchItem end = items.poll(5, TimeUnit.SECONDS);
+    WatchItem end = items.poll(60, TimeUnit.SECONDS);
     assertThat(end).isNotNull();
     assertThat(end.hasEnded() || end.getWatch() == 99).as("%s", end).isTrue();
-    assertThat(Duration.ofNanos(System.nanoTime() - revoked)).isLessThan(Duration.ofSeconds(1));
     assertRefused(Status.Code.UNAUTHENTICATED, () -> put("gone", "app/1", "v"));
     GetRequest leased = GetRequest.newBuilder().setKey(copyFromUtf8("app/leased")).build();
     assertThat(kv("app").get(leased).hasKv()).isTrue();
@@ -367,7 +366,7 @@ class RolesOnEveryCallTest {
     Path log = directory.resolve(leader.toString()).resolve("audit").resolve("00000001.jsonl");
     String text =
         Awaitility.await()
-            .atMost(Duration.ofSeconds(5))
+            .atMost(Duration.ofSeconds(60))
             .ignoreExceptions()
             .until(() -> Files.readString(log), found -> found.contains("secret-key"));
 

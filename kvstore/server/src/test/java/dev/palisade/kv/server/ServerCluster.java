@@ -10,6 +10,7 @@ import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.SessionsGrpc;
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
@@ -84,10 +85,22 @@ public final class ServerCluster implements AutoCloseable {
     startAll();
     if (size > 1 && !settings.apply(IMPATIENT).containsKey(ELECTION_TIMEOUT)) {
       Awaitility.await("a patient leader")
-          .atMost(Duration.ofSeconds(30))
+          .atMost(Duration.ofSeconds(60))
           .pollInterval(Duration.ofMillis(10))
           .until(this::handOverToAPatientNode);
     }
+    if (absent == 0) { // Until then, the leader refuses newer commands and adds entries of its own.
+      Awaitility.await("the newest feature level")
+          .atMost(Duration.ofSeconds(60))
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> running().stream().allMatch(this::hasAppliedNewestLevel));
+    }
+  }
+
+  private boolean hasAppliedNewestLevel(NodeId id) {
+    var replica = server(id).node().replica();
+    return replica.membership().featureLevel() == FeatureLevel.newest()
+        && replica.applier().appliedIndex() >= replica.status().lastIndex();
   }
 
   /** Whether a patient node leads, and all others know it. */
@@ -167,7 +180,7 @@ public final class ServerCluster implements AutoCloseable {
 
   public NodeId leader() {
     return Awaitility.await("a leader among " + running())
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(5))
         .until(this::leaderNow, Optional::isPresent)
         .orElseThrow();
@@ -179,19 +192,19 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   public KvGrpc.KvBlockingStub kv(NodeId id) {
-    return KvGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
+    return KvGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   public FencesGrpc.FencesBlockingStub fences(NodeId id) {
-    return FencesGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
+    return FencesGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   SessionsGrpc.SessionsBlockingStub sessions(NodeId id) {
-    return SessionsGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
+    return SessionsGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   public NodeGrpc.NodeBlockingStub node(NodeId id) {
-    return NodeGrpc.newBlockingStub(channel(id)).withDeadlineAfter(5, TimeUnit.SECONDS);
+    return NodeGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   ManagedChannel channel(NodeId id) {

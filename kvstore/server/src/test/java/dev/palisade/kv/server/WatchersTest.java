@@ -137,7 +137,7 @@ class WatchersTest {
 
     void awaits(List<Long> expected) {
       Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
+          .atMost(Duration.ofSeconds(60))
           .untilAsserted(() -> assertThat(revisions).containsExactlyElementsOf(expected));
     }
 

@@ -23,7 +23,7 @@ class ActorThreadTest {
           throw new IOException("fsync failed");
         },
         ActorThread.Deadline.NEVER);
-    assertThat(halted.get(5, TimeUnit.SECONDS)).isEqualTo("log-writer: fsync failed");
+    assertThat(halted.get(60, TimeUnit.SECONDS)).isEqualTo("log-writer: fsync failed");
     actor.signal();
     actor.stop();
     assertThat(turns.getCount()).as("turns left of two").isEqualTo(1);
@@ -48,7 +48,7 @@ class ActorThreadTest {
       inbox.add(i);
       actor.signal();
     }
-    assertThat(taken.await(10, TimeUnit.SECONDS)).as("everything was taken").isTrue();
+    assertThat(taken.await(60, TimeUnit.SECONDS)).as("everything was taken").isTrue();
     actor.stop();
   }
 
@@ -62,7 +62,7 @@ class ActorThreadTest {
           return false;
         },
         () -> System.nanoTime() + 1_000_000);
-    assertThat(turns.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(turns.await(60, TimeUnit.SECONDS)).isTrue();
     actor.stop();
   }
 }

@@ -74,13 +74,13 @@ class DamageFoundByALinkTest {
         some.add(cluster.proposeAt(cluster.awaitLeader(), i + j + filler));
       }
       for (CompletableFuture<Integer> each : some) {
-        each.get(20, TimeUnit.SECONDS);
+        each.get(60, TimeUnit.SECONDS);
       }
     }
   }
 
   private static void await(String what, Callable<Boolean> condition) {
-    Awaitility.await(what).atMost(Duration.ofSeconds(30)).until(condition);
+    Awaitility.await(what).atMost(Duration.ofSeconds(60)).until(condition);
   }
 
   private static void flip(Path file, long at) throws IOException {

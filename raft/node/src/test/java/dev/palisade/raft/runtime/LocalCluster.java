@@ -38,7 +38,7 @@ final class LocalCluster implements AutoCloseable {
 
   /** A pause of the machine must not depose a leader in the middle of a test. */
   private static final CoreConfig.Timeouts PATIENT =
-      new CoreConfig.Timeouts(600_000_000L, 60_000_000L, 2_000_000_000L);
+      new CoreConfig.Timeouts(2_000_000_000L, 60_000_000L, 60_000_000_000L);
 
   private final Path directory;
   private final Map<NodeId, InetSocketAddress> addresses = new TreeMap<>();
@@ -119,7 +119,7 @@ final class LocalCluster implements AutoCloseable {
 
   NodeId awaitLeader() {
     return Awaitility.await("a leader among " + running())
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(5))
         .until(this::leader, Optional::isPresent)
         .orElseThrow();
@@ -164,7 +164,7 @@ final class LocalCluster implements AutoCloseable {
             new PendingRead() {
               @Override
               public long deadlineNanos() {
-                return System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+                return System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
               }
 
               @Override
@@ -187,7 +187,7 @@ final class LocalCluster implements AutoCloseable {
 
   static PendingProposal<Integer> call(String command, CompletableFuture<Integer> result) {
     ByteBuffer payload = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     return new PendingProposal<>() {
       @Override
       public ByteBuffer payload() {

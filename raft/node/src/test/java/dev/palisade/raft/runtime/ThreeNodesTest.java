@@ -39,7 +39,7 @@ class ThreeNodesTest {
         expected.add("c" + i);
       }
       cluster.node(leader).replica().propose(calls);
-      assertThat(results.getLast().get(10, TimeUnit.SECONDS)).isEqualTo(500);
+      assertThat(results.getLast().get(60, TimeUnit.SECONDS)).isEqualTo(500);
       for (NodeId id : cluster.running()) {
         awaitCommands(cluster, id, expected);
       }
@@ -71,7 +71,7 @@ class ThreeNodesTest {
       for (NodeId follower : cluster.running()) {
         if (!follower.equals(leader)) {
           Awaitility.await(leader + " sent the entry, and " + follower + " received it")
-              .atMost(Duration.ofSeconds(20))
+              .atMost(Duration.ofSeconds(60))
               .until(
                   () ->
                       peer(cluster, leader, follower).sentBytes() > PAYLOAD_BYTES
@@ -98,7 +98,7 @@ class ThreeNodesTest {
       cluster.propose("after");
       cluster.start(first);
       awaitCommands(cluster, first, List.of("before", "after"));
-      assertThat(cluster.readAt(cluster.awaitLeader()).get(5, TimeUnit.SECONDS))
+      assertThat(cluster.readAt(cluster.awaitLeader()).get(60, TimeUnit.SECONDS))
           .containsExactly("before", "after");
       assertThat(cluster.halts).isEmpty();
     }
@@ -130,7 +130,7 @@ class ThreeNodesTest {
       cluster.propose("x");
       // The transfer is abandoned if the target's disk takes longer than an election timeout.
       Awaitility.await("leadership is handed over")
-          .atMost(Duration.ofSeconds(20))
+          .atMost(Duration.ofSeconds(60))
           .until(() -> cluster.node(leader).handOver(2_000));
       cluster.propose("y");
     }
@@ -155,7 +155,7 @@ class ThreeNodesTest {
 
   private static void awaitCommands(LocalCluster cluster, NodeId id, List<String> expected) {
     Awaitility.await(id + " holds all commands")
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(10))
         .failFast("a node halted", () -> !cluster.halts.isEmpty())
         .until(() -> cluster.commandsOf(id).equals(expected));

@@ -241,15 +241,15 @@ class GuardsIT {
   @Test
   void aJobThatNeverEndsLosesItsLockAfterItsLongestTimeUnlessItIsExtended(PalisadeClient client) {
     PalisadeLockProvider provider = new PalisadeLockProvider(client);
-    LockConfiguration stuck = job("stuck", Duration.ofSeconds(1), Duration.ZERO);
+    LockConfiguration stuck = job("stuck", Duration.ofSeconds(5), Duration.ZERO);
     long started = System.nanoTime();
     SimpleLock first = provider.lock(stuck).orElseThrow();
-    SimpleLock extended = first.extend(Duration.ofSeconds(3), Duration.ZERO).orElseThrow();
+    SimpleLock extended = first.extend(Duration.ofSeconds(7), Duration.ZERO).orElseThrow();
     assertThatThrownBy(first::unlock).isInstanceOf(IllegalStateException.class);
     await("the lock is free again")
         .atMost(Duration.ofSeconds(60))
         .until(() -> provider.lock(stuck).isPresent());
-    assertThat(Duration.ofNanos(System.nanoTime() - started)).isGreaterThan(Duration.ofSeconds(3));
+    assertThat(Duration.ofNanos(System.nanoTime() - started)).isGreaterThan(Duration.ofSeconds(7));
     assertThat(extended.extend(Duration.ofSeconds(3), Duration.ZERO)).isEmpty();
   }
 

@@ -23,7 +23,7 @@ class LowPriorityTest {
     CompletableFuture<Integer> ofThread = new CompletableFuture<>();
     Thread.ofPlatform().start(LowPriority.of(() -> ofThread.complete(nice())));
 
-    assertThat(ofThread.get(10, TimeUnit.SECONDS)).isEqualTo(5);
+    assertThat(ofThread.get(60, TimeUnit.SECONDS)).isEqualTo(5);
     assertThat(nice()).isEqualTo(before);
   }
 

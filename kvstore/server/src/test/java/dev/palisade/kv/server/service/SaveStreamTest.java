@@ -49,11 +49,11 @@ class SaveStreamTest {
         SnapshotFormat.NATIVE,
         () -> isPinned.set(false));
 
-    Status status = Status.fromThrowable(error.get(10, TimeUnit.SECONDS));
+    Status status = Status.fromThrowable(error.get(60, TimeUnit.SECONDS));
     assertThat(status.getCode()).isEqualTo(Status.Code.ABORTED);
     assertThat(status.getDescription())
         .isEqualTo("the client reads too slowly: it is 20 ms late at 128 KiB/s");
-    ended.get(10, TimeUnit.SECONDS);
+    ended.get(60, TimeUnit.SECONDS);
     assertThat(isPinned).isFalse();
   }
 
@@ -71,7 +71,7 @@ class SaveStreamTest {
 
     assertThat(Status.fromThrowable(error.get(30, TimeUnit.SECONDS)).getDescription())
         .startsWith("the client reads too slowly");
-    ended.get(10, TimeUnit.SECONDS);
+    ended.get(60, TimeUnit.SECONDS);
   }
 
   private static final class OnePart extends NoSnapshots {
