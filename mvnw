@@ -34,6 +34,8 @@
 if jdk=$(cd "$(dirname "$0")" && fail() { exit 1; } && . ./scripts/jdk && find_jdk && echo "$jdk"); then
   JAVA_HOME=$jdk
   MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS-}"
+  # JUnit's default; unless it is named, JUnit prints advice for each class that Maven loads.
+  MAVEN_OPTS="-Djunit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL $MAVEN_OPTS"
   export JAVA_HOME MAVEN_OPTS
 fi
 
