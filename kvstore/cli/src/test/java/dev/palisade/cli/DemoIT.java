@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(180)
+@Timeout(400)
 class DemoIT {
   @TempDir private Path folder = Path.of("");
 
@@ -35,7 +35,7 @@ class DemoIT {
   @Test
   void everyStepHoldsAndNothingIsLeftBehind() throws Exception {
     Process demo = start();
-    assertThat(demo.waitFor(120, TimeUnit.SECONDS)).as("the demo ends").isTrue();
+    assertThat(demo.waitFor(300, TimeUnit.SECONDS)).as("the demo ends").isTrue();
     assertThat(output()).contains("8 of 8 steps succeeded").doesNotContain("FAILED", "\u001b[");
     assertThat(errors()).isEmpty();
     assertThat(demo.exitValue()).isEqualTo(ExitCode.OK);

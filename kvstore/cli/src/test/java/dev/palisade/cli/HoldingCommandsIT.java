@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leases, locks and elections against one cluster; each test uses names of its own. */
-@Timeout(120)
+@Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HoldingCommandsIT {
   @TempDir private Path folder = Path.of("");

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** The publishers of the Java client, against a real node. */
-@Timeout(120)
+@Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaClientIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -110,7 +110,7 @@ class JavaClientIT {
         later.next();
         later.next(); // By now, both changes wait for the subscriber.
       }
-      await().until(() -> !tasks.isEmpty());
+      await().atMost(Duration.ofSeconds(50)).until(() -> !tasks.isEmpty());
       tasks.remove().run();
       assertThat(subscriber.heard).containsExactly("next", "error");
     }

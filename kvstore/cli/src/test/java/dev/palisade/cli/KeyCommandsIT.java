@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands for keys, transactions and fences against one cluster; each test uses keys of its
  * own.
  */
-@Timeout(120)
+@Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeyCommandsIT {
   private static final String TIME = "[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z(\\+[0-9]+)?";

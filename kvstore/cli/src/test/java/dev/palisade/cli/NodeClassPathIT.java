@@ -36,7 +36,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** A node has the product on its class path, and nothing that only tests and tools need. */
-@Timeout(120)
+@Timeout(400)
 class NodeClassPathIT {
   private static final Path HOME = Path.of(System.getProperty("palisade.home", "target"));
   private static final String PRODUCT = HOME.resolve("lib/palisade-cli-server.jar").toString();

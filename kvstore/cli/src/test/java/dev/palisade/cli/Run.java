@@ -6,10 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * One run of the command within the test's process.
@@ -61,8 +61,9 @@ record Run(int exitCode, String out, String err) {
               columns,
               variables,
               folder);
-      String[] words = Stream.concat(flags.stream(), Stream.of(args)).toArray(String[]::new);
-      int exitCode = Palisade.run(environment, words);
+      List<String> words = new ArrayList<>(List.of(args));
+      words.addAll(Math.min(1, args.length), flags); // A flag in front would load all commands.
+      int exitCode = Palisade.run(environment, words.toArray(String[]::new));
       return new Run(
           exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

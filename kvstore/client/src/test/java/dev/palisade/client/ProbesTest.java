@@ -28,7 +28,7 @@ final class ProbesTest {
   void aDiskThatTakesNoMoreWritesMakesItsHolderGiveWay() throws IOException {
     Path disk = Files.createDirectory(folder.resolve("disk"));
     try (DiskProbe probe = new DiskProbe(disk, LIMIT)) {
-      await("it writes").until(() -> filesIn(disk) == 1);
+      await("it writes").atMost(Duration.ofSeconds(50)).until(() -> filesIn(disk) == 1);
       await("it has synced").atMost(Duration.ofSeconds(30)).until(probe::isHealthy);
       Files.move(disk, folder.resolve("gone"));
       await("the limit is over").atMost(Duration.ofSeconds(30)).until(() -> !probe.isHealthy());

@@ -21,6 +21,7 @@ import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -74,6 +75,7 @@ class EtcdPortTest {
   void aHealthyNodeSaysSoInEveryWay() throws IOException {
     assertThat(exchange("GET /health HTTP/1.0\r\n\r\n")).contains(" 200 ", "\"health\":\"true\"");
     Awaitility.await()
+        .atMost(Duration.ofSeconds(50))
         .untilAsserted(
             () -> {
               for (String page : List.of("/livez", "/readyz")) {

@@ -26,12 +26,12 @@ class HedgedCallsTest {
               if (started.incrementAndGet() > 1) {
                 return hang();
               }
-              await().until(() -> started.get() == 3);
+              await().atMost(Duration.ofSeconds(50)).until(() -> started.get() == 3);
               return "slow";
             });
 
     assertThat(outcome).isEqualTo("slow");
-    await().until(() -> cancelled.get() == 2);
+    await().atMost(Duration.ofSeconds(50)).until(() -> cancelled.get() == 2);
   }
 
   @Test

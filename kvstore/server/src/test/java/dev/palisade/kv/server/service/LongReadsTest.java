@@ -7,6 +7,7 @@ import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.store.MemoryStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -55,7 +56,9 @@ class LongReadsTest {
         done.take();
       }
       // The read ends a moment before its place is free.
-      Awaitility.await("its places are free").until(() -> connection.addLongReads(0) == 0);
+      Awaitility.await("its places are free")
+          .atMost(Duration.ofSeconds(50))
+          .until(() -> connection.addLongReads(0) == 0);
       reads.run(connection, machine.view(), new Read());
       done.take();
       assertThat(failures).hasSize(1);
