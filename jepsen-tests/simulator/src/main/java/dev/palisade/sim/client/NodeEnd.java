@@ -27,6 +27,7 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   private final SimStream client;
   private final Proof proof;
   private final AnyNodeCheck check;
+  private final @Nullable BatchOrderCheck order;
   private final ArrayDeque<OperationBatch> inbox = new ArrayDeque<>();
   private @Nullable ProcessEdge edge;
   private @Nullable ClientStream server;
@@ -36,11 +37,13 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   private boolean waitsForRoom;
   private boolean over;
 
-  NodeEnd(World world, SimNode node, SimStream client, Proof proof) {
+  NodeEnd(
+      World world, SimNode node, SimStream client, Proof proof, @Nullable BatchOrderCheck order) {
     this.world = world;
     this.node = node;
     this.client = client;
     this.proof = proof;
+    this.order = order;
     check = new AnyNodeCheck(node);
   }
 
@@ -90,6 +93,9 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
     while (!over && requested > 0 && !inbox.isEmpty()) {
       requested--;
       check.takes(inbox.getFirst());
+      if (order != null) {
+        order.takes(inbox.getFirst());
+      }
       stream.take(inbox.removeFirst());
       client.nodeTook();
     }
@@ -122,6 +128,11 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   // Called by the server's edge.
 
   @Override
+  public boolean needsOrder() {
+    return order != null;
+  }
+
+  @Override
   public boolean isReady() {
     waitsForRoom = !client.toClient().hasRoom();
     return !over && !waitsForRoom;
@@ -131,6 +142,9 @@ final class NodeEnd implements ResultStream, ProcessEdge.Client {
   public void send(ResultBatch results) {
     for (Result result : results.getResultsList()) {
       check.sends(result);
+      if (order != null) {
+        order.sends(result);
+      }
       if (result.getGet().getStale() || result.getRange().getStale()) {
         node.requireWhole();
       }

@@ -50,7 +50,7 @@ final class SimStream implements OperationStream {
     isPinned = client.isPinned();
     toNode = new OrderedChannel(world, this::breakOff);
     toClient = new OrderedChannel(world, this::breakOff);
-    nodeEnd = new NodeEnd(world, node, this, client.proof());
+    nodeEnd = new NodeEnd(world, node, this, client.proof(), client.newOrderCheck());
   }
 
   SimNode node() {

@@ -27,6 +27,8 @@ public final class SimStreams implements Streams {
   /** Null if the client goes to the leader. */
   private final @Nullable HomeNode home;
 
+  private final BatchOrderCheck.Repeats repeats = new BatchOrderCheck.Repeats();
+  private boolean isJavaClient = true;
   private boolean closed;
 
   public SimStreams(World world, Rng rng, OutcomeCounts counts) {
@@ -40,6 +42,18 @@ public final class SimStreams implements Streams {
     this.rng = rng;
     this.counts = counts;
     home = world.pinsClients() && rng.chance(PINNED_CHANCE) ? new HomeNode(world, rng) : null;
+  }
+
+  /** The connections of a client that uses the protocol directly. */
+  public static SimStreams ofOtherLanguage(World world, Rng rng) {
+    SimStreams streams = new SimStreams(world, rng, new OutcomeCounts());
+    streams.isJavaClient = false;
+    return streams;
+  }
+
+  /** For a new stream; null for the Java client, which needs no order and is never pinned. */
+  @Nullable BatchOrderCheck newOrderCheck() {
+    return isJavaClient && !isPinned() ? null : new BatchOrderCheck(repeats);
   }
 
   boolean isPinned() {

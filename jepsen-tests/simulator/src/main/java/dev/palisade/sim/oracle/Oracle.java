@@ -31,6 +31,7 @@ public enum Oracle {
   LIVE_SESSIONS("a client keeps its session until the session expires"),
   ACKNOWLEDGED_WRITES("every acknowledged write is in the log, with the answer that was given"),
   LINEARIZABILITY("reads and writes fit one order that agrees with real time"),
+  BATCH_ORDER("the mutations of a batch take effect in their order"),
   ANY_NODE("a node redirects only a client that asks for it, and answers only what it has applied"),
   OWN_SETTINGS("only the node that a client calls judges the size of a request by its settings"),
   CALLERS_RIGHTS("a client's command is in the log under its name, whichever node it called"),

@@ -7,7 +7,6 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.ResultBatch;
-import dev.palisade.sim.client.OutcomeCounts;
 import dev.palisade.sim.client.SimStreams;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.World;
@@ -59,7 +58,7 @@ final class RetryingClient implements StormClient {
   RetryingClient(World world, Rng rng, ClientKind kind) {
     this.world = world;
     this.rng = rng;
-    streams = new SimStreams(world, rng, new OutcomeCounts());
+    streams = SimStreams.ofOtherLanguage(world, rng);
     isNaive = kind == ClientKind.NAIVE;
   }
 

@@ -113,7 +113,7 @@ public final class Channels {
   private ManagedChannel open(String endpoint) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("dns:///" + endpoint.replace("[", "%5B").replace("]", "%5D"))
-            .userAgent("palisade-java");
+            .userAgent("palisade-java"); // Tells a node that these batches need no order.
     if (httpProxy != null) {
       builder.proxyDetector(this::throughProxy);
     }

@@ -4,12 +4,14 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.ConnectionQueue;
 import dev.palisade.kv.edge.call.AnswerDelivery;
+import dev.palisade.kv.edge.call.BatchOrder;
 import dev.palisade.kv.edge.call.Reply;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.ResultBatch;
 import dev.palisade.raft.Invariant;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's stream: it receives batches of operations and sends their results. It collects
@@ -21,7 +23,7 @@ import java.util.ArrayDeque;
  * T2: {@code unanswered} counts accepted operations whose results were not sent. T3: the answer
  * memory counts the waiting results and those that the transport has not sent.
  */
-public final class ClientStream implements Reply {
+public final class ClientStream {
   private static final int MAX_BATCH_OPERATIONS = 1_024;
   private static final int MAX_BATCH_RESULTS = 1_024;
   private static final int MAX_BATCH_BYTES = 256 << 10;
@@ -44,7 +46,6 @@ public final class ClientStream implements Reply {
   private boolean paused;
   private boolean awaitsQueue;
   private int unanswered;
-  private volatile boolean wantsRedirect;
   private volatile boolean isEarlyClient;
 
   ClientStream(
@@ -69,8 +70,14 @@ public final class ClientStream implements Reply {
           "a batch of %,d operations exceeds %,d; send smaller batches"
               .formatted(count, MAX_BATCH_OPERATIONS));
     } else if (receive(count)) {
-      wantsRedirect = batch.getRedirect();
-      operations.submit(batch.getOperationsList(), this);
+      boolean redirect = batch.getRedirect();
+      Reply reply = new Caller(redirect, null);
+      if (count > 1 && client.needsOrder()) {
+        operations.submitInOrder(
+            batch.getOperationsList(), reply, place -> new Caller(redirect, place));
+      } else {
+        operations.submit(batch.getOperationsList(), reply);
+      }
       answering.turns().run();
       askForMore();
     }
@@ -133,43 +140,11 @@ public final class ClientStream implements Reply {
     flush();
   }
 
-  @Override
-  public boolean hasRoom(boolean isSmall) {
-    return answering.memory().hasRoom(connection, isSmall);
-  }
-
-  @Override
-  public Connection connection() {
-    return connection;
-  }
-
-  @Override
-  public Proof proof() {
-    return proof;
-  }
-
-  @Override
-  public boolean wantsRedirect() {
-    return wantsRedirect;
-  }
-
-  @Override
-  public void sentEarlyField() {
-    isEarlyClient = true;
-  }
-
-  @Override
-  public boolean isEarlyClient() {
-    return isEarlyClient;
-  }
-
-  @Override
-  public synchronized boolean isOver() {
+  private synchronized boolean isClosed() {
     return closed;
   }
 
-  @Override
-  public void add(Result result) {
+  private void collect(Result result) {
     long bytes = result.getSerializedSize();
     synchronized (this) {
       if (closed) {
@@ -256,6 +231,65 @@ public final class ClientStream implements Reply {
           unanswered);
       closed = true; // Sent results count until the transport has closed the stream too.
       client.complete();
+    }
+  }
+
+  /** The client as the sender of one batch, or of one mutation in it. */
+  private final class Caller implements Reply {
+    private final boolean wantsRedirect;
+    private final BatchOrder.@Nullable Place place;
+
+    Caller(boolean wantsRedirect, BatchOrder.@Nullable Place place) {
+      this.wantsRedirect = wantsRedirect;
+      this.place = place;
+    }
+
+    @Override
+    public boolean hasRoom(boolean isSmall) {
+      return answering.memory().hasRoom(connection, isSmall);
+    }
+
+    @Override
+    public Connection connection() {
+      return connection;
+    }
+
+    @Override
+    public Proof proof() {
+      return proof;
+    }
+
+    @Override
+    public boolean wantsRedirect() {
+      return wantsRedirect;
+    }
+
+    @Override
+    public void sentEarlyField() {
+      isEarlyClient = true;
+    }
+
+    @Override
+    public boolean isEarlyClient() {
+      return isEarlyClient;
+    }
+
+    @Override
+    public BatchOrder.@Nullable Place place() {
+      return place;
+    }
+
+    @Override
+    public boolean isOver() {
+      return isClosed();
+    }
+
+    @Override
+    public void add(Result result) {
+      collect(result);
+      if (place != null) {
+        place.ended(result);
+      }
     }
   }
 }

@@ -134,7 +134,8 @@ public final class Edge {
 
     history = new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space, time);
     operations =
-        new Operations(calls, writes, lookups, reads, sessions, leases, lockWaiters, forwarding);
+        new Operations(
+            calls, writes, lookups, reads, sessions, leases, lockWaiters, forwarding, turns);
     calls.dispatchWith(operations::resume);
     maintenance =
         new Maintenance(

@@ -2,6 +2,7 @@ package dev.palisade.kv.edge;
 
 import dev.palisade.kv.edge.admission.WorkClass;
 import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.BatchOrder;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.IdentityCheck;
 import dev.palisade.kv.edge.call.IdentityRecheck;
@@ -14,6 +15,7 @@ import dev.palisade.kv.edge.lock.AwaitedLock;
 import dev.palisade.kv.edge.lock.LockLookup;
 import dev.palisade.kv.edge.lock.LockWaiters;
 import dev.palisade.kv.edge.lock.ObservedLock;
+import dev.palisade.kv.edge.node.ClientTurns;
 import dev.palisade.kv.edge.read.AccessLookup;
 import dev.palisade.kv.edge.read.Lookups;
 import dev.palisade.kv.edge.read.QuotaLookup;
@@ -29,6 +31,7 @@ import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,7 @@ final class Operations {
   private final Leases leases;
   private final LockWaiters lockWaiters;
   private final Forwarding forwarding;
+  private final ClientTurns turns;
 
   Operations(
       Calls calls,
@@ -56,7 +60,8 @@ final class Operations {
       SessionExpiry sessions,
       Leases leases,
       LockWaiters lockWaiters,
-      Forwarding forwarding) {
+      Forwarding forwarding,
+      ClientTurns turns) {
     this.calls = calls;
     this.writes = writes;
     this.lookups = lookups;
@@ -65,26 +70,51 @@ final class Operations {
     this.leases = leases;
     this.lockWaiters = lockWaiters;
     this.forwarding = forwarding;
+    this.turns = turns;
   }
 
-  /** Accepts operations; without a backlog, the mutations among them are proposed in this order. */
+  /** Accepts operations that may take effect in any order. */
   void submit(List<Operation> operations, Reply reply) {
     Arrival arrival = calls.arrive(operations, reply);
     for (Operation operation : operations) {
+      accept(operation, arrival);
+    }
+    calls.advance(arrival);
+  }
 
-      try {
-        Operation translated = EarlyRequests.translate(operation);
-        if (translated.hasOnce() && !operation.hasOnce()) {
-          reply.sentEarlyField();
-        }
-        if (!calls.defersBehindOthers(translated, reply)) {
-          take(translated, arrival);
-        }
-      } catch (IllegalArgumentException e) {
-        calls.refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), reply);
+  /**
+   * Accepts operations whose mutations take effect in this order.
+   *
+   * @param replyAt the same caller, for the mutation at one place
+   */
+  void submitInOrder(
+      List<Operation> operations, Reply reply, Function<BatchOrder.Place, Reply> replyAt) {
+    Arrival arrival = calls.arrive(operations, reply);
+    BatchOrder order = new BatchOrder(calls, turns);
+    for (Operation operation : operations) {
+      if (WireCommands.isMutation(operation)) {
+        accept(operation, arrival.with(replyAt.apply(order.add(WorkClass.of(operation)))));
+      } else {
+        accept(operation, arrival);
       }
     }
     calls.advance(arrival);
+  }
+
+  private void accept(Operation operation, Arrival arrival) {
+    Reply reply = arrival.reply();
+    try {
+      Operation translated = EarlyRequests.translate(operation);
+      if (translated.hasOnce() && !operation.hasOnce()) {
+        reply.sentEarlyField();
+      }
+      if (!calls.defersBehindOthers(translated, reply)
+          && !calls.defersInBatch(translated, arrival)) {
+        take(translated, arrival);
+      }
+    } catch (IllegalArgumentException e) {
+      calls.refuse(operation, WireErrors.invalid(String.valueOf(e.getMessage())), reply);
+    }
   }
 
   /** Accepts an operation that has arrived before: one that has waited, or was forwarded. */

@@ -7,6 +7,11 @@ import dev.palisade.proto.kv.ResultBatch;
  * never after the stream has ended.
  */
 public interface ResultStream {
+  /** Whether the client relies on the order of the mutations in a batch. */
+  default boolean needsOrder() {
+    return true;
+  }
+
   /**
    * Whether the transport accepts another message now; if not, {@link ClientStream#ready} follows.
    */

@@ -22,6 +22,7 @@ public final class TestClient extends Connection implements ResultStream {
   public final List<Result> results = new ArrayList<>();
   public final List<String> events = new ArrayList<>();
   public final ClientStream stream;
+  public boolean needsOrder = true;
   boolean takes = true;
   String network = "";
 
@@ -36,6 +37,17 @@ public final class TestClient extends Connection implements ResultStream {
     super(node.monotonicNanos());
     node.connections.opened(this);
     stream = node.edge.open(this, proof, this);
+  }
+
+  /** A client of this edge. */
+  public TestClient(Edge edge, long nowNanos) {
+    super(nowNanos);
+    stream = edge.open(this, Proof.NOTHING, this);
+  }
+
+  @Override
+  public boolean needsOrder() {
+    return needsOrder;
   }
 
   @Override

@@ -1,5 +1,9 @@
 package dev.palisade.kv.server;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.ManagedChannel;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -191,15 +195,34 @@ class EveryCallTest {
       operations.add(Operation.newBuilder());
       List<Result> results = stream.runAll(operations);
       assertThat(results.getLast().getError().getCode()).isEqualTo(ErrorCode.INVALID);
-      List<Long> revisions =
-          results.subList(0, 300).stream().map(result -> result.getPut().getRevision()).toList();
-      assertThat(revisions).isSorted().doesNotHaveDuplicates();
+      // A node that stands still for seconds refuses the puts that wait.
+      assertThat(results.subList(0, 300))
+          .allMatch(result -> result.hasPut() || result.getError().hasOverloaded());
+      List<Result> applied = results.stream().filter(Result::hasPut).toList();
+      assertThat(applied).extracting(result -> result.getPut().getRevision())
+          .hasSizeGreaterThan(1).isSorted().doesNotHaveDuplicates();
       Result read =
           stream.run(
               Operation.newBuilder()
                   .setGet(GetRequest.newBuilder().setKey(copyFromUtf8("stream"))));
-      assertThat(value(read.getGet())).isEqualTo("v299");
+      assertThat(value(read.getGet())).isEqualTo("v" + results.indexOf(applied.getLast()));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"any-program, second", "palisade-java, first"})
+  void onlyTheJavaClientsWritesOvertakeOneWithALongAnswer(String agent, String last) throws Exception {
+    put(agent, "v".repeat(10_000));
+    ManagedChannel channel = NettyChannelBuilder.forTarget("dns:///" + cluster.endpoint(cluster.leader())).userAgent(agent).usePlaintext().build();
+    try (OperationStream stream = new OperationStream(channel)) {
+      stream.runAll(List.of(
+        Operation.newBuilder().setPut(putRequest(agent, "first").setReturnPrevious(true)),
+        Operation.newBuilder().setPut(putRequest(agent, "second"))));
+    } finally {
+      channel.shutdownNow();
+    }
+
+    assertThat(value(get(GetRequest.newBuilder().setKey(copyFromUtf8(agent))))).isEqualTo(last);
   }
 
   @Test

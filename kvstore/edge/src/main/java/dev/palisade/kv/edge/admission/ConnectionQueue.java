@@ -4,6 +4,7 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.raft.replica.PendingProposal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * more arrive than the node can process, some of the oldest are refused, so that the client slows
  * down. The others are served in their order, until the oldest has used up a quarter of its time:
  * then the newest goes first, since its caller is the most likely to still wait (Maurer, "Fail at
- * Scale", 2015). An operation that has used up half of its time is always refused, so that its
- * caller can still try again.
+ * Scale", 2015). Operations that arrived together keep their order even then. An operation that has
+ * used up half of its time is always refused, so that its caller can still try again.
  *
  * <p>None of that applies to a caller that waits. If its operation finds no room, here or at the
  * leader, it is deferred. Each operation of the queue that frees its room lets one deferred
@@ -34,7 +35,11 @@ public final class ConnectionQueue {
   private static final long LATELY_NANOS = 1_000_000_000;
 
   private final List<Runnable> observers = new ArrayList<>();
-  private final ArrayDeque<QueuedOperation> waiting = new ArrayDeque<>();
+
+  /** Grouped by their time of arrival; no group is empty. */
+  private final ArrayDeque<ArrayDeque<QueuedOperation>> waiting = new ArrayDeque<>();
+
+  private int size;
   private final CoDel coDel = new CoDel();
   private boolean hasRefusedLately;
   private long refusedNanos;
@@ -69,12 +74,17 @@ public final class ConnectionQueue {
       coDel.reset();
     }
     hasRefusedLately &= operation.arrivedNanos() - refusedNanos < LATELY_NANOS;
-    waiting.addLast(operation);
+    if (waiting.isEmpty()
+        || waiting.getLast().getLast().arrivedNanos() != operation.arrivedNanos()) {
+      waiting.addLast(new ArrayDeque<>(1));
+    }
+    waiting.getLast().addLast(operation);
+    size++;
   }
 
   /** Whether further operations would only be refused, at the cost of other clients. */
   boolean isBackedUp() {
-    return hasRefusedLately && waiting.size() > MOST_STANDING / sharers;
+    return hasRefusedLately && size > MOST_STANDING / sharers;
   }
 
   /** Runs this once, before the next operation leaves. It must not use the queue. */
@@ -89,10 +99,10 @@ public final class ConnectionQueue {
 
   /** Removes an operation that has waited for too long; null if there is none. */
   @Nullable QueuedOperation takeStale(long nowNanos) {
-    QueuedOperation oldest = waiting.peekFirst();
-    if (oldest == null) {
+    if (waiting.isEmpty()) {
       return null;
     }
+    QueuedOperation oldest = waiting.getFirst().getFirst();
     if (oldest.waitsForRoom(nowNanos)) {
       isGettingLate = false;
       return null;
@@ -108,13 +118,25 @@ public final class ConnectionQueue {
       refusedNanos = nowNanos;
       tellObservers();
     }
-    return isLate || isDropped ? waiting.pollFirst() : null;
+    return isLate || isDropped ? takeFirst(waiting) : null;
   }
 
   /** Removes the next operation; null if there is none. */
   @Nullable QueuedOperation take() {
     tellObservers();
-    return isGettingLate ? waiting.pollLast() : waiting.pollFirst();
+    return takeFirst(isGettingLate ? waiting.reversed() : waiting);
+  }
+
+  private @Nullable QueuedOperation takeFirst(Deque<ArrayDeque<QueuedOperation>> groups) {
+    ArrayDeque<QueuedOperation> group = groups.peekFirst();
+    if (group == null) {
+      return null;
+    }
+    if (group.size() == 1) {
+      groups.removeFirst();
+    }
+    size--;
+    return group.removeFirst();
   }
 
   // Deferred operations.

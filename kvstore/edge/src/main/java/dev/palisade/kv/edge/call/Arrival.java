@@ -16,6 +16,11 @@ public record Arrival(
     long nowNanos, long firstNanos, Reply reply, List<PendingProposal<Outcome>> proposals) {
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
+  /** The same arrival, for an operation whose result goes there. */
+  public Arrival with(Reply other) {
+    return new Arrival(nowNanos, firstNanos, other, proposals);
+  }
+
   /** The time after which nobody waits for this one of them. */
   long deadlineNanos(Operation operation) {
     return firstNanos + timeoutNanos(operation);

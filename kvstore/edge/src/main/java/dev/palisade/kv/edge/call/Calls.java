@@ -30,6 +30,11 @@ public final class Calls {
   /** What a deferred operation takes beside its request. */
   private static final int DEFERRED_OVERHEAD_BYTES = 512;
 
+  private static final Error LATE_IN_BATCH =
+      WireErrors.deadline(
+          "the deadline passed while the operation waited for earlier ones of its batch",
+          Error.Outcome.REFUSED);
+
   /**
    * Those that the replica got or that were deferred, in that order. The next round removes those
    * that have ended.
@@ -122,11 +127,31 @@ public final class Calls {
         || !routing.leadership().isKnown()) {
       return false;
     }
-    DeferredOperation deferred = deferred(operation, errorOf(Refusal.OVERLOADED), reply);
+    DeferredOperation deferred =
+        deferred(operation, errorOf(Refusal.OVERLOADED), reply, reply.patience().sinceNanos());
     if (deferred != null) {
       queue.deferLast(deferred);
     }
     return deferred != null;
+  }
+
+  /**
+   * Defers a new mutation that could overtake earlier ones of its batch, or refuses it if it cannot
+   * wait; returns false if it may be admitted. Only in a turn that serves clients.
+   */
+  public boolean defersInBatch(Operation operation, Arrival arrival) {
+    Reply reply = arrival.reply();
+    BatchOrder.Place place = reply.place();
+    if (place == null || place.joinGroup()) {
+      return false;
+    }
+    DeferredOperation deferred = deferred(operation, LATE_IN_BATCH, reply, arrival.firstNanos());
+    if (deferred != null) {
+      place.awaitGroup(deferred);
+    } else {
+      refuse(operation, isStopping ? WireErrors.stopping() : errorOf(Refusal.OVERLOADED), reply);
+    }
+    return true;
   }
 
   /** Lets an operation wait instead of getting this error; returns false if it must get it. */
@@ -134,7 +159,7 @@ public final class Calls {
     if (!reply.patience().waits() || !reply.patience().outlasts(error, nowNanos())) {
       return false;
     }
-    DeferredOperation deferred = deferred(operation, error, reply);
+    DeferredOperation deferred = deferred(operation, error, reply, reply.patience().sinceNanos());
     if (deferred != null) {
       queue.defer(deferred, error.getOverloaded().getRetryAfterMillis());
     }
@@ -142,7 +167,8 @@ public final class Calls {
   }
 
   /** Null if it cannot wait. A renewal can use its own room when others have filled the budget. */
-  private @Nullable DeferredOperation deferred(Operation operation, Error refusal, Reply reply) {
+  private @Nullable DeferredOperation deferred(
+      Operation operation, Error refusal, Reply reply, long sinceNanos) {
     if (isStopping || reply.isOver()) {
       return null;
     }
@@ -156,7 +182,7 @@ public final class Calls {
     } else {
       return null;
     }
-    Arrival arrival = new Arrival(nowNanos(), reply.patience().sinceNanos(), reply, List.of());
+    Arrival arrival = new Arrival(nowNanos(), sinceNanos, reply, List.of());
     DeferredOperation deferred = new DeferredOperation(operation, refusal, arrival, this, release);
     deferred.admitted(operation, arrival.nowNanos());
     began(deferred);
@@ -202,7 +228,11 @@ public final class Calls {
 
   /** Proposes what has arrived, and what else may begin. Only in a turn that serves clients. */
   public void advance(Arrival arrival) {
-    queue.advance(arrival.proposals(), arrival.nowNanos());
+    advance(arrival.proposals(), arrival.nowNanos());
+  }
+
+  void advance(List<PendingProposal<Outcome>> proposals, long nowNanos) {
+    queue.advance(proposals, nowNanos);
   }
 
   /**
@@ -248,7 +278,7 @@ public final class Calls {
       due.add(next);
     }
     List<PendingProposal<Outcome>> proposals = new ArrayList<>();
-    due.forEach(operation -> operation.beginAgain(now, proposals));
+    due.forEach(operation -> operation.resume(now, proposals));
     queue.advance(proposals, now);
   }
 

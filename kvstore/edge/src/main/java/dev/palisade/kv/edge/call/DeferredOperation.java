@@ -10,6 +10,8 @@ import java.util.List;
  * An operation that found no room, and whose caller waits. It stands in the queue of its connection
  * until it begins again, and holds nothing but its request. If the wait ends first, its caller gets
  * the refusal after all.
+ *
+ * <p>A mutation waits in the same way for its turn in a {@link BatchOrder}.
  */
 final class DeferredOperation extends InFlight {
   private final Error refusal;
@@ -32,7 +34,7 @@ final class DeferredOperation extends InFlight {
 
   @Override
   boolean isLate(long nowNanos) {
-    return !waitsForRoom(nowNanos);
+    return isInBatch() ? super.isLate(nowNanos) || isAbandoned() : !waitsForRoom(nowNanos);
   }
 
   @Override

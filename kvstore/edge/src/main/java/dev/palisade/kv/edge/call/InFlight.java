@@ -92,7 +92,7 @@ public abstract class InFlight implements QueuedOperation {
     this.calls = calls;
     postponedNanos = arrival.nowNanos() - arrival.firstNanos();
     isServedAnywhere = calls.routing().servesAnywhere(reply);
-    repeatable = isServedAnywhere || reply.patience().waits() ? operation : null;
+    repeatable = isServedAnywhere || reply.patience().waits() || isInBatch() ? operation : null;
   }
 
   /** It arrived at this time, and was admitted now. Call it before anything else. */
@@ -187,6 +187,26 @@ public abstract class InFlight implements QueuedOperation {
     }
     isPostponed = true;
     return calls.postpone(this);
+  }
+
+  /** It was postponed, and a leader is known. */
+  final void resume(long nowNanos, List<PendingProposal<Outcome>> proposals) {
+    BatchOrder.Place place = reply.place();
+    if (place == null) {
+      beginAgain(nowNanos, proposals);
+    } else {
+      place.awaitGroup(this);
+    }
+  }
+
+  final boolean isInBatch() {
+    return reply.place() != null;
+  }
+
+  /** Returns false if this route could take it out of its {@link BatchOrder}. */
+  protected final boolean takeRoute(long route) {
+    BatchOrder.Place place = reply.place();
+    return place == null || place.takeRoute(route);
   }
 
   /** Keeps O1 and O2. */

@@ -107,6 +107,11 @@ public interface Reply {
     return null;
   }
 
+  /** Null unless this gets the result of one mutation, which must keep its place in a batch. */
+  default BatchOrder.@Nullable Place place() {
+    return null;
+  }
+
   /** Whether the caller has gone: nobody gets further results. */
   boolean isOver();
 

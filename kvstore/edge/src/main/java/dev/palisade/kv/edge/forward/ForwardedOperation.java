@@ -58,14 +58,14 @@ public abstract class ForwardedOperation extends InFlight {
     if (forwarder.isRepairing()) {
       end(errorOf(Refusal.REPAIRING));
     } else {
-      forwarder.add(new Attempt());
+      forwarder.add(new Attempt(true));
     }
   }
 
   /** The last attempt has changed nothing; makes another at once. Any thread. */
   protected final void forwardAgain() {
     place.compareAndSet(Place.AWAY, Place.HERE);
-    forwarder.soon(() -> forwarder.add(new Attempt()));
+    forwarder.soon(() -> forwarder.add(new Attempt(false)));
   }
 
   /** Makes sure that no further attempt leaves; returns false if one is under way. */
@@ -84,7 +84,12 @@ public abstract class ForwardedOperation extends InFlight {
     private final AtomicBoolean isOver = new AtomicBoolean();
     private volatile @Nullable Departure departure;
 
-    private Attempt() {}
+    /** A further attempt follows an entry in the log, so it cannot overtake its batch. */
+    private final boolean isFirst;
+
+    private Attempt(boolean isFirst) {
+      this.isFirst = isFirst;
+    }
 
     /** The mark of its command in the log. */
     public Origin origin() {
@@ -112,6 +117,9 @@ public abstract class ForwardedOperation extends InFlight {
 
     @Override
     public boolean depart(Departure now, ForwardedCall.Builder call) {
+      if (isFirst && !isOver() && !takeRoute(now.frame())) {
+        notRun();
+      }
       if (isOver() || !place.compareAndSet(Place.HERE, Place.AWAY)) {
         return false;
       }

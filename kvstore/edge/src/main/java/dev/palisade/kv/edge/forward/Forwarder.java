@@ -70,6 +70,7 @@ public final class Forwarder {
   private final BitSet usedSlots = new BitSet();
   private final AtomicLong departures = new AtomicLong();
   private long lastConnection;
+  private long frames;
   private boolean isFlushDue;
   private volatile boolean isBusy;
 
@@ -135,6 +136,7 @@ public final class Forwarder {
         bytes += depart(waiting.removeFirst(), leader, view.term(), frame);
       }
       if (frame.getCallsCount() > 0) {
+        frames++;
         departures.addAndGet(frame.getCallsCount());
         peers.send(leader, frame.build());
       }
@@ -148,7 +150,7 @@ public final class Forwarder {
   /** Adds the request to the frame, unless it has ended; returns its bytes. Keeps F1. */
   private int depart(LeaderRequest request, NodeId leader, long term, ForwardFrame.Builder frame) {
     Origin origin = replica.awaited().newOrigin();
-    LeaderRequest.Departure departure = new LeaderRequest.Departure(leader, term, origin);
+    LeaderRequest.Departure departure = new LeaderRequest.Departure(leader, term, origin, frames);
     ForwardedCall.Builder call = ForwardedCall.newBuilder();
     if (!request.depart(departure, call)) {
       return 0;

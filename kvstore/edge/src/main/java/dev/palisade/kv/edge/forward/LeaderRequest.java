@@ -10,10 +10,12 @@ import dev.palisade.raft.Origin;
  * the methods in turns that serve clients.
  */
 interface LeaderRequest {
-  /** The attempt as it is sent: to which leader of which term, and under which mark. */
-  record Departure(NodeId leader, long term, Origin origin) {}
+  /**
+   * The attempt as it is sent: to which leader of which term, under which mark, and in which frame.
+   */
+  record Departure(NodeId leader, long term, Origin origin, long frame) {}
 
-  /** Writes the call; returns false if it has ended and must not be sent. */
+  /** Writes the call; returns false if it is over and must not be sent. */
   boolean depart(Departure departure, ForwardedCall.Builder call);
 
   /** The leader has sent an answer that is not empty. */

@@ -45,6 +45,31 @@ public final class WireCommands {
     return command == null ? null : new Request(once(operation), command);
   }
 
+  /** Whether {@link #request} has a request for it; this decodes nothing. */
+  public static boolean isMutation(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case GET,
+          RANGE,
+          CHECK,
+          LIST_FENCES,
+          FENCE_HISTORY,
+          KEEP_ALIVE,
+          RENEW_LEASES,
+          LEASE_TIME_TO_LIVE,
+          LIST_LEASES,
+          AWAIT,
+          OBSERVE,
+          LIST_PLACES,
+          LIST_ACCESS,
+          LIST_QUOTAS,
+          WHO,
+          REQUEST_NOT_SET ->
+          false;
+      case TXN -> !operation.getTxn().hasRead();
+      default -> true;
+    };
+  }
+
   private static Request.@Nullable Once once(Operation operation) {
     boolean isOfSessions = operation.hasOpenSession() || operation.hasCloseSession();
     if (!operation.hasOnce() || isOfSessions) {

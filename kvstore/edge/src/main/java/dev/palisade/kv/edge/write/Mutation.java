@@ -1,6 +1,7 @@
 package dev.palisade.kv.edge.write;
 
 import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.BatchOrder;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.InFlight;
 import dev.palisade.kv.edge.call.Reply;
@@ -105,7 +106,9 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
 
   @Override
   protected void start(List<PendingProposal<Outcome>> proposals) {
-    if (steps != null) {
+    if (!takeRoute(BatchOrder.OWN_LOG)) {
+      refused(Refusal.NOT_LEADER);
+    } else if (steps != null) {
       steps.run();
     } else {
       proposals.add(this);

@@ -49,6 +49,11 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
     return new ProposalPlan(request, bytes + operations * OPERATION_BYTES, readBytes, beginsShort);
   }
 
+  /** Whether it may take effect with a later entry than its first. */
+  boolean mayNeedSeveralEntries() {
+    return beginsShort || request.command() instanceof Command.Compact;
+  }
+
   /** The request as it is proposed first. */
   Request first() {
     return beginsShort ? request.shortly() : request;

@@ -6,6 +6,7 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.AnnouncedEviction;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.call.Arrival;
+import dev.palisade.kv.edge.call.BatchOrder;
 import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.forward.Forwarder;
@@ -89,7 +90,7 @@ public final class Writes {
   }
 
   private void forward(Operation operation, Request request, Arrival arrival) {
-    ProposalPlan plan = ProposalPlan.of(withRoom(request, arrival), operation.getSerializedSize());
+    ProposalPlan plan = plan(operation, request, arrival);
     if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
@@ -118,7 +119,7 @@ public final class Writes {
       calls.refuse(operation, noRoom, arrival.reply());
       return;
     }
-    ProposalPlan plan = ProposalPlan.of(withRoom(request, arrival), operation.getSerializedSize());
+    ProposalPlan plan = plan(operation, request, arrival);
     if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
@@ -147,6 +148,15 @@ public final class Writes {
     return command instanceof Command.GrantLease && arrival.reply().patience().waits()
         ? FeatureLevel.ANY_NODE
         : command.featureLevel();
+  }
+
+  private ProposalPlan plan(Operation operation, Request request, Arrival arrival) {
+    ProposalPlan plan = ProposalPlan.of(withRoom(request, arrival), operation.getSerializedSize());
+    BatchOrder.Place place = arrival.reply().place();
+    if (place != null && plan.mayNeedSeveralEntries()) {
+      place.closeGroup();
+    }
+    return plan;
   }
 
   private Request withRoom(Request request, Arrival arrival) {

@@ -153,7 +153,7 @@ class AdmissionQueueTest {
             .map(Result::getId)
             .filter(id -> id >= ROOM)
             .toList();
-    assertThat(late).first().isEqualTo(100_099L);
+    assertThat(late).startsWith(100_000L, 100_001L).endsWith(100_099L, ROOM + 1L);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.QueueUse;
@@ -34,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class CallGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
 
+  private static final Context.Key<String> AGENT_OF_STREAM =
+      Context.keyWithDefault("user-agent", "");
   private static final Metadata.Key<String> USER_AGENT =
       Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -103,6 +106,9 @@ public final class CallGuard implements ServerInterceptor {
       call.setOnReadyThreshold(UNSENT_BYTES_OF_MANY);
     }
     Context context = Context.current().withValue(ClientConnection.KEY, connection);
+    if (method.equals(KvGrpc.getExecuteMethod().getFullMethodName())) {
+      context = context.withValue(AGENT_OF_STREAM, headers.get(USER_AGENT));
+    }
     ServerCall.Listener<Q> handling;
     try {
       handling = Contexts.interceptCall(context, call, headers, next);
@@ -112,6 +118,14 @@ public final class CallGuard implements ServerInterceptor {
       return new ServerCall.Listener<>() {};
     }
     return new Guarded<>(call, handling, connection, weight);
+  }
+
+  /**
+   * Whether the Java client has opened the current stream of operations. The connection does not
+   * tell, because a proxy may share it among clients.
+   */
+  public static boolean isStreamOfJavaClient() {
+    return AGENT_OF_STREAM.get().startsWith("palisade-java ");
   }
 
   /** Calls that last leave an eighth to the others, so that watchers can still read and write. */

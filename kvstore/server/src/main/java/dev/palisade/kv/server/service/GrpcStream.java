@@ -10,6 +10,7 @@ import dev.palisade.kv.etcd.call.LongMessage;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.etcd.watch.JoinedFragments;
 import dev.palisade.kv.server.port.AccessGuard;
+import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.proto.kv.OperationBatch;
 import dev.palisade.proto.kv.ResultBatch;
@@ -72,11 +73,18 @@ abstract class GrpcStream<Q, R> implements StreamObserver<Q> {
   static final class OfOperations extends GrpcStream<OperationBatch, ResultBatch>
       implements ResultStream {
     private final ClientStream stream;
+    private final boolean isOfJavaClient = CallGuard.isStreamOfJavaClient();
 
     OfOperations(StreamObserver<ResultBatch> client, Edge edge) {
       super(client);
       stream = edge.open(ClientConnection.current(), AccessGuard.shown(), this);
       listen(stream::ready, stream::end);
+    }
+
+    /** The Java client batches unrelated calls, which must not wait for each other. */
+    @Override
+    public boolean needsOrder() {
+      return !isOfJavaClient;
     }
 
     @Override
