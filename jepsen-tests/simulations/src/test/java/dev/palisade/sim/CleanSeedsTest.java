@@ -72,7 +72,7 @@ class CleanSeedsTest {
   @Test
   void nothingBreaksWhileClientsStayOnOneNode() throws InterruptedException {
     Campaign campaign = new Campaign(Profile.FORWARDING);
-    campaign.run(9, 9 + SEEDS / 20, JOBS, () -> false);
+    campaign.run(9, 10 + SEEDS / 20, JOBS, () -> false);
     assertClean(campaign);
     assertThat(campaign.totals().operations()).isPositive();
   }

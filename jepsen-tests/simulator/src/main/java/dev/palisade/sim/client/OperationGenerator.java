@@ -5,6 +5,7 @@ import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Condition;
 import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.RangeQuery;
 import dev.palisade.kv.state.command.Step;
@@ -316,6 +317,13 @@ final class OperationGenerator {
     String value = value();
     byte[] stored = bytes(value + ".".repeat(LARGE_BYTES));
     return new ClientOperation.Write(new Command.Put(bytes("z"), stored, List.of(), false), value);
+  }
+
+  /** A put whose answer is not short if it follows another, so that it is proposed twice. */
+  ClientOperation swapLong() {
+    String value = value();
+    byte[] stored = bytes(value + ".".repeat(Limits.SMALL_ANSWER_BYTES));
+    return new ClientOperation.Write(new Command.Put(bytes("zz"), stored, List.of(), true), value);
   }
 
   static byte[] bytes(String text) {

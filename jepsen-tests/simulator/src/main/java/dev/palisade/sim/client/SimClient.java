@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimClient {
   private static final double CLOSE_CHANCE = 0.004;
+  private static final double BATCH_CHANCE = 0.3;
+  private static final int MOST_EXTRA_CALLS = 10;
   private static final long CONNECT_MILLIS = 500;
   private static final long LEADER_SILENCE_MILLIS = 250;
   private static final long NO_SESSION = 0;
@@ -116,9 +118,19 @@ public final class SimClient {
     if (rng.chance(CLOSE_CHANCE)) {
       replaceEngine();
     }
+    // Only a pinned client's batches have an order to check.
+    if (whole != null && streams.isPinned() && rng.chance(BATCH_CHANCE)) {
+      for (int left = 1 + rng.below(MOST_EXTRA_CALLS); left > 0; left--) {
+        add(rng.chance(0.3) ? generator.swapLong() : nextOperation(), this::report);
+      }
+    }
+    begin(nextOperation());
+  }
+
+  private ClientOperation nextOperation() {
     WholeOperations newer =
         world.oracles().applied().featureLevel() >= FeatureLevel.ANY_NODE ? whole : null;
-    begin(newer != null && rng.chance(0.5) ? newer.next() : generator.next());
+    return newer != null && rng.chance(0.5) ? newer.next() : generator.next();
   }
 
   private void replaceEngine() {
@@ -132,10 +144,14 @@ public final class SimClient {
   }
 
   private void begin(ClientOperation operation) {
+    add(operation, this::ended);
+    engine.flush();
+  }
+
+  private void add(ClientOperation operation, SimCall.Listener ended) {
     busy++;
     long timeout = rng.between(2_000_000_000L, 6_000_000_000L);
-    engine.add(new SimCall(world, name, operation, timeout, this::usesSession, this::ended));
-    engine.flush();
+    engine.add(new SimCall(world, name, operation, timeout, this::usesSession, ended));
   }
 
   /** Requires that a client changes its session only after the old one has ended. */
@@ -151,15 +167,21 @@ public final class SimClient {
     session = used;
   }
 
-  private void ended(SimCall call, Ending ending) {
+  private void report(SimCall call, Ending ending) {
     String how = reports.report(call, ending);
     world.trace().note(4, how.hashCode(), () -> call + ": " + how);
     counts.count(call, ending);
     if (ending instanceof Ending.Answered(var result)) {
       generator.learn(call.operation(), result);
-      hasPutLast = puttingLast;
     }
     busy--;
+  }
+
+  private void ended(SimCall call, Ending ending) {
+    report(call, ending);
+    if (ending instanceof Ending.Answered) {
+      hasPutLast = puttingLast;
+    }
     if (puttingLast && !hasPutLast) {
       // Later, as a user would, because the engine is still ending other calls.
       world.scheduler().after(0, this::putLast);
