@@ -186,6 +186,10 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
     return state.machine().ownership();
   }
 
+  public StateView view() {
+    return state.machine().view();
+  }
+
   public byte[] stateHash() {
     return state.machine().stateHash();
   }

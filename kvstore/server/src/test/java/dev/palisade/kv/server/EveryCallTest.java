@@ -1,9 +1,5 @@
 package dev.palisade.kv.server;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.ManagedChannel;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -34,7 +30,9 @@ import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.proto.kv.TxnResponse;
 import dev.palisade.raft.NodeId;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
@@ -51,6 +49,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every call of the public interface, on one cluster; each test uses its own keys. */
 class EveryCallTest {
@@ -199,8 +199,11 @@ class EveryCallTest {
       assertThat(results.subList(0, 300))
           .allMatch(result -> result.hasPut() || result.getError().hasOverloaded());
       List<Result> applied = results.stream().filter(Result::hasPut).toList();
-      assertThat(applied).extracting(result -> result.getPut().getRevision())
-          .hasSizeGreaterThan(1).isSorted().doesNotHaveDuplicates();
+      assertThat(applied)
+          .extracting(result -> result.getPut().getRevision())
+          .hasSizeGreaterThan(1)
+          .isSorted()
+          .doesNotHaveDuplicates();
       Result read =
           stream.run(
               Operation.newBuilder()
@@ -211,13 +214,19 @@ class EveryCallTest {
 
   @ParameterizedTest
   @CsvSource({"any-program, second", "palisade-java, first"})
-  void onlyTheJavaClientsWritesOvertakeOneWithALongAnswer(String agent, String last) throws Exception {
+  void onlyTheJavaClientsWritesOvertakeOneWithALongAnswer(String agent, String last)
+      throws Exception {
     put(agent, "v".repeat(10_000));
-    ManagedChannel channel = NettyChannelBuilder.forTarget("dns:///" + cluster.endpoint(cluster.leader())).userAgent(agent).usePlaintext().build();
+    ManagedChannel channel =
+        NettyChannelBuilder.forTarget("dns:///" + cluster.endpoint(cluster.leader()))
+            .userAgent(agent)
+            .usePlaintext()
+            .build();
     try (OperationStream stream = new OperationStream(channel)) {
-      stream.runAll(List.of(
-        Operation.newBuilder().setPut(putRequest(agent, "first").setReturnPrevious(true)),
-        Operation.newBuilder().setPut(putRequest(agent, "second"))));
+      stream.runAll(
+          List.of(
+              Operation.newBuilder().setPut(putRequest(agent, "first").setReturnPrevious(true)),
+              Operation.newBuilder().setPut(putRequest(agent, "second"))));
     } finally {
       channel.shutdownNow();
     }

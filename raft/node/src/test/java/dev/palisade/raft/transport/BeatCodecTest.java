@@ -59,6 +59,19 @@ class BeatCodecTest {
   }
 
   @Test
+  void kindsStatesAndCausesOfALaterProgramDoNotSpoilABeat() {
+    dev.palisade.proto.raft.Beat.Builder wire = dev.palisade.proto.raft.Beat.newBuilder();
+    wire.addProbesBuilder().setKind(4);
+    wire.addProbesBuilder().setKind(2).setNumber(7).addUpdatesBuilder().setState(3);
+    wire.addReportsBuilder().setObserver(1).addLinksBuilder().setPeer(2).setErrors(1);
+    Beat known = BeatCodec.decode(wire.build());
+    wire.getReportsBuilder(0).getLinksBuilder(0).setErrorCause(4);
+
+    assertThat(known.probes()).containsExactly(new SwimMessage.Answer(7, List.of()));
+    assertThat(BeatCodec.decode(wire.build())).isEqualTo(known);
+  }
+
+  @Test
   void aBeatWithTooManyReportsOrImpossibleNodesIsRefused() {
     dev.palisade.proto.raft.Beat.Builder wire = dev.palisade.proto.raft.Beat.newBuilder();
     wire.addReports(HealthReport.newBuilder().setObserver(0));

@@ -37,7 +37,8 @@ public final class ClientTrail {
     if (result.hasGrantLease()) {
       renewed(List.of(result.getGrantLease().getLease()), caller.get(), nowNanos);
     } else if (result.hasRenewLeases()) {
-      renewed(call.renewed(), caller.get(), nowNanos);
+      renewed(
+          without(call.renewed(), result.getRenewLeases().getEndedList()), caller.get(), nowNanos);
     } else if (guard != null && result.hasTxn() && !result.getTxn().getSucceeded()) {
       Reason reason = guard.isFence() ? Reason.TOKEN_NOT_LIVE : Reason.COMPARE_FAILED;
       refused(reason, guard.name(), call.key(), caller.get(), nowNanos);
@@ -88,6 +89,14 @@ public final class ClientTrail {
                         .setCaller(note.caller())
                         .setAgeMillis(note.ageMillis(nowNanos))));
     return report.build();
+  }
+
+  private static List<Long> without(List<Long> leases, List<Long> ended) {
+    if (ended.isEmpty()) {
+      return leases;
+    }
+    TreeSet<Long> gone = new TreeSet<>(ended);
+    return leases.stream().filter(lease -> !gone.contains(lease)).toList();
   }
 
   private static boolean mayWriteKeys(CallSubject call) {

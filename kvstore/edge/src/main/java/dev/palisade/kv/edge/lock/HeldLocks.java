@@ -61,7 +61,7 @@ public final class HeldLocks {
             .setName(ByteString.copyFromUtf8(name))
             .setWaiting(state.waiting(name));
     FenceState fence = state.fence(name);
-    for (Place place : state.placesAfter(name, 0, MOST_CONTENDERS)) {
+    for (Place place : state.contenders(name, MOST_CONTENDERS)) {
       lock.addContendersBuilder()
           .setHolds(place.isHeld())
           .setLease(place.lease())

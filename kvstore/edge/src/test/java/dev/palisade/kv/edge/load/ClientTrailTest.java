@@ -49,6 +49,19 @@ class ClientTrailTest {
         .containsExactly("lock/1f");
   }
 
+  @Test
+  void aLeaseThatHasEndedWasNotRenewed() {
+    Operation.Builder renewal = Operation.newBuilder();
+    renewal.getRenewLeasesBuilder().addLeases(1).addLeases(2);
+    Result.Builder result = Result.newBuilder();
+    result.getRenewLeasesBuilder().addEnded(1);
+    ended(renewal, result);
+
+    assertThat(trail.report(List.of(1L, 2L), 0).getLeasesList())
+        .extracting(LeaseClient::getLease)
+        .containsExactly(2L);
+  }
+
   private void ended(Operation.Builder operation, Result.Builder result) {
     trail.ended(CallSubject.of(operation.build()), result, ClientName::getDefaultInstance, 0);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.state.StateView;
 import dev.palisade.proto.kv.AcquireRequest;
 import dev.palisade.proto.kv.AcquireResponse;
 import dev.palisade.proto.kv.AwaitRequest;
@@ -288,6 +289,24 @@ class LeasesAndLocksTest {
     assertThat(renew(silent)).isTrue();
     ask(release("job", token));
     assertThat(ask(await("job", second.getTicket(), 0)).getAwait().getToken()).isPositive();
+  }
+
+  @Test
+  void operatorsSeeTheHolderBeforeTheWaitersThatItSkipped() throws Exception {
+    long token = acquire("job", grant(60_000), "first").getToken();
+    for (int i = 0; i < 10; i++) {
+      acquire("job", grant(9_000), "silent " + i);
+    }
+    acquire("job", grant(60_000), "holder");
+    node.pass(6_100);
+    ask(release("job", token));
+
+    try (StateView view = node.view()) {
+      assertThat(new HeldLocks(node.ownership()).complete(view).getLocks(0).getContendersList())
+          .extracting(each -> each.getName().toStringUtf8())
+          .hasSize(10)
+          .startsWith("holder", "silent 0", "silent 1");
+    }
   }
 
   @Test

@@ -41,7 +41,7 @@ class LongAnswersTest {
                     .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))));
     node.settle();
     greedy = new TestClient(node);
- greedy.needsOrder = false; // In order, its calls would run one at a time.
+    greedy.needsOrder = false; // In order, its calls would run one at a time.
   }
 
   private static Operation.Builder txn(long id, TxnOperation.Builder... ops) {

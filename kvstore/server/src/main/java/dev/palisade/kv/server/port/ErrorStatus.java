@@ -28,18 +28,19 @@ public final class ErrorStatus {
 
   private ErrorStatus() {}
 
-  /** The same error; one that is too long loses its details and the end of its message. */
+  /** The same error; one that is too long loses the end of its message, and then its detail. */
   public static Error shortened(Error error) {
     if (error.getSerializedSize() <= MOST_BYTES) {
       return error;
     }
     String message = error.getMessage();
-    int end = Math.min(message.length(), MOST_CHARACTERS_OF_LONG);
-    return Error.newBuilder()
-        .setCode(error.getCode())
-        .setOutcome(error.getOutcome())
-        .setMessage(message.substring(0, end) + "…")
-        .build();
+    Error cut =
+        message.length() <= MOST_CHARACTERS_OF_LONG
+            ? error
+            : error.toBuilder()
+                .setMessage(message.substring(0, MOST_CHARACTERS_OF_LONG) + "…")
+                .build();
+    return cut.getSerializedSize() <= MOST_BYTES ? cut : cut.toBuilder().clearDetail().build();
   }
 
   /** The status of this error; its details contain the error. */

@@ -17,6 +17,7 @@ import dev.palisade.kv.state.store.Store;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,7 +184,15 @@ public final class Ownership {
     return found == null ? 0 : found.waiters().size();
   }
 
-  /** Up to this many places of a lock with higher tickets than this one: holders, then waiters. */
+  /** Up to this many places of a lock: holders, then waiters in their order. */
+  public List<Place> contenders(String lock, int limit) {
+    Lock found = locks.find(lock);
+    return found == null
+        ? List.of()
+        : Stream.concat(found.holders().stream(), found.waiters().stream()).limit(limit).toList();
+  }
+
+  /** Up to this many places of a lock with higher tickets than this one, by ticket. */
   public List<Place> placesAfter(String lock, long ticket, int limit) {
     Lock found = locks.find(lock);
     return found == null ? List.of() : found.after(ticket, limit);

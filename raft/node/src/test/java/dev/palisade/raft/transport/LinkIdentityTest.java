@@ -1,0 +1,23 @@
+package dev.palisade.raft.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.proto.raft.Hello;
+import dev.palisade.proto.raft.PeerFrame;
+import dev.palisade.raft.NodeId;
+import org.junit.jupiter.api.Test;
+
+class LinkIdentityTest {
+  @Test
+  void aLinkBeginsOnlyWithAHelloOfThisProtocolToThisNode() {
+    LinkIdentity self = new LinkIdentity(7, new NodeId(1), "one:1", 1);
+    Hello hello = new LinkIdentity(7, new NodeId(2), "two:1", 1).greeting(1);
+
+    assertThat(self.defectOf(hello)).isNull();
+    assertThat(self.defectOf(PeerFrame.getDefaultInstance())).contains("not HELLO");
+    assertThat(self.defectOf(hello.toBuilder().setProtocol(2).build())).contains("protocol 2");
+    assertThat(self.defectOf(hello.toBuilder().setClusterId(8).build())).contains("cluster 8");
+    assertThat(self.defectOf(hello.toBuilder().setTo(3).build())).contains("expects n3");
+    assertThat(self.defectOf(hello.toBuilder().setFrom(0).build())).contains("claims to be n0");
+  }
+}
