@@ -17,12 +17,14 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Watches over real connections. */
 class WatchersTest {
+  /** After this time, a node may close the connection of a client that reads nothing. */
+  private static final Duration STALLED = Duration.ofSeconds(15);
+
   private static final int PUTS = 100;
   private static final int VALUE_BYTES = 100_000;
 
@@ -43,6 +48,7 @@ class WatchersTest {
     try (ServerCluster cluster =
         new ServerCluster(directory, Map.of("max-answer-bytes", "4194304"))) {
       NodeId leader = cluster.leader();
+      long began = System.nanoTime();
       try (Watcher slow = new Watcher(cluster, leader);
           Watcher fast = new Watcher(cluster, leader);
           Watcher atFollower = new Watcher(cluster, cluster.follower())) {
@@ -57,7 +63,17 @@ class WatchersTest {
         assertThat(slow.revisions).isEmpty();
 
         slow.call.request(Integer.MAX_VALUE);
-        slow.awaits(revisions);
+        slow.awaitsEndOr(PUTS);
+        int got = slow.revisions.size();
+        assertThat(slow.revisions).isEqualTo(revisions.subList(0, got));
+        if (got < PUTS) { // On a busy machine, the puts outlast the node's patience.
+          assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(STALLED);
+          assertThat(slow.end.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+          try (Watcher again = new Watcher(cluster, leader, revisions.get(got))) {
+            again.call.request(Integer.MAX_VALUE);
+            again.awaits(revisions.subList(got, PUTS));
+          }
+        }
       }
       assertThat(cluster.halts).isEmpty();
     }
@@ -96,14 +112,19 @@ class WatchersTest {
         .build();
   }
 
-  /** Watches everything from the beginning, over a connection of its own; reads when told to. */
+  /** Watches everything, over a connection of its own; reads when told to. */
   private static final class Watcher implements AutoCloseable {
     final List<Long> revisions = new CopyOnWriteArrayList<>();
     final AtomicLong previousBytes = new AtomicLong();
+    final CompletableFuture<Status> end = new CompletableFuture<>();
     final ClientCall<WatchRequest, WatchResponse> call;
     private final ManagedChannel channel;
 
     Watcher(ServerCluster cluster, NodeId at) {
+      this(cluster, at, 1);
+    }
+
+    Watcher(ServerCluster cluster, NodeId at, long fromRevision) {
       channel =
           NettyChannelBuilder.forTarget("dns:///" + cluster.channel(at).authority())
               .usePlaintext()
@@ -121,6 +142,11 @@ class WatchersTest {
                   .filter(WatchItem::hasRevision)
                   .forEach(item -> revisions.add(item.getRevision().getRevision()));
             }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              end.complete(status);
+            }
           },
           new Metadata());
       call.sendMessage(
@@ -131,14 +157,19 @@ class WatchersTest {
                       .setRangeEnd(ByteString.copyFrom(new byte[1]))
                       .setPrevious(true)
                       .setEveryPrevious(true)
-                      .setFromRevision(1))
+                      .setFromRevision(fromRevision))
               .build());
     }
 
     void awaits(List<Long> expected) {
-      Awaitility.await()
+      awaitsEndOr(expected.size());
+      assertThat(revisions).as("the stream's end: %s", end.getNow(null)).isEqualTo(expected);
+    }
+
+    void awaitsEndOr(int count) {
+      Awaitility.await(count + " revisions")
           .atMost(Duration.ofSeconds(60))
-          .untilAsserted(() -> assertThat(revisions).containsExactlyElementsOf(expected));
+          .until(revisions::size, size -> size >= count || end.isDone());
     }
 
     @Override
