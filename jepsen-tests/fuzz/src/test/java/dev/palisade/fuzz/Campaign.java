@@ -99,6 +99,12 @@ public final class Campaign {
           "  the fuzzer stopped early with exit code %d; see %s%n", exitCode, log.toAbsolutePath());
       return true;
     }
+    if (broken.isEmpty() && !hasInventedInputs(log)) {
+      out.printf(
+          "  undecided: the fuzzer tried no new input; raise --seconds, or see %s%n",
+          log.toAbsolutePath());
+      return true;
+    }
     if (broken.isEmpty()) {
       keepWhatReachesDifferentCode(inputs);
     }
@@ -147,6 +153,17 @@ public final class Campaign {
         .redirectOutput(log.toFile())
         .start()
         .waitFor();
+  }
+
+  /** A line of progress begins with the number of inputs so far; the kept ones end at INITED. */
+  private static boolean hasInventedInputs(Path log) throws IOException {
+    return Files.readAllLines(log).stream()
+            .filter(line -> line.startsWith("#"))
+            .dropWhile(line -> !line.contains("INITED"))
+            .map(line -> line.split("\\s", 2)[0])
+            .distinct()
+            .count()
+        > 1;
   }
 
   /** What libFuzzer said last about its speed and coverage. */

@@ -2,6 +2,7 @@ package dev.palisade.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.cli.Selection;
 import dev.palisade.harness.cluster.Libraries;
 import dev.palisade.harness.cluster.Preload;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,10 +42,7 @@ class DrillsIT {
   private static final int MOST_LINES = 25;
 
   static List<Drill> drills() {
-    List<String> asked = Arrays.asList(System.getProperty(PROPERTY, "").split(",", -1));
-    return Drill.all().stream()
-        .filter(drill -> asked.contains("true") || asked.contains(drill.name()))
-        .toList();
+    return Selection.of(PROPERTY, Drill.all(), Drill::name);
   }
 
   @ParameterizedTest

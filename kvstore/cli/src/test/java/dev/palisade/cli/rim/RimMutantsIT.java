@@ -2,13 +2,13 @@ package dev.palisade.cli.rim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.cli.Selection;
 import dev.palisade.cli.mutant.MutantHome;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
@@ -45,10 +45,7 @@ class RimMutantsIT {
   @TempDir private Path home = Path.of("");
 
   static List<RimMutant> asked() throws IOException {
-    List<String> asked = Arrays.asList(System.getProperty(PROPERTY, "").split(",", -1));
-    return RimMutant.all().stream()
-        .filter(each -> asked.contains("true") || asked.contains(each.mutant().name()))
-        .toList();
+    return Selection.of(PROPERTY, RimMutant.all(), each -> each.mutant().name());
   }
 
   @ParameterizedTest
