@@ -89,6 +89,7 @@ final class DetectionTrials {
       Injection injection = fault.begin(cluster.nodes(), link, nodes, ThreadLocalRandom.current());
       try {
         named.add(awaitNamed(link, began));
+        requireReached(injection, link.from());
         elections += cluster.term() > term ? 1 : 0;
       } finally {
         injection.heal();
@@ -100,6 +101,17 @@ final class DetectionTrials {
     return new Result(fault, named, accusations, elections);
   }
 
+  private void requireReached(Injection injection, int node) {
+    // A stalling disk is not among these, because each stall resets the count.
+    boolean isCounted = fault == PartialFault.SLOW_DISK || fault == PartialFault.FULL_DISK;
+    if (injection.isMissed() || (isCounted && cluster.nodes().preloaded(node).touched() == 0)) {
+      throw new CommandFailed(
+          ExitCode.UNDECIDED,
+          "undecided: the failure '%s' did not reach node %d; lower --jobs, or choose others with --failure"
+              .formatted(fault.sentence(), node));
+    }
+  }
+
   /** From the leader or a follower to the next follower. */
   private Link victim(int trial) throws InterruptedException {
     int leader = cluster.awaitLeader();
@@ -109,8 +121,14 @@ final class DetectionTrials {
   }
 
   private OptionalLong awaitNamed(Link link, long beganNanos) throws InterruptedException {
-    // A restart alone makes a node silent, so for these the verdict must also give the cause.
-    String cause = fault == PartialFault.TLS || fault == PartialFault.DNS ? fault.name() : "";
+    // A restart or a busy machine alone makes a node silent, so these verdicts must give the cause.
+    String cause =
+        switch (fault) {
+          case TLS, DNS -> fault.name();
+          case SLOW_DISK -> "disk";
+          case CLOCK_AHEAD, CLOCK_DRIFT, CLOCK_STEP -> "clock";
+          default -> "";
+        };
     while (System.nanoTime() - beganNanos < WATCHED_NANOS) {
       int naming = 0;
       boolean hasCause = false;

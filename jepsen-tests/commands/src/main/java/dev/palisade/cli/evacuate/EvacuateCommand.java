@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
       "Make the disk of a real leader hang or slow down for 30 s, and measure how long it leads and how long puts take meanwhile.",
       "",
       "Each system and failure gets a temporary cluster of three processes on this machine. A plain gRPC client makes 20 puts a second, and tries the next node after a failure or 500 ms. A trial takes a minute, because a new leader does not hand over sooner."
-    })
+    },
+    footer = {"", "Exits with 8 if no leader stays long enough, or the fault misses its disk."})
 public final class EvacuateCommand implements Callable<Integer> {
   private final GlobalOptions options;
 

@@ -1,6 +1,8 @@
 package dev.palisade.cli.evacuate;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.bench.Pacer;
 import dev.palisade.cli.rig.ClusterSetup;
 import dev.palisade.cli.rig.MeasuredSystem;
@@ -33,6 +35,8 @@ final class EvacuationTrials {
 
   /** A new leader does not hand over for a minute. */
   private static final long MATURE_NANOS = TimeUnit.SECONDS.toNanos(62);
+
+  private static final long MOST_MINUTES_TO_MATURE = 10;
 
   private static final int PUTS_PER_SECOND = 20;
   private static final long IDLE_PUT_MILLIS = 100;
@@ -107,11 +111,17 @@ final class EvacuationTrials {
     cluster.awaitReady();
     long began = System.nanoTime();
     do {
-      noteTerm(cluster.term());
+      if (System.nanoTime() - began > TimeUnit.MINUTES.toNanos(MOST_MINUTES_TO_MATURE)) {
+        throw new CommandFailed(
+            ExitCode.UNDECIDED,
+            "undecided: in %d minutes without a fault, no leader stayed for %d s; lower --jobs, or run it again when this machine is less busy"
+                .formatted(MOST_MINUTES_TO_MATURE, TimeUnit.NANOSECONDS.toSeconds(nanos)));
+      }
       for (int i = 0; i < 10; i++) {
         var unused = put();
         TimeUnit.MILLISECONDS.sleep(IDLE_PUT_MILLIS);
       }
+      noteTerm(cluster.term());
     } while (System.nanoTime() - termSinceNanos < nanos
         || System.nanoTime() - began < FAULT_NANOS / 6);
   }
@@ -137,7 +147,14 @@ final class EvacuationTrials {
         replaced = OptionalLong.of(pacer.elapsedNanos());
       }
     }
+    boolean hasMetFault = system.hasMetDiskFault(cluster.nodes(), leader);
     heal.run();
+    if (!hasMetFault) {
+      throw new CommandFailed(
+          ExitCode.UNDECIDED,
+          "undecided: the fault delayed no write or sync of the leader, node %d; check that this system allows LD_PRELOAD"
+              .formatted(leader));
+    }
     cluster.awaitReady();
     CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new))
         .get(LAST_ANSWER_SECONDS, TimeUnit.SECONDS);

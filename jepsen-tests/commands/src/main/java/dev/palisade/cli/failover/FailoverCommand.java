@@ -10,10 +10,13 @@ import dev.palisade.cli.output.Json;
 import dev.palisade.cli.rig.ClusterSetup;
 import dev.palisade.cli.rig.MeasuredSystem;
 import dev.palisade.cli.rig.RigCluster;
+import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.NodeView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -31,10 +34,12 @@ import picocli.CommandLine.Option;
       "Starts temporary clusters of three processes on this machine. A client writes every 5 ms,"
           + " whether or not earlier puts were answered. The result is the longest time without an"
           + " acknowledgement, from the fault to the first put that is sent after it and succeeds."
-    })
+    },
+    footer = {"", "Exits with 8 if five attempts in a row replace no leader that took puts."})
 public final class FailoverCommand implements Callable<Integer> {
   private static final Duration LONGEST_GAP = Duration.ofSeconds(30);
   private static final int MOST_FAULTS = 10_000;
+  private static final int MOST_MISSES = 5;
 
   /** A put that waits longer fails; the next one tries again. */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -155,17 +160,45 @@ public final class FailoverCommand implements Callable<Integer> {
         : system.connect(cluster.endpoints(), DEADLINE);
   }
 
-  /** Makes the leader fail once and returns the gap in nanoseconds. */
+  /** Replaces the leader once and returns the gap in nanoseconds. */
   private long lose(RigCluster cluster, SteadyPuts puts, LeaderFault fault)
       throws InterruptedException {
+    for (int misses = 0; misses < MOST_MISSES; misses++) {
+      OptionalLong gap = strike(cluster, puts, fault);
+      if (gap.isPresent()) {
+        return gap.getAsLong();
+      }
+    }
+    throw new CommandFailed(
+        ExitCode.UNDECIDED,
+        "undecided: %d attempts in a row (%s) replaced no leader that took puts; run it again when this machine is less busy"
+            .formatted(MOST_MISSES, fault.title()));
+  }
+
+  /** Empty if no put succeeded before the fault, or the fault missed the leader. */
+  private OptionalLong strike(RigCluster cluster, SteadyPuts puts, LeaderFault fault)
+      throws InterruptedException {
     cluster.awaitReady();
-    int leader = cluster.awaitLeader();
+    // A client that is still connecting would add its own start to the gap.
+    puts.begin();
+    if (puts.awaitGap(LONGEST_GAP) < 0) {
+      return OptionalLong.empty();
+    }
     // So that faults occur at any moment between two heartbeats, in a cluster that has settled.
     TimeUnit.MILLISECONDS.sleep(
         ThreadLocalRandom.current().nextLong(settleMillis, settleMillis + 500));
+    Cluster nodes = cluster.nodes();
+    int leader = cluster.awaitLeader();
+    NodeView before = nodes.observe(leader);
+    if (!before.leads()) {
+      return OptionalLong.empty();
+    }
     puts.begin();
-    Runnable heal = fault.inject(cluster.nodes(), leader);
+    Runnable heal = fault.inject(nodes, leader);
     long gap = puts.awaitGap(LONGEST_GAP);
+    boolean isReplaced =
+        nodes.nodes().stream()
+            .anyMatch(node -> node != leader && nodes.observe(node).term() > before.term());
     heal.run();
     if (gap < 0) {
       throw new CommandFailed(
@@ -173,6 +206,6 @@ public final class FailoverCommand implements Callable<Integer> {
           "after the leader, node %d, failed (%s), no put was acknowledged within %d s"
               .formatted(leader, fault.title(), LONGEST_GAP.toSeconds()));
     }
-    return gap;
+    return isReplaced ? OptionalLong.of(gap) : OptionalLong.empty();
   }
 }

@@ -55,4 +55,10 @@ public enum MeasuredSystem {
     cluster.preloaded(node).setDisk(how);
     return () -> cluster.preloaded(node).setDisk(Disk.FINE);
   }
+
+  /** Whether the node has met the fault of {@link #failDisk}. Ask before it is healed. */
+  public boolean hasMetDiskFault(Cluster cluster, int node) {
+    // For etcd, failDisk has waited until strace traces its syncs.
+    return this == etcd || cluster.preloaded(node).touched() > 0;
+  }
 }

@@ -79,6 +79,9 @@ final class DetectionPrinter {
    * of the time until a failure was found.
    */
   private static String show(Cell cell) {
+    if (cell.trials() == 0) {
+      return "no trial";
+    }
     double share = 100 * cell.namedWithin(TEN_SECONDS);
     double seconds = cell.secondsAt(0.95);
     return Double.isNaN(seconds)

@@ -1,5 +1,6 @@
 package dev.palisade.cli.sim;
 
+import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
@@ -94,7 +95,16 @@ public final class SimCommand implements Runnable {
     }
     CampaignPrinter text = new CampaignPrinter(campaign, choices.profile(), threads, began);
     show(choices, text::json, text::table);
-    return campaign.failures().isEmpty() ? ExitCode.OK : ExitCode.VIOLATION;
+    if (!campaign.failures().isEmpty()) {
+      return ExitCode.VIOLATION;
+    }
+    if (campaign.totals().seeds() == 0) {
+      throw nothingRan();
+    }
+    if (campaign.totals().faults().isEmpty() && !choices.profile().families().isEmpty()) {
+      options.warn("these seeds had no fault of profile " + choices.profile() + "; run more seeds");
+    }
+    return ExitCode.OK;
   }
 
   @Command(
@@ -270,6 +280,9 @@ public final class SimCommand implements Runnable {
         () -> minutes != null && System.nanoTime() - until >= 0);
     DetectionPrinter text = new DetectionPrinter(study);
     show(choices, text::json, () -> markdown ? text.markdown() : text.table());
+    if (study.failing().values().stream().allMatch(cell -> cell.trials() == 0)) {
+      throw nothingRan();
+    }
     return ExitCode.OK;
   }
 
@@ -351,6 +364,11 @@ public final class SimCommand implements Runnable {
             threads);
     options.show(text::json, text::table);
     return text.exitCode();
+  }
+
+  private static CommandFailed nothingRan() {
+    return new CommandFailed(
+        ExitCode.UNDECIDED, "undecided: the time was up before the first run; raise --minutes");
   }
 
   private void show(SimOptions choices, Supplier<Json> json, Supplier<String> text) {

@@ -61,9 +61,14 @@ final class Goodput {
     return sum(inTime, fromNanos, toNanos) * 1e9 / (toNanos - fromNanos);
   }
 
+  /** All calls from this period. */
+  long made(long fromNanos, long toNanos) {
+    return sum(made, fromNanos, toNanos);
+  }
+
   /** All calls from this period, per second. */
   double madePerSecond(long fromNanos, long toNanos) {
-    return sum(made, fromNanos, toNanos) * 1e9 / (toNanos - fromNanos);
+    return made(fromNanos, toNanos) * 1e9 / (toNanos - fromNanos);
   }
 
   /** The 99th percentile of the calls from these whole seconds that were answered in time. */

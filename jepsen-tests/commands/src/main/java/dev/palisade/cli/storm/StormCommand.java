@@ -38,7 +38,10 @@ import picocli.CommandLine.Option;
           + " cluster passes if, 10 s after the trigger, it answers at least 90 %% as many calls"
           + " within 500 ms as before, no lease was lost, and no needless election took place."
     },
-    footer = {"", "Exit codes: 0 passed, 7 failed, 8 undecided: the machine is too busy."})
+    footer = {
+      "",
+      "Exit codes: 0 passed, 7 failed, 8 undecided: the machine is too busy, or the trigger had no effect."
+    })
 public final class StormCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofSeconds(2);
 
@@ -172,9 +175,9 @@ public final class StormCommand implements Callable<Integer> {
     for (StormResult each : results) {
       Judgement judgement = each.judge();
 
-      if (judgement.verdict() != Verdict.PASSED) {
-        reasons.append(each.trigger()).append(": ").append(judgement.reason()).append('\n');
-      }
+      String said =
+          judgement.verdict() == Verdict.PASSED ? each.effect().sentence() : judgement.reason();
+      reasons.append(each.trigger()).append(": ").append(said).append('\n');
     }
     return StormResult.table(results).text()
         + "\nCalls per second. MADE: during the trigger. BEFORE, DURING, AFTER: answered within 500 ms.\n"

@@ -62,6 +62,11 @@ final class StormDrill {
   private final Goodput renewals;
   private volatile long beganNanos;
 
+  /** The answers that the trigger's own clients got: ranges or sessions. */
+  private volatile long answersToTrigger;
+
+  private boolean hasDelayedSyncs;
+
   /**
    * @param length of the trigger
    */
@@ -107,7 +112,9 @@ final class StormDrill {
       Optional<NodeGauges.Sample> first = sample();
       sleepUntil(TRIGGER);
       stage.progress().accept("the trigger begins …");
-      Runnable heal = disturb();
+      int leader = stage.cluster().awaitLeader();
+      long struckNanos = Math.min(endNanos, System.nanoTime() - beganNanos);
+      Runnable heal = disturb(leader);
       long neededTerm =
           switch (trigger) {
             case leader, restart -> stage.cluster().term();
@@ -117,8 +124,25 @@ final class StormDrill {
       Optional<StormResult.Nodes> nodes = watch(first, heal);
       clients.forEach(CompletableFuture::join);
       long extra = Math.max(0, stage.cluster().term() - neededTerm);
+      Effect effect =
+          switch (trigger) {
+            case load, flood -> Effect.ofLoad(puts.madePerSecond(TRIGGER, endNanos), capacity);
+            case leader, restart -> Effect.ofKill(termBefore, neededTerm);
+            case node ->
+                Effect.ofCount(
+                    puts.made(struckNanos, endNanos),
+                    "puts were made while a follower was missing");
+            case disk ->
+                new Effect(
+                    hasDelayedSyncs,
+                    hasDelayedSyncs ? "the leader's syncs were delayed" : "no sync was delayed");
+            case ranges -> Effect.ofCount(answersToTrigger, "large ranges were read");
+            case sessions -> Effect.ofCount(answersToTrigger, "sessions were opened");
+          };
       return new StormResult(
+          stage.system(),
           trigger,
+          effect,
           kind,
           rates(capacity, rate),
           unloaded,
@@ -134,9 +158,8 @@ final class StormDrill {
    *
    * @return heals it
    */
-  private Runnable disturb() throws InterruptedException {
+  private Runnable disturb(int leader) throws InterruptedException {
     Cluster nodes = stage.cluster().nodes();
-    int leader = stage.cluster().awaitLeader();
     switch (trigger) {
       case load, flood, ranges, sessions -> {}
       case leader -> {
@@ -150,7 +173,11 @@ final class StormDrill {
         return () -> nodes.start(follower);
       }
       case disk -> {
-        return stage.system().failDisk(nodes, leader, Disk.SLOW);
+        Runnable heal = stage.system().failDisk(nodes, leader, Disk.SLOW);
+        return () -> {
+          hasDelayedSyncs = stage.system().hasMetDiskFault(nodes, leader);
+          heal.run();
+        };
       }
       case restart -> {
         nodes.nodes().forEach(nodes::kill);
@@ -219,8 +246,8 @@ final class StormDrill {
     switch (trigger) {
       case load -> stage.load().users(Math.max(1, (int) (STORM * capacity) - rate), nanos, puts);
       case flood -> stage.load().flood(leader, (int) (FLOOD * capacity) - rate, nanos, puts);
-      case ranges -> stage.load().ranges(nanos);
-      case sessions -> stage.load().sessions(nanos);
+      case ranges -> answersToTrigger = stage.load().ranges(nanos);
+      case sessions -> answersToTrigger = stage.load().sessions(nanos);
       case leader, node, disk, restart -> {}
     }
   }

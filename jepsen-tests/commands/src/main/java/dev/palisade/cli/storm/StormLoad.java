@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -86,33 +87,38 @@ final class StormLoad implements AutoCloseable {
     }
   }
 
-  /** Reads as many large ranges as possible. */
-  void ranges(long nanos) throws InterruptedException {
-    repeat(protocol.range(KEYS_OF_RANGE), READERS, RANGES, nanos);
+  /** Reads as many large ranges as possible, and returns their number. */
+  long ranges(long nanos) throws InterruptedException {
+    return repeat(protocol.range(KEYS_OF_RANGE), READERS, RANGES, nanos);
   }
 
-  /** Opens as many sessions as possible, and never uses them. */
-  void sessions(long nanos) throws InterruptedException {
-    repeat(protocol.shortSession(), 1, IN_FLIGHT, nanos);
+  /** Opens as many sessions as possible, never uses them, and returns their number. */
+  long sessions(long nanos) throws InterruptedException {
+    return repeat(protocol.shortSession(), 1, IN_FLIGHT, nanos);
   }
 
-  private void repeat(PlainCall<?> call, int connections, int inFlight, long nanos)
+  private long repeat(PlainCall<?> call, int connections, int inFlight, long nanos)
       throws InterruptedException {
     List<PlainNodes> clients =
         Stream.generate(() -> new PlainNodes(endpoints, false)).limit(connections).toList();
+    AtomicLong answered = new AtomicLong();
     try {
       for (int i = 0; i < inFlight; i++) {
-        untilClosed(clients.get(i % connections), call);
+        untilClosed(clients.get(i % connections), call, answered);
       }
       TimeUnit.NANOSECONDS.sleep(nanos);
+      return answered.get();
     } finally {
       clients.forEach(PlainNodes::close);
     }
   }
 
-  private static void untilClosed(PlainNodes client, PlainCall<?> call) {
+  private static void untilClosed(PlainNodes client, PlainCall<?> call, AtomicLong answered) {
     var unused =
-        client.untilItSucceeds(call, LONG_CALL_NANOS).thenRun(() -> untilClosed(client, call));
+        client
+            .untilItSucceeds(call, LONG_CALL_NANOS)
+            .thenRun(answered::incrementAndGet)
+            .thenRun(() -> untilClosed(client, call, answered));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.palisade.cli.storm;
 
 import dev.palisade.cli.bench.ResultTable;
+import dev.palisade.cli.rig.MeasuredSystem;
 import dev.palisade.sim.storm.ClientKind;
 import java.util.List;
 import java.util.Locale;
@@ -10,13 +11,16 @@ import java.util.function.Function;
 /**
  * What one drill measured.
  *
+ * @param effect what the trigger really did
  * @param unloadedP99Millis of single puts before the drill
  * @param usualP99Millis of the puts that were answered in time before the trigger
  * @param p99Millis of the puts that were answered in time during the trigger
  * @param nodes empty if the system has no such figures, or its nodes did not answer
  */
 record StormResult(
+    MeasuredSystem system,
     Trigger trigger,
+    Effect effect,
     ClientKind clients,
     Rates rates,
     double unloadedP99Millis,
@@ -78,6 +82,8 @@ record StormResult(
   private static final double LEAST_CAPACITY = 100;
 
   private static final Judgement PASSED = new Judgement(Verdict.PASSED, "");
+  private static final Judgement NO_METRICS =
+      new Judgement(Verdict.UNDECIDED, "the metrics of the nodes could not be read");
 
   /** The judgement of a drill. */
   enum Verdict {
@@ -125,11 +131,23 @@ record StormResult(
       return Judgement.failed(
           "10 s after the trigger, at least %d operations always waited", waiting);
     }
-    return switch (trigger) {
-      case load -> judgeOverload();
-      case flood -> judgeFlood();
-      case leader, node, disk, ranges, sessions, restart -> PASSED;
-    };
+    Judgement ofTrigger =
+        switch (trigger) {
+          case load -> judgeOverload();
+          case flood -> judgeFlood();
+          case leader, node, disk, ranges, sessions, restart -> PASSED;
+        };
+    if (ofTrigger.verdict() != Verdict.PASSED) {
+      return ofTrigger;
+    }
+    if (!effect.hasDisturbed()) {
+      return new Judgement(
+          Verdict.UNDECIDED,
+          "the trigger did not disturb the cluster: "
+              + effect.sentence()
+              + "; raise --length, or run it again when this machine is less busy");
+    }
+    return system == MeasuredSystem.palisade && nodes.isEmpty() ? NO_METRICS : PASSED;
   }
 
   private Judgement judgeOverload() {
@@ -137,7 +155,9 @@ record StormResult(
       return Judgement.failed(
           "only %.2f %% of the renewals were answered in time", 100 * harm.renewed());
     }
-    if (clients == ClientKind.OURS && rates.during() < DURING_OVERLOAD * rates.capacity()) {
+    if (effect.hasDisturbed()
+        && clients == ClientKind.OURS
+        && rates.during() < DURING_OVERLOAD * rates.capacity()) {
       return Judgement.failed(
           "during the trigger, %.0f calls per second were answered in time, of %.0f possible",
           rates.during(), rates.capacity());
@@ -147,7 +167,7 @@ record StormResult(
 
   private Judgement judgeFlood() {
     if (nodes.isEmpty()) {
-      return new Judgement(Verdict.UNDECIDED, "the metrics of the nodes could not be read");
+      return NO_METRICS;
     }
     long halfway = nodes.get().residentMib().get(1);
     long atEnd = nodes.get().residentMib().getLast();
@@ -200,7 +220,8 @@ record StormResult(
         .field("missed_heartbeats", each -> each.nodes.map(Nodes::missedHeartbeats).orElse(null))
         .column(
             "verdict", "verdict", each -> each.judge().verdict().name().toLowerCase(Locale.ROOT))
-        .field("reason", each -> each.judge().reason());
+        .field("reason", each -> each.judge().reason())
+        .field("shown", each -> each.effect.sentence());
   }
 
   private List<Number> bySecond(Function<Goodput.Second, Number> figure) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Option;
           + " SIGSTOP freezes it until its lease has ended, and another worker takes the lock and"
           + " writes. SIGCONT wakes the first one, which continues to write, and all three must"
           + " refuse it. Runs on a temporary cluster of three processes; exits with 7 if a late"
-          + " write lands, or if the first one is not told of its loss."
+          + " write lands, or if the first one is not told of its loss, and with 8 if it makes no"
+          + " late write."
     })
 final class ZombieCommand implements Callable<Integer> {
   private static final Duration START = Duration.ofSeconds(60);
@@ -74,7 +76,7 @@ final class ZombieCommand implements Callable<Integer> {
       long start = System.nanoTime();
       try (ReportServices services = new ReportServices(reports, locks);
           ZombieTrials zombies = new ZombieTrials(endpoints, services, locks)) {
-        repeated = run(zombies, locks.size());
+        repeated = run(zombies, locks);
         toldMillis = zombies.longestUntilTold().toMillis();
       } catch (Violation violation) {
         throw new CommandFailed(ExitCode.VIOLATION, String.valueOf(violation.getMessage()));
@@ -107,25 +109,31 @@ final class ZombieCommand implements Callable<Integer> {
   }
 
   /** Returns how many trials had to be repeated. */
-  private int run(ZombieTrials zombies, int atOnce)
+  private int run(ZombieTrials zombies, List<String> locks)
       throws IOException, SQLException, InterruptedException, Violation {
+    int atOnce = locks.size();
     Consumer<String> narration = this::tell;
     int refused = 0;
     int repeated = 0;
     int emptyRounds = 0;
     while (refused < trials) {
       int wanted = Math.min(atOnce, trials - refused);
-      int now = zombies.round(wanted, narration);
+      Set<String> shown = zombies.round(wanted, narration);
+      int now = shown.size();
       refused += now;
       repeated += wanted - now;
       emptyRounds = now == 0 ? emptyRounds + 1 : 0;
       if (emptyRounds == MOST_EMPTY_ROUNDS) {
         throw new CommandFailed(
-            ExitCode.ERROR,
-            "worker-a wrote nothing in " + MOST_EMPTY_ROUNDS + " rounds after it was woken");
+            ExitCode.UNDECIDED,
+            "undecided: worker-a wrote nothing in "
+                + MOST_EMPTY_ROUNDS
+                + " rounds after it was woken; run it again when this machine is less busy");
       }
       if (trials > atOnce) {
         tell(refused + " of " + trials);
+      }
+      if (shown.contains(locks.getFirst())) {
         narration = _ -> {};
       }
     }

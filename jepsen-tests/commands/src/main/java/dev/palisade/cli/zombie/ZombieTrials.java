@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ final class ZombieTrials implements AutoCloseable {
   /** The newest token of worker-b for each lock. */
   private final Map<String, Long> taken = new TreeMap<>();
 
-  /** When worker-a said in this round that it had lost each lock, in monotonic time. */
+  /** When worker-a said that it had lost its newest grant of each lock, in monotonic time. */
   private final Map<String, Long> toldNanos = new ConcurrentHashMap<>();
 
   private long longestUntilToldNanos;
@@ -92,9 +93,12 @@ final class ZombieTrials implements AutoCloseable {
         String[] words = line.split(" ", 3);
         if (words[0].equals(ZombieWorker.LOST)) {
           toldNanos.put(words[1], System.nanoTime());
-        } else {
-          said.add(line);
+          continue;
         }
+        if (words[0].equals(ZombieWorker.HELD)) {
+          toldNanos.remove(words[1]);
+        }
+        said.add(line);
       }
     } catch (IOException ended) {
       // The worker was killed; the thread that waits for its output notices this.
@@ -107,14 +111,13 @@ final class ZombieTrials implements AutoCloseable {
    *
    * @param count of locks
    * @param narration receives a description of what happens to the first of them
-   * @return how many late holders were refused everywhere. A holder that had just lost its lock
-   *     when it was stopped, as can happen on a busy machine, does not count.
+   * @return the locks whose late holders were refused everywhere. A holder that had just lost its
+   *     lock when it was stopped, as can happen on a busy machine, does not count.
    * @throws Violation if a late write changed a report, or worker-a was not told of its loss
    */
-  int round(int count, Consumer<String> narration)
+  Set<String> round(int count, Consumer<String> narration)
       throws IOException, SQLException, InterruptedException, Violation {
     List<String> chosen = locks.subList(0, count);
-    toldNanos.clear();
     long first = awaitHeld(chosen);
     narration.accept("worker-a holds the lock with token " + first + ", and writes");
     identity.signal(Signal.STOP);
@@ -147,7 +150,7 @@ final class ZombieTrials implements AutoCloseable {
       for (String lock : refusals.keySet()) {
         requireTold(lock, wokenNanos);
       }
-      return refusals.size();
+      return refusals.keySet();
     } finally {
       held.stream().map(LockHandle::closeAsync).toList().forEach(CompletableFuture::join);
     }

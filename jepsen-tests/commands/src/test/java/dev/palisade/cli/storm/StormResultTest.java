@@ -3,6 +3,7 @@ package dev.palisade.cli.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.rig.MeasuredSystem;
 import dev.palisade.cli.storm.StormResult.Harm;
 import dev.palisade.cli.storm.StormResult.Nodes;
 import dev.palisade.cli.storm.StormResult.Rates;
@@ -24,7 +25,14 @@ class StormResultTest {
   }
 
   private static StormResult result(Trigger trigger, Rates rates, Harm harm, Nodes nodes) {
-    return new StormResult(trigger, ClientKind.OURS, rates, 5, 10, 20, harm, Optional.of(nodes));
+    return result(
+        trigger, Effect.ofLoad(rates.made(), rates.capacity()), rates, harm, Optional.of(nodes));
+  }
+
+  private static StormResult result(
+      Trigger trigger, Effect effect, Rates rates, Harm harm, Optional<Nodes> nodes) {
+    return new StormResult(
+        MeasuredSystem.palisade, trigger, effect, ClientKind.OURS, rates, 5, 10, 20, harm, nodes);
   }
 
   private static StormResult overload(Rates rates) {
@@ -79,6 +87,39 @@ class StormResultTest {
     assertThat(busy.judge().verdict()).isEqualTo(Verdict.UNDECIDED);
     assertThat(StormCommand.exitCode(List.of(busy))).isEqualTo(ExitCode.UNDECIDED);
     assertThat(StormCommand.exitCode(List.of(busy, bad))).isEqualTo(ExitCode.VIOLATION);
+  }
+
+  @Test
+  void clientsThatStayWithinTheCapacityProveNothing() {
+    for (double made : List.of(700.0, 1_000.0)) {
+      StormResult mild = overload(new Rates(1_000, 700, made, 700, made, 700, 0, List.of()));
+
+      assertThat(StormCommand.exitCode(List.of(mild))).isEqualTo(ExitCode.UNDECIDED);
+      assertThat(mild.judge().reason()).contains("did not disturb", "a capacity of 1000");
+    }
+    assertThat(StormCommand.text(List.of(overload(rates(700, 800, 700)))))
+        .contains("load: clients made 3000 calls per second");
+  }
+
+  @Test
+  void aTriggerWithoutEffectCannotPassButHidesNoHarm() {
+    Rates good = rates(700, 700, 700);
+    for (Effect none : List.of(Effect.ofKill(2, 2), Effect.ofCount(0, "puts"))) {
+      StormResult unharmed = result(Trigger.leader, none, good, NO_HARM, Optional.of(CALM));
+      StormResult harmed = result(Trigger.leader, none, good, new Harm(0, 1, 1), Optional.of(CALM));
+
+      assertThat(unharmed.judge().verdict()).isEqualTo(Verdict.UNDECIDED);
+      assertThat(harmed.judge().verdict()).isEqualTo(Verdict.FAILED);
+    }
+  }
+
+  @Test
+  void queuesThatCouldNotBeReadDoNotCountAsEmpty() {
+    StormResult blind =
+        result(
+            Trigger.leader, Effect.ofKill(2, 3), rates(700, 700, 700), NO_HARM, Optional.empty());
+
+    assertThat(blind.judge().verdict()).isEqualTo(Verdict.UNDECIDED);
   }
 
   @Test

@@ -46,6 +46,10 @@ final class StormVerdict {
    * @param seconds how long the trigger lasted
    */
   static @Nullable String of(StormRun.Result result, long seconds) {
+    if (result.before() == 0) {
+      return "before %s with %s clients, no call was answered in time"
+          .formatted(result.trigger(), result.clients());
+    }
     if (result.after() < BACK * result.before()) {
       return "10 s after %s with %s clients, %.0f calls per second are answered in time; before it, %.0f were"
           .formatted(result.trigger(), result.clients(), result.after(), result.before());

@@ -1,18 +1,18 @@
 package dev.palisade.cli.demo;
 
-import dev.palisade.cli.bench.ClosedLoop;
-import dev.palisade.cli.bench.Load;
-import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
+import dev.palisade.client.PalisadeException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * Writers that each count up in their own key: 1, 2, 3, … So every put has a number. A lost put
@@ -23,8 +23,12 @@ final class CountingLoad {
   private final int writers;
   private final AtomicLongArray sent;
   private final AtomicLongArray acknowledged;
-  private final AtomicLong faultAt = new AtomicLong();
-  private final AtomicLong firstAckAfterFault = new AtomicLong();
+  private final AtomicLong successes = new AtomicLong();
+  private final AtomicLong failed = new AtomicLong();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  /** A put counts down the latch that it found when it was sent. */
+  private volatile CountDownLatch nextPut = new CountDownLatch(1);
 
   CountingLoad(PalisadeClient client, int writers) {
     this.client = client;
@@ -33,57 +37,45 @@ final class CountingLoad {
     acknowledged = new AtomicLongArray(writers);
   }
 
-  /** Writes for this long, on the client's own threads. */
-  LoadResult run(long seconds) throws InterruptedException, TimeoutException {
-    return ClosedLoop.run(
-        writers,
-        TimeUnit.SECONDS.toNanos(seconds),
-        new Load(this::put, Throwable::toString, Load.Progress.NONE));
+  /** Writes until {@link #stop}. */
+  void start() {
+    IntStream.range(0, writers).forEach(writer -> threads.execute(() -> write(writer)));
   }
 
-  private CompletionStage<?> put(int writer) {
-    long number = sent.incrementAndGet(writer);
-    long started = System.nanoTime();
-    return client
-        .putAsync(key(writer), Bytes.of(Long.toString(number)))
-        .thenAccept(
-            result -> {
-              acknowledged.set(writer, number);
-              long fault = faultAt.get();
-              if (fault != 0 && started - fault > 0) {
-                firstAckAfterFault.compareAndSet(0, System.nanoTime());
-              }
-            });
+  /** Returns once the last puts have ended. */
+  void stop() {
+    threads.close();
   }
 
-  /**
-   * Marks the time of the fault, and records the first put that is sent after it and acknowledged.
-   */
-  void markFault() {
-    firstAckAfterFault.set(0);
-    faultAt.set(System.nanoTime());
+  private void write(int writer) {
+    while (!threads.isShutdown()) {
+      long number = sent.incrementAndGet(writer);
+      CountDownLatch awaited = nextPut;
+      try {
+        client.put(key(writer), Bytes.of(Long.toString(number)));
+        acknowledged.set(writer, number);
+        successes.incrementAndGet();
+        awaited.countDown();
+      } catch (PalisadeException e) {
+        failed.incrementAndGet();
+      }
+    }
   }
 
-  /** How long after the fault a put that was sent after it was acknowledged; empty if none was. */
-  OptionalLong unavailableMillis() {
-    long first = firstAckAfterFault.get();
-    return first == 0
-        ? OptionalLong.empty()
-        : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(first - faultAt.get()));
+  /** Waits until a put that is sent from now on is acknowledged; false if none is in this time. */
+  boolean awaitNextPut(Duration atMost) throws InterruptedException {
+    nextPut = new CountDownLatch(1);
+    return nextPut.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** How long ago the fault was. */
-  long millisSinceFault() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - faultAt.get());
+  /** Puts that were refused, or whose outcome is unknown. */
+  long failed() {
+    return failed.get();
   }
 
   /** Puts acknowledged so far. */
   long acknowledged() {
-    long sum = 0;
-    for (int writer = 0; writer < writers; writer++) {
-      sum += acknowledged.get(writer);
-    }
-    return sum;
+    return successes.get();
   }
 
   /** Reads all counters back. Returns what is wrong, or empty if all are right. */

@@ -1,7 +1,6 @@
 package dev.palisade.cli.demo;
 
 import dev.palisade.cli.base.Failures;
-import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.demo.DemoOutput.DidNotHold;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.LocalCluster;
@@ -18,11 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of the demo, in order. Each needs those before it, so the first that fails ends it. */
@@ -33,7 +28,10 @@ final class DemoScenario implements AutoCloseable {
   private static final Duration START = Duration.ofSeconds(60);
   private static final Duration CALL = Duration.ofSeconds(10);
   private static final int WRITERS = 16;
-  private static final int LOAD_SECONDS = 5;
+
+  /** How long the writers work before the kill, and again under the next leader. */
+  private static final Duration LOAD = Duration.ofSeconds(1);
+
   private static final int LONGEST_OUTAGE_MILLIS = 5_000;
 
   private final DemoOutput output;
@@ -146,33 +144,35 @@ final class DemoScenario implements AutoCloseable {
 
   private String killLeader() throws Exception {
     CountingLoad load = new CountingLoad(client, WRITERS);
-    CompletableFuture<LoadResult> running = CompletableFuture.supplyAsync(() -> run(load));
-    TimeUnit.SECONDS.sleep(1); // The load must run for a while before the fault.
-    killed = LocalClusterStart.awaitLeader(cluster, CALL);
-    long before = load.acknowledged();
-    cluster.kill(killed);
-    load.markFault();
-    output.tell("SIGKILL", "node " + killed + ", the leader, after " + before + " puts");
-    LoadResult result = running.join();
-    OptionalLong seen = load.unavailableMillis();
-    if (seen.isEmpty()) { // The load was over before there was another leader.
-      client.put("demo/after", "the kill");
+    long outage;
+    load.start();
+    try {
+      outage = killUnder(load);
+    } finally {
+      load.stop();
     }
-    long outage = seen.orElseGet(load::millisSinceFault);
     output.tell("puts unavailable", outage + " ms");
-    output.tell("load", load.acknowledged() + " puts acknowledged, " + result.failed() + " failed");
+    output.tell("load", load.acknowledged() + " puts acknowledged, " + load.failed() + " failed");
     Optional<String> wrong = load.wrong();
     require(wrong.isEmpty(), wrong.orElse(""));
     require(outage < LONGEST_OUTAGE_MILLIS, "puts were unavailable for " + outage + " ms");
     return "nothing acknowledged was lost, nothing took effect twice";
   }
 
-  private static LoadResult run(CountingLoad load) {
-    try {
-      return load.run(LOAD_SECONDS);
-    } catch (InterruptedException | TimeoutException e) {
-      throw new CompletionException(e);
-    }
+  /** Returns for how many milliseconds puts were unavailable. */
+  private long killUnder(CountingLoad load) throws Exception {
+    String silence = "no put was acknowledged for " + START.toSeconds() + " s";
+    require(load.awaitNextPut(START), silence + " before the kill");
+    Thread.sleep(LOAD);
+    killed = LocalClusterStart.awaitLeader(cluster, START);
+    long before = load.acknowledged();
+    require(cluster.kill(killed), "node " + killed + " had ended before the kill");
+    long killedNanos = System.nanoTime();
+    output.tell("SIGKILL", "node " + killed + ", the leader, after " + before + " puts");
+    require(load.awaitNextPut(START), silence + " after the kill");
+    long outageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos);
+    Thread.sleep(LOAD);
+    return outageMillis;
   }
 
   private String comeBack() throws Exception {

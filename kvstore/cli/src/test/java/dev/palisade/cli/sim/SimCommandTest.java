@@ -105,6 +105,13 @@ class SimCommandTest {
   }
 
   @Test
+  void aCampaignWithoutARunIsUndecided() {
+    assertThat(palisade("sim", "run", "--minutes", "0")).isEqualTo(ExitCode.UNDECIDED);
+    assertThat(palisade("sim", "detect", "--minutes", "0")).isEqualTo(ExitCode.UNDECIDED);
+    assertThat(text(err)).contains("before the first run");
+  }
+
+  @Test
   void aMistakenSettingIsRefused() {
     assertThat(palisade("sim", "run", "--set", "pace=0")).isEqualTo(ExitCode.USAGE);
     assertThat(palisade("sim", "replay", "--seed", "1", "--set", "pace-millis=21"))
