@@ -4,7 +4,6 @@ import static dev.palisade.sim.Runs.assertClean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.fault.Fault;
-import dev.palisade.sim.fault.Fault.Family;
 import dev.palisade.sim.fault.Plan;
 import dev.palisade.sim.fault.Profile;
 import dev.palisade.sim.world.Pins;
@@ -27,18 +26,22 @@ class CleanSeedsTest {
 
   @Test
   void nothingBreaksUnderEverything() throws InterruptedException {
-    Campaign campaign = new Campaign(Profile.EVERYTHING);
-    campaign.run(FIRST_SEED, FIRST_SEED + SEEDS, JOBS, () -> false);
-    assertClean(campaign);
-    assertThat(campaign.totals().seeds()).isEqualTo(SEEDS);
-    for (Family family : Family.values()) {
-      assertThat(campaign.totals().faults(family)).as("faults of %s", family).isPositive();
-    }
-    assertThat(campaign.totals().faults()).containsOnlyKeys(Fault.Kind.values());
-    assertThat(campaign.totals().operationKinds())
-        .containsKeys("unprotect", "delete range", "read as of", "stale read", "transaction")
-        .containsKeys("open session", "keep alive", "close session")
-        .containsKey("etcd Lock");
+    Runs.assertCleanAndCovered(
+        Profile.EVERYTHING,
+        FIRST_SEED,
+        SEEDS,
+        totals -> {
+          Runs.assertDisturbed(Profile.EVERYTHING, totals);
+          assertThat(totals.seeds()).isGreaterThanOrEqualTo(SEEDS);
+          assertThat(totals.faults()).containsOnlyKeys(Fault.Kind.values());
+          assertThat(totals.membershipsChanged()).as("completed changes of members").isPositive();
+          assertThat(totals.lossesRepaired()).as("repaired losses").isPositive();
+          assertThat(totals.unknown()).as("calls of unknown outcome").isPositive();
+          assertThat(totals.operationKinds())
+              .containsKeys("unprotect", "delete range", "read as of", "stale read", "transaction")
+              .containsKeys("open session", "keep alive", "close session")
+              .containsKey("etcd Lock");
+        });
   }
 
   /** The excluded profiles have tests of their own. */
@@ -58,14 +61,24 @@ class CleanSeedsTest {
         "ORDINARY_LIFE"
       })
   void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
-    Campaign campaign = new Campaign(profile);
     int first = profile == Profile.LEASES ? 7 : 1; // Only some runs have a holder that is late.
-    campaign.run(first, first + SEEDS / 20, JOBS, () -> false);
-    assertClean(campaign);
-    assertThat(campaign.totals().operations()).isPositive();
-    if (profile == Profile.LEASES) {
-      assertThat(campaign.totals().zombies()).as("holders that wrote too late").isPositive();
-    }
+
+    Runs.assertCleanAndCovered(
+        profile,
+        first,
+        SEEDS / 20,
+        totals -> {
+          Runs.assertDisturbed(profile, totals);
+          assertThat(totals.operations()).isPositive();
+          switch (profile) {
+            case LEASES ->
+                assertThat(totals.zombies()).as("holders that wrote too late").isPositive();
+            case HOLDERS -> assertThat(totals.leaseHours()).as("hours of leases").isPositive();
+            case MEMBERSHIP ->
+                assertThat(totals.membershipsChanged()).as("changes of members").isPositive();
+            default -> {}
+          }
+        });
   }
 
   /** The first seed has roles and a restore; the next ones have all faults. */

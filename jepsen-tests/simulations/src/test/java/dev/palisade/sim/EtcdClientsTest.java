@@ -3,7 +3,6 @@ package dev.palisade.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.sim.fault.Profile;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Clients of etcd's API, beside native ones. */
@@ -12,15 +11,24 @@ class EtcdClientsTest {
 
   @Test
   void nothingBreaksWhileBothApisShareKeysAndFences() throws InterruptedException {
-    assertThat(callsOfCleanRuns(Profile.ETCD))
-        .containsKeys("etcd Lock", "etcd Campaign", "etcd Observe", "etcd Txn", "etcd Watch")
-        .containsKeys("etcd LeaseKeepAlive", "etcd LeaseRevoke", "put", "txn", "grant");
+    assertCleanWithCalls(
+        Profile.ETCD,
+        "etcd Lock",
+        "etcd Campaign",
+        "etcd Observe",
+        "etcd Txn",
+        "etcd Watch",
+        "etcd LeaseKeepAlive",
+        "etcd LeaseRevoke",
+        "put",
+        "txn",
+        "grant");
   }
 
   @Test
   void nothingBreaksWithRolesRestoresAndAnUpgrade() throws InterruptedException {
-    assertThat(callsOfCleanRuns(Profile.ETCD_OPERATIONS))
-        .containsKeys("etcd Lock", "change access", "restore", "upgrade");
+    assertCleanWithCalls(
+        Profile.ETCD_OPERATIONS, "etcd Lock", "change access", "end login", "restore", "upgrade");
   }
 
   @Test
@@ -29,10 +37,16 @@ class EtcdClientsTest {
         .isEqualTo(Simulation.run(2, Profile.ETCD_OPERATIONS, null));
   }
 
-  private static Map<String, Long> callsOfCleanRuns(Profile profile) throws InterruptedException {
-    Campaign campaign = new Campaign(profile);
-    campaign.run(1, 1 + SEEDS, Runtime.getRuntime().availableProcessors(), () -> false);
-    Runs.assertClean(campaign);
-    return campaign.totals().operationKinds();
+  private static void assertCleanWithCalls(Profile profile, String... calls)
+      throws InterruptedException {
+    Runs.assertCleanAndCovered(
+        profile,
+        1,
+        SEEDS,
+        totals -> {
+          Runs.assertDisturbed(profile, totals);
+          assertThat(totals.unknown()).as("calls of unknown outcome").isPositive();
+          assertThat(totals.operationKinds()).containsKeys(calls);
+        });
   }
 }

@@ -104,6 +104,9 @@ class CommandUnderALockIT {
   void nothingOfTheCommandIsLeftWhenTheNextHolderBegins(String signal) throws Exception {
     Process holder = start("exec setsid $P lock $L --ttl 6s -- sh stubborn");
     List<Long> pids = List.of(pid("command"), pid("orphan"));
+    assertThat(pids)
+        .as("running before the fault")
+        .allMatch(pid -> Files.exists(Path.of("/proc/" + pid, "exe")));
     send(signal + holder.pid());
     assertThatTheNextHolderFindsNoneOf(pids);
     if (signal.startsWith("STOP")) {

@@ -122,7 +122,7 @@ class ContinuousBackupIT {
         target,
         (client, cluster) -> {
           int paused = leader(client, cluster).node();
-          cluster.pause(paused);
+          assertThat(cluster.pause(paused)).isTrue();
           awaitLoad(4);
           cluster.resume(paused);
           try (var _ = outage.begin()) {
@@ -147,7 +147,9 @@ class ContinuousBackupIT {
       assertThat(survey.spans()).hasSize(1);
       newest = survey.spans().getFirst().lastHlc();
       seen.removeIf(each -> each.nanos > safeNanos);
-      Collections.shuffle(seen);
+      // The first moment is before the faults, and the last one after them.
+      Collections.swap(seen, 1, seen.size() - 1);
+      Collections.shuffle(seen.subList(2, seen.size()));
       for (Seen moment : seen.subList(0, MOMENTS)) {
         assertThat(contentOf(archive, moment.point))
             .as("%s", moment.point)
@@ -200,7 +202,7 @@ class ContinuousBackupIT {
 
   private void killLeader(PalisadeClient client, LocalCluster cluster) throws Exception {
     int node = leader(client, cluster).node();
-    cluster.kill(node);
+    assertThat(cluster.kill(node)).isTrue();
     cluster.start(node);
   }
 

@@ -23,10 +23,18 @@ import org.junit.jupiter.api.Test;
 /** The leader of three nodes cannot read the block with the newest version of a key. */
 class DamagedLeaderIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String REPAIR = "dropping the damaged state";
 
   @Test
   void createIfAbsentDoesNotReplaceTheKeyAndTheNodeIsRepaired() throws Exception {
     try (TemporaryCluster temporary = TemporaryCluster.create(3)) {
+      // Nothing but the transaction may find the damage, or depose the damaged leader.
+      temporary.configure(
+          "election-timeout-millis=3000",
+          "disk-deadline-millis=60000",
+          "evacuate-leader=false",
+          "canary-seconds=0",
+          "compare-states-seconds=0");
       LocalCluster cluster = temporary.cluster();
       LocalClusterStart.startAll(cluster);
       List<String> endpoints = cluster.file().clientEndpoints();
@@ -41,13 +49,14 @@ class DamagedLeaderIT {
             .atMost(PATIENCE)
             .ignoreExceptions()
             .until(() -> handOverToTheFirst(client, endpoints));
+        assertThat(Files.readString(cluster.logFile(1))).doesNotContain(REPAIR);
 
         assertThat(client.txn().ifAbsent(key).thenPut(key, "second").commit().succeeded())
             .isFalse();
 
         assertThat(client.get(key).text()).contains("first");
         awaitEqual(endpoints);
-        assertThat(Files.readString(cluster.logFile(1))).contains("dropping the damaged state");
+        assertThat(Files.readString(cluster.logFile(1))).contains(REPAIR);
       }
     }
   }

@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,6 +70,7 @@ class KilledAtAnyMomentIT {
           clients.add(client);
           books.add(threads.submit(writer(new Counters(client, "client-" + i))));
         }
+        awaitWrites("writes begin before the first kill");
         for (int round = 1; round <= ROUNDS; round++) {
           killAndStartAgain(cluster, random, round);
           failIfOneEnded(books);
@@ -105,23 +107,16 @@ class KilledAtAnyMomentIT {
   }
 
   private void killAndStartAgain(LocalCluster cluster, Random random, int round) throws Exception {
+    List<Integer> victims = victims(random, round, LocalClusterStart.awaitLeader(cluster, START));
     TimeUnit.MILLISECONDS.sleep(random.nextInt(LONGEST_PAUSE_MILLIS)); // The random moment.
-    List<Integer> victims = victims(random, round);
     for (int victim : victims) {
-      cluster.kill(victim);
+      assertThat(cluster.kill(victim)).as("node %d ran until it was killed", victim).isTrue();
     }
     for (int victim : victims) {
       cluster.start(victim);
     }
     int leader = LocalClusterStart.awaitLeader(cluster, START);
-    long before = progress.get();
-    long deadline = System.nanoTime() + CALL.toNanos();
-    while (progress.get() <= before + CLIENTS) {
-      assertThat(System.nanoTime() < deadline)
-          .as("writes go on in round %d after %s were killed", round, victims)
-          .isTrue();
-      TimeUnit.MILLISECONDS.sleep(5);
-    }
+    awaitWrites("writes go on in round %d after %s were killed".formatted(round, victims));
     System.out.println(
         "round "
             + round
@@ -134,6 +129,11 @@ class KilledAtAnyMomentIT {
             + " steps");
   }
 
+  private void awaitWrites(String what) {
+    long before = progress.get();
+    Awaitility.await(what).atMost(CALL).until(progress::get, now -> now > before + CLIENTS);
+  }
+
   /** A writer ends early only if it saw a violation. */
   private static void failIfOneEnded(List<Future<Counters>> books) throws Exception {
     for (Future<Counters> book : books) {
@@ -143,7 +143,11 @@ class KilledAtAnyMomentIT {
     }
   }
 
-  private static List<Integer> victims(Random random, int round) {
+  /** The leader dies alone in one round of four, so that the others must have its writes. */
+  private static List<Integer> victims(Random random, int round, int leader) {
+    if (round % VICTIMS.length == 0) {
+      return List.of(leader);
+    }
     List<Integer> nodes = new ArrayList<>(List.of(1, 2, 3));
     Collections.shuffle(nodes, random);
     return nodes.subList(0, VICTIMS[round % VICTIMS.length]);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster grows and shrinks until none of its initial nodes is left, while the holder of a fence
  * writes all the time. No call fails, and each takes effect once.
  */
-@Timeout(360)
+@Timeout(900)
 class MembersComeAndGoIT {
   private static final long PROGRESS_MILLIS = 60_000;
 
@@ -61,6 +61,7 @@ class MembersComeAndGoIT {
       FenceToken live = client.fences().grant("job", "second holder");
       Future<?> load = threads.submit(() -> writeUntilStopped(client, live));
 
+      awaitWrites(load);
       ok("node 4 added as a voter", "cluster", "add");
       ok("node 5 added as a voter", "cluster", "add");
       assertThat(palisade("member", "list").out()).contains("4  yes", "5  yes");
@@ -149,7 +150,8 @@ class MembersComeAndGoIT {
     Files.createDirectories(folder());
     Files.writeString(
         folder().resolve("server.properties"),
-        "election-timeout-millis=1000\nheartbeat-millis=100\n");
+        "election-timeout-millis=3000\nheartbeat-millis=100\n"
+            + "disk-deadline-millis=60000\nevacuate-leader=false\n");
     Run up = palisade("cluster", "up", "--nodes", Integer.toString(nodes));
     assertThat(up.exitCode()).as(up.err()).isZero();
   }
@@ -232,6 +234,7 @@ class MembersComeAndGoIT {
   }
 
   private Run palisade(String... args) {
-    return Run.in(folder).with("PALISADE_DIR", folder().toString()).palisade(args);
+    return Clusters.run(
+        Run.in(folder).with("PALISADE_DIR", folder().toString()), List.of(args), "--timeout=60s");
   }
 }

@@ -115,11 +115,15 @@ class SnapshotIT {
         oldToken = client.fences().grant("the-fence", "holder");
         // One by one, so that each entry is the last applied one for a moment.
         Future<Long> load = threads.submit(() -> putUntil(client, 1, stopping));
+        Awaitility.await("the load")
+            .atMost(PATIENCE)
+            .until(() -> client.get("load-0").kv().isPresent());
         live = saveAnEntryThatWasSeenLive(file, endpoints, hashes);
+        assertThat(load).as("the load has outlasted the backup").isNotDone();
         TakenSnapshot taken = client.nodes().takeSnapshot(endpoints.getFirst());
         assertThat(taken.index()).isPositive();
         assertThat(taken.bytes()).isPositive();
-        Run now = place.palisade("snapshot", "now", endpointsOption(endpoints));
+        Run now = place.palisade("snapshot", "now", "--timeout=2m", endpointsOption(endpoints));
         assertThat(now.out().lines()).hasSize(4);
         stopping.set(true);
         assertThat(load.get()).isPositive();
@@ -146,6 +150,7 @@ class SnapshotIT {
                   "save",
                   file.toString(),
                   "--force",
+                  "--timeout=2m",
                   "-o",
                   "json",
                   endpointsOption(endpoints));

@@ -24,6 +24,7 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.TxnRequest;
+import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.raft.FeatureLevel;
@@ -35,6 +36,8 @@ import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -117,13 +120,39 @@ class ThroughAFollowerIT {
   }
 
   @Test
-  void aReadSeesEveryAcknowledgedWrite() {
+  void aReadSeesEveryAcknowledgedWrite() throws Exception {
     KvGrpc.KvBlockingStub kv = KvGrpc.newBlockingStub(nativePort).withDeadlineAfter(PATIENCE);
     for (int round = 0; round < 100; round++) {
       long written = client.put("seen", "").revision();
       assertThat(kv.get(get("seen")).getKv().getModRevision()).isEqualTo(written);
       written = client.put("seen", "").revision();
       assertThat(etcd.range(range("seen")).getKvs(0).getModRevision()).isEqualTo(written);
+    }
+    try (PalisadeClient atLeader =
+        PalisadeClient.builder()
+            .endpoints(cluster.file().node(leader).clientEndpoint())
+            .timeout(PATIENCE)
+            .build()) {
+      atLeader.put("seen", "");
+      for (int round = 0; round < 3; round++) {
+        assertReadsSeeAMissedWrite(atLeader);
+      }
+    }
+  }
+
+  /** The reads are sent while the follower certainly lacks the write. */
+  private void assertReadsSeeAMissedWrite(PalisadeClient atLeader) throws Exception {
+    assertThat(cluster.pause(follower.number())).isTrue();
+    try {
+      long written = atLeader.put("seen", "").revision();
+      var got = KvGrpc.newFutureStub(nativePort).withDeadlineAfter(PATIENCE).get(get("seen"));
+      var ranged = KVGrpc.newFutureStub(etcdPort).withDeadlineAfter(PATIENCE).range(range("seen"));
+      cluster.resume(follower.number());
+
+      assertThat(got.get().getKv().getModRevision()).isEqualTo(written);
+      assertThat(ranged.get().getKvs(0).getModRevision()).isEqualTo(written);
+    } finally {
+      cluster.resume(follower.number());
     }
   }
 
@@ -132,23 +161,30 @@ class ThroughAFollowerIT {
     long written = client.put("alone", "").revision();
     // Both connections are open and warm, so that a wrong answer would arrive in time.
     etcd.range(range("alone"));
-    KvGrpc.newBlockingStub(nativePort).withDeadlineAfter(PATIENCE).get(get("alone"));
+    KvGrpc.KvBlockingStub kv = KvGrpc.newBlockingStub(nativePort).withDeadlineAfter(PATIENCE);
+    kv.get(get("alone"));
     int third = 6 - leader - follower.number();
     try {
       assertThat(cluster.pause(third) && cluster.pause(leader)).isTrue();
 
-      Duration deadline = Duration.ofSeconds(1);
       List<Future<?>> reads =
           List.of(
-              KvGrpc.newFutureStub(nativePort).withDeadlineAfter(deadline).get(get("alone")),
-              KVGrpc.newFutureStub(etcdPort).withDeadlineAfter(deadline).range(range("alone")));
+              KvGrpc.newFutureStub(nativePort).withDeadlineAfter(PATIENCE).get(get("alone")),
+              KVGrpc.newFutureStub(etcdPort).withDeadlineAfter(PATIENCE).range(range("alone")));
 
-      for (Future<?> read : reads) {
-        assertThatThrownBy(read::get, "a linearizable read without a majority")
-            .hasMessageFindingMatch("DEADLINE_EXCEEDED|UNAVAILABLE");
-      }
+      // These follow on the same connections, so their answers show that the reads have arrived.
       RangeRequest stale = range("alone").toBuilder().setSerializable(true).build();
       assertThat(etcd.range(stale).getKvs(0).getModRevision()).isEqualTo(written);
+      GetRequest staleGet = get("alone").toBuilder().setConsistency(Consistency.STALE).build();
+      assertThat(kv.get(staleGet).getKv().getModRevision()).isEqualTo(written);
+      for (Future<?> read : reads) {
+        assertThatThrownBy(
+                () -> read.get(500, TimeUnit.MILLISECONDS),
+                "a linearizable read without a majority")
+            .satisfiesAnyOf(
+                waits -> assertThat(waits).isInstanceOf(TimeoutException.class),
+                refused -> assertThat(refused).hasMessageContaining("UNAVAILABLE"));
+      }
     } finally {
       cluster.resume(leader);
       cluster.resume(third);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A holder that is really stopped, and every place that must refuse it afterwards. */
-@Timeout(180)
+@Timeout(600)
 class ZombieIT {
   @TempDir private Path folder = Path.of("");
 

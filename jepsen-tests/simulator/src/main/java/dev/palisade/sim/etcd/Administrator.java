@@ -122,7 +122,11 @@ public final class Administrator {
                   .setPrincipal(user.name())
                   .getCredentialBuilder()
                   .setId(id),
-          _ -> {});
+          result -> {
+            if (result != null && !result.hasError()) {
+              workload.count("end login");
+            }
+          });
     }
   }
 

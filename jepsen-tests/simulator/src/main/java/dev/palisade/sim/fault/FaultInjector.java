@@ -77,10 +77,15 @@ public final class FaultInjector {
     }
     world.trace().note(fault.number(), fault.kind().ordinal(), () -> "FAULT " + fault);
     if (inject(fault)) {
-      injected.merge(fault.kind(), 1, Integer::sum);
+      count(fault);
     }
   }
 
+  private void count(Fault fault) {
+    injected.merge(fault.kind(), 1, Integer::sum);
+  }
+
+  /** Whether it has happened. One that waits for the next leader counts when it strikes. */
   private boolean inject(Fault fault) {
     SimNode node = pick(fault.target());
     SimNode other = pick(fault.target() / 7 + 1);
@@ -181,19 +186,20 @@ public final class FaultInjector {
                     () -> {
                       if (!over) {
                         action.accept(next);
+                        count(fault);
                       }
                     }));
-    return true;
+    return false;
   }
 
   private boolean churn(Fault fault) {
     Rng rng = new Rng(fault.amount());
     long until = world.scheduler().nowNanos() + Math.max(4_000_000_000L, fault.durationNanos());
-    churnNext(fault, rng, until);
-    return true;
+    churnNext(fault, rng, until, () -> count(fault));
+    return false;
   }
 
-  private void churnNext(Fault fault, Rng rng, long until) {
+  private void churnNext(Fault fault, Rng rng, long until, Runnable onStrike) {
     world.atNextLeader(
         next -> {
           if (over || world.scheduler().nowNanos() >= until) {
@@ -207,7 +213,8 @@ public final class FaultInjector {
             Fault part = fault.lasting(rng.between(50_000_000, 1_000_000_000));
             world.scheduler().after(rng.between(0, 3_000_000), () -> killUnlessOver(part, next));
           }
-          churnNext(fault, rng, until);
+          onStrike.run();
+          churnNext(fault, rng, until, () -> {});
         });
   }
 

@@ -3,14 +3,12 @@ package dev.palisade.kv.server;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.PutRequest;
-import dev.palisade.proto.kv.PutResponse;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
@@ -20,9 +18,13 @@ import dev.palisade.raft.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,26 +70,33 @@ class AnyNodeTest {
 
   @Test
   void writesThroughAFollowerTakeEffectOnceThoughTheLeaderCrashes() throws Exception {
-    try (ServerCluster cluster = start()) {
-      NodeId leader = cluster.leader();
-      KvGrpc.KvFutureStub kv =
-          KvGrpc.newFutureStub(cluster.channel(cluster.follower()))
-              .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      List<ListenableFuture<PutResponse>> puts = new ArrayList<>();
-      for (int i = 0; i < 200; i++) {
-        puts.add(kv.put(put("k" + i)));
-        if (i == 100) {
-          puts.getFirst().get();
-          cluster.crash(leader);
-        }
+    try (ServerCluster cluster = start();
+        ExecutorService threads = Executors.newCachedThreadPool()) {
+      KvGrpc.KvBlockingStub kv =
+          cluster.kv(cluster.follower()).withDeadlineAfter(2 * PATIENCE_SECONDS, TimeUnit.SECONDS);
+      Queue<Long> revisions = new ConcurrentLinkedQueue<>();
+      // The writers never pause, so the crash meets puts in flight, whenever it comes.
+      Runnable writer =
+          () -> {
+            while (!threads.isShutdown()) {
+              revisions.add(kv.put(put("k")).getRevision());
+            }
+          };
+      var writers = Stream.generate(() -> threads.submit(writer)).limit(32).toList();
+      Awaitility.await("puts before the crash")
+          .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+          .until(revisions::size, count -> count > 100);
+
+      cluster.crash(cluster.leader());
+      revisions.add(kv.put(put("after the crash")).getRevision());
+      threads.shutdown();
+      for (Future<?> each : writers) {
+        each.get();
       }
 
-      List<Long> revisions = new ArrayList<>();
-      for (ListenableFuture<PutResponse> put : puts) {
-        revisions.add(put.get().getRevision());
-      }
-      assertThat(revisions).doesNotHaveDuplicates().allMatch(revision -> revision <= 201);
-      assertThat(kv.put(put("last")).get().getRevision()).isEqualTo(202);
+      long last = kv.put(put("last")).getRevision();
+      assertThat(revisions).doesNotHaveDuplicates().allMatch(revision -> revision < last);
+      assertThat(last).as("one revision for each put").isEqualTo(revisions.size() + 2L);
     }
   }
 

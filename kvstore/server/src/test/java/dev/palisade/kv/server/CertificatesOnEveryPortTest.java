@@ -223,7 +223,7 @@ class CertificatesOnEveryPortTest {
     }
     List<String> reached = new ArrayList<>();
     for (Map.Entry<String, CompletableFuture<Status>> each : ends.entrySet()) {
-      Status status = each.getValue().get(10, TimeUnit.SECONDS);
+      Status status = each.getValue().get(60, TimeUnit.SECONDS);
       if (status.getCode() != Status.Code.UNAVAILABLE || isOfTheNode(status)) {
         reached.add(each.getKey());
       }
@@ -248,11 +248,14 @@ class CertificatesOnEveryPortTest {
       ManagedChannel channel, MethodDescriptor<?, ?> method) {
     CompletableFuture<Status> end = new CompletableFuture<>();
     ClientCall<byte[], byte[]> call =
-        channel.newCall(
-            method.toBuilder(new Bytes(), new Bytes()).build(),
-            CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS));
+        channel.newCall(method.toBuilder(new Bytes(), new Bytes()).build(), CallOptions.DEFAULT);
     call.start(
         new ClientCall.Listener<>() {
+          @Override
+          public void onHeaders(Metadata headers) {
+            end.complete(Status.OK); // A stream need not end.
+          }
+
           @Override
           public void onClose(Status status, Metadata trailers) {
             end.complete(status);

@@ -29,6 +29,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,17 +151,25 @@ class EtcdFencesTest {
 
   @Test
   void aWriteWithItsReleaseSucceedsOnceHoweverManyOverlap() throws Exception {
-    long token = take("once", "a");
-    TxnRequest finish =
-        holding("once", token, op(put("once/a", "1")), op(txn(op(delete(keyOf("once")))))).build();
     KVGrpc.KVFutureStub async = KVGrpc.newFutureStub(cluster.channel());
-    int succeeded = 0;
-    for (var answer : Stream.generate(() -> async.txn(finish)).limit(20).toList()) {
-      succeeded += answer.get().getSucceeded() ? 1 : 0;
-    }
+    boolean haveOverlapped = false;
+    for (int round = 1; !haveOverlapped && round <= 100; round++) {
+      long token = take("once", "a");
+      TxnRequest finish =
+          holding("once", token, op(put("once/a", "1")), op(txn(op(delete(keyOf("once"))))))
+              .build();
 
-    assertThat(succeeded).isEqualTo(1);
-    assertThat(kv.range(get("once/a").build()).getKvs(0).getVersion()).isEqualTo(1);
+      var answers = Stream.generate(() -> async.txn(finish)).limit(20).toList();
+      haveOverlapped = answers.stream().noneMatch(Future::isDone);
+      int succeeded = 0;
+      for (var answer : answers) {
+        succeeded += answer.get().getSucceeded() ? 1 : 0;
+      }
+
+      assertThat(succeeded).isEqualTo(1);
+      assertThat(kv.range(get("once/a").build()).getKvs(0).getVersion()).isEqualTo(round);
+    }
+    assertThat(haveOverlapped).as("all were in flight at once").isTrue();
   }
 
   @Test

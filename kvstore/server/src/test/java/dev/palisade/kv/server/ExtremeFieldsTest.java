@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.palisade.proto.kv.GetRequest;
+import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.raft.NodeId;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,9 @@ class ExtremeFieldsTest {
 
   @Test
   void everyFieldMayHoldAnyValue() throws Exception {
-    try (ServerCluster cluster = new ServerCluster(directory, Map.of())) {
+    // It starts at the newest feature level; a lower one refuses new fields without reading them.
+    try (EtcdCluster newest = EtcdCluster.ofThree(directory)) {
+      ServerCluster cluster = newest.nodes();
       NodeId leader = cluster.leader();
       List<String> wrong = new ArrayList<>();
       int calls = 0;
@@ -78,6 +80,13 @@ class ExtremeFieldsTest {
       }
       assertThat(wrong).isEmpty();
       assertThat(calls).isGreaterThan(200);
+      assertThat(
+              cluster
+                  .kv(leader)
+                  .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("after")).build())
+                  .getRevision())
+          .as("the cluster has applied requests, and still serves")
+          .isGreaterThan(2);
       assertThat(cluster.halts).isEmpty();
     }
   }
@@ -100,7 +109,8 @@ class ExtremeFieldsTest {
             .setRequestMarshaller(marshaller(method.getInputType()))
             .setResponseMarshaller(marshaller(method.getOutputType()))
             .build();
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS);
+    int seconds = mayWait(method, Status.DEADLINE_EXCEEDED) ? 3 : 60;
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(seconds, TimeUnit.SECONDS);
     try {
       if (method.isServerStreaming()) {
         ClientCalls.blockingServerStreamingCall(channel, called, options, request)

@@ -12,6 +12,7 @@ import dev.palisade.proto.kv.FencedDetail;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.Guard;
+import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PastToken;
 import dev.palisade.proto.kv.ProtectRequest;
@@ -21,8 +22,11 @@ import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.raft.NodeId;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,8 +95,7 @@ class FencesOnEveryPathTest {
       assertThat(error.getFenced().getState().getHolder()).isEqualTo("bob");
     }
     GetRequest read = get().toBuilder().addGuards(guard(stale)).build();
-    Error unread =
-        ServerCluster.errorOf(catchThrowable(() -> cluster.kv(cluster.leader()).get(read)));
+    Error unread = refusalOf(cluster, kv -> kv.get(read));
     assertThat(unread.getFenced().getReason()).isEqualTo(FencedDetail.Reason.STALE);
     for (Error error : writeOnEveryPath(cluster, List.of(guard(live + 1000)), "unminted")) {
       assertThat(error.getCode()).isEqualTo(ErrorCode.FENCED);
@@ -112,7 +115,6 @@ class FencesOnEveryPathTest {
   /** Tries one write as a unary put, on the stream, and in transactions of both kinds. */
   private static List<Error> writeOnEveryPath(
       ServerCluster cluster, List<Guard> guards, String value) throws Exception {
-    List<Error> errors = new ArrayList<>();
     PutRequest put = put(guards, value);
     TxnRequest txn =
         TxnRequest.newBuilder()
@@ -121,16 +123,29 @@ class FencesOnEveryPathTest {
                 TxnOperation.newBuilder()
                     .setPut(TxnPut.newBuilder().setKey(put.getKey()).setValue(put.getValue())))
             .build();
-    cluster.atLeader(
-        leader -> cluster.kv(leader).get(get())); // This ensures that there is a stable leader.
-    NodeId leader = cluster.leader();
-    errors.add(ServerCluster.errorOf(catchThrowable(() -> cluster.kv(leader).put(put))));
-    errors.add(ServerCluster.errorOf(catchThrowable(() -> cluster.kv(leader).txn(txn))));
-    try (OperationStream stream = new OperationStream(cluster.channel(leader))) {
-      errors.add(stream.run(Operation.newBuilder().setPut(put)).getError());
-      errors.add(stream.run(Operation.newBuilder().setTxn(txn)).getError());
-    }
-    return errors;
+    return List.of(
+        refusalOf(cluster, kv -> kv.put(put)), refusalOf(cluster, kv -> kv.txn(txn)),
+        refusalOf(cluster, Operation.newBuilder().setPut(put)),
+            refusalOf(cluster, Operation.newBuilder().setTxn(txn)));
+  }
+
+  private static Error refusalOf(ServerCluster cluster, Function<KvGrpc.KvBlockingStub, ?> call) {
+    return ServerCluster.errorOf(
+        catchThrowable(() -> cluster.atLeader(leader -> call.apply(cluster.kv(leader)))));
+  }
+
+  private static Error refusalOf(ServerCluster cluster, Operation.Builder operation) {
+    return Awaitility.await("the answer of a leader")
+        .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> {
+              try (OperationStream stream =
+                  new OperationStream(cluster.channel(cluster.leader()))) {
+                return stream.run(operation).getError();
+              }
+            },
+            error -> !Set.of(ErrorCode.NOT_LEADER, ErrorCode.NO_QUORUM).contains(error.getCode()));
   }
 
   private static String valueAtLeader(ServerCluster cluster) {

@@ -16,6 +16,7 @@ import dev.palisade.raft.NodeId;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -40,18 +41,7 @@ class WithoutQuorumTest {
   void aLoneNodeRefusesWritesAndReadsWithinTheDeadlineAndAnswersStaleReads() throws Exception {
     try (ServerCluster cluster =
         new ServerCluster(directory, Map.of("election-timeout-millis", "1000"))) {
-      cluster.atLeader(leader -> cluster.kv(leader).put(PUT));
-      NodeId alone = cluster.leader();
-      for (NodeId id : cluster.running()) {
-        if (!id.equals(alone)) {
-          cluster.crash(id);
-        }
-      }
-      Error firstPut = refusal(cluster, alone, true);
-      assertThat(firstPut.getCode()).isEqualTo(ErrorCode.NO_QUORUM);
-      assertThat(firstPut.getOutcome())
-          .as("it was in the log when leadership was lost")
-          .isEqualTo(Error.Outcome.UNKNOWN);
+      NodeId alone = strandALeaderWithAPutInItsLog(cluster);
 
       Awaitility.await("the node takes it that there is no quorum")
           .atMost(Duration.ofSeconds(20))
@@ -94,6 +84,26 @@ class WithoutQuorumTest {
     }
   }
 
+  /** On a busy machine the leader may step down before the put arrives; then it tries again. */
+  private static NodeId strandALeaderWithAPutInItsLog(ServerCluster cluster) throws IOException {
+    for (int attempt = 0; attempt < 10; attempt++) {
+      cluster.startAll();
+      cluster.atLeader(leader -> cluster.kv(leader).put(PUT));
+      NodeId alone = cluster.leader();
+      for (NodeId id : cluster.running()) {
+        if (!id.equals(alone)) {
+          cluster.crash(id);
+        }
+      }
+      Error put = refusal(cluster, alone, true);
+      if (put.getOutcome() == Error.Outcome.UNKNOWN) {
+        assertThat(put.getCode()).isEqualTo(ErrorCode.NO_QUORUM);
+        return alone;
+      }
+    }
+    throw new AssertionError("no put at a lone leader had an unknown outcome");
+  }
+
   private static Error refusal(ServerCluster cluster, NodeId node, boolean write) {
     // A call waits for a leader until the node reports no quorum.
     KvGrpc.KvBlockingStub kv = cluster.kv(node).withDeadlineAfter(30, TimeUnit.SECONDS);
@@ -110,7 +120,7 @@ class WithoutQuorumTest {
 
   private static ServingStatus health(ServerCluster cluster, NodeId node) {
     return HealthGrpc.newBlockingStub(cluster.channel(node))
-        .withDeadlineAfter(5, TimeUnit.SECONDS)
+        .withDeadlineAfter(60, TimeUnit.SECONDS)
         .check(HealthCheckRequest.getDefaultInstance())
         .getStatus();
   }

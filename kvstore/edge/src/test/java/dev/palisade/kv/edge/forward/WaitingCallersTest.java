@@ -117,6 +117,10 @@ class WaitingCallersTest {
     Call call = deposed.await(deposed.connect(), put(1, "k", "v"), 9_000);
 
     assertThat(call.result().getError().getOutcome()).isEqualTo(Error.Outcome.UNKNOWN);
+    assertThat(deposed.leadership.isHere()).isFalse();
+    old.nodes.forEach(node -> node.sends = _ -> true);
+    old.pass(9_000);
+    assertThat(old.leader().call(get(1, "k")).result().getGet().getKv().getVersion()).isOne();
   }
 
   @Test

@@ -24,12 +24,18 @@ class TakeoverRulesTest {
   @Test
   void theAgreedCopyHasEveryAcknowledgedWrite() {
     int withWrites = 0;
+    int withALaggingMember = 0;
     for (int seed = 1; seed <= 2_000; seed++) {
       Cluster cluster = new Cluster(seed);
       cluster.run();
       withWrites += cluster.acknowledged.isEmpty() ? 0 : 1;
+      withALaggingMember +=
+          cluster.machines.stream().anyMatch(each -> each.log.size() < cluster.acknowledged.size())
+              ? 1
+              : 0;
     }
     assertThat(withWrites).isGreaterThan(1_000);
+    assertThat(withALaggingMember).isGreaterThan(100);
   }
 
   @Test

@@ -70,6 +70,8 @@ class TakeoverTest {
       assertThat(newest.consistentIndex())
           .isLessThan(reportOf(start("killed/b")).getLog().getIndex());
     }
+    assertThat(reportOf(start("killed/a")).getLog().getIndex())
+        .isLessThan(reportOf(start("killed/b")).getLog().getIndex());
 
     rounds(6, "killed/a", "killed/b", "killed/c");
 
