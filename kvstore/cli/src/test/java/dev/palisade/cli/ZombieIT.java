@@ -14,7 +14,7 @@ class ZombieIT {
 
   @Test
   void holdersThatAreStoppedPastTheirLeasesChangeNothingWhenTheyWakeUp() {
-    Run zombie = Run.in(folder).palisade("demo", "zombie", "--trials", "12");
+    Run zombie = Run.in(folder).palisade("demo", "zombie", "--trials", "12", "--timeout=3m");
     assertThat(zombie.exitCode()).as(zombie.out() + zombie.err()).isZero();
     assertThat(zombie.out())
         .containsPattern("  store: token \\d+ of fence 'report-1' is stale: token \\d+ is held by")

@@ -12,7 +12,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -36,7 +35,6 @@ import picocli.CommandLine.Option;
           + " late write."
     })
 final class ZombieCommand implements Callable<Integer> {
-  private static final Duration START = Duration.ofSeconds(60);
 
   /** Rounds without a single refusal after which something else must be wrong. */
   private static final int MOST_EMPTY_ROUNDS = 5;
@@ -68,7 +66,7 @@ final class ZombieCommand implements Callable<Integer> {
     long toldMillis;
     try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
       LocalClusterStart.startAll(throwAway.cluster());
-      LocalClusterStart.awaitLeader(throwAway.cluster(), START);
+      LocalClusterStart.awaitLeader(throwAway.cluster(), LocalClusterStart.patience(options));
       // Beside a node's files, which go with the cluster, also after Ctrl-C.
       Path reports =
           Files.createDirectory(throwAway.cluster().logFile(1).resolveSibling("reports"));

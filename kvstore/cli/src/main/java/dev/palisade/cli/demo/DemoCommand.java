@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.local.TemporaryCluster;
+import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.Json;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,7 +53,8 @@ public final class DemoCommand implements Callable<Integer> {
             new DemoScenario(
                 output,
                 throwAway.cluster(),
-                new Audience(options.environment(), output, isWatched))) {
+                new Audience(options.environment(), output, isWatched),
+                LocalClusterStart.patience(options))) {
       told.tell();
     }
     double seconds = (System.nanoTime() - start) / 1e9;

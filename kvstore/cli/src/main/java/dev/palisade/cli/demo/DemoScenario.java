@@ -25,7 +25,6 @@ final class DemoScenario implements AutoCloseable {
   /** How many steps there are. */
   static final int STEPS = 8;
 
-  private static final Duration START = Duration.ofSeconds(60);
   private static final Duration CALL = Duration.ofSeconds(10);
   private static final int WRITERS = 16;
 
@@ -38,11 +37,13 @@ final class DemoScenario implements AutoCloseable {
   private final LocalCluster cluster;
   private final PalisadeClient client;
   private final Audience audience;
+  private final Duration patience;
   private @Nullable FenceToken first;
   private @Nullable FenceToken second;
   private int killed;
 
-  DemoScenario(DemoOutput output, LocalCluster cluster, Audience audience) {
+  DemoScenario(DemoOutput output, LocalCluster cluster, Audience audience, Duration patience) {
+    this.patience = patience;
     this.output = output;
     this.audience = audience;
     this.cluster = cluster;
@@ -80,7 +81,7 @@ final class DemoScenario implements AutoCloseable {
             .map(process -> process.pid())
             .toList();
     output.tell("processes", pids.toString().replaceAll("[\\[\\]]", ""));
-    int leader = LocalClusterStart.awaitLeader(cluster, START);
+    int leader = LocalClusterStart.awaitLeader(cluster, patience);
     output.tell("leader", "node " + leader);
     output.tell("etcd API", String.join(",", cluster.file().etcdEndpoints()));
     audience.open(cluster);
@@ -161,15 +162,15 @@ final class DemoScenario implements AutoCloseable {
 
   /** Returns for how many milliseconds puts were unavailable. */
   private long killUnder(CountingLoad load) throws Exception {
-    String silence = "no put was acknowledged for " + START.toSeconds() + " s";
-    require(load.awaitNextPut(START), silence + " before the kill");
+    String silence = "no put was acknowledged for " + patience.toSeconds() + " s";
+    require(load.awaitNextPut(patience), silence + " before the kill");
     Thread.sleep(LOAD);
-    killed = LocalClusterStart.awaitLeader(cluster, START);
+    killed = LocalClusterStart.awaitLeader(cluster, patience);
     long before = load.acknowledged();
     require(cluster.kill(killed), "node " + killed + " had ended before the kill");
     long killedNanos = System.nanoTime();
     output.tell("SIGKILL", "node " + killed + ", the leader, after " + before + " puts");
-    require(load.awaitNextPut(START), silence + " after the kill");
+    require(load.awaitNextPut(patience), silence + " after the kill");
     long outageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos);
     Thread.sleep(LOAD);
     return outageMillis;
@@ -177,7 +178,7 @@ final class DemoScenario implements AutoCloseable {
 
   private String comeBack() throws Exception {
     cluster.start(killed);
-    int leader = LocalClusterStart.awaitLeader(cluster, START);
+    int leader = LocalClusterStart.awaitLeader(cluster, patience);
     output.tell("restart", "node " + killed + " replays its log and follows node " + leader);
     return "three nodes again";
   }
