@@ -29,12 +29,7 @@ class DamagedLeaderIT {
   void createIfAbsentDoesNotReplaceTheKeyAndTheNodeIsRepaired() throws Exception {
     try (TemporaryCluster temporary = TemporaryCluster.create(3)) {
       // Nothing but the transaction may find the damage, or depose the damaged leader.
-      temporary.configure(
-          "election-timeout-millis=3000",
-          "disk-deadline-millis=60000",
-          "evacuate-leader=false",
-          "canary-seconds=0",
-          "compare-states-seconds=0");
+      Clusters.keepLeader(temporary, "canary-seconds=0", "compare-states-seconds=0");
       LocalCluster cluster = temporary.cluster();
       LocalClusterStart.startAll(cluster);
       List<String> endpoints = cluster.file().clientEndpoints();
