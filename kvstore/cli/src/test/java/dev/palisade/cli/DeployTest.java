@@ -1,5 +1,6 @@
 package dev.palisade.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -102,6 +103,29 @@ class DeployTest {
                   .replace("node-1", "node-" + (i + 1))
                   .replace("NODE_ID, value: \"1", "NODE_ID, value: \"" + (i + 1)));
     }
+  }
+
+  @Test
+  void everyImageIsTheOneThatTheManualBuilds() throws IOException {
+    String version =
+        found("<version>(.*)</version>", Repository.root().resolve("pom.xml")).getFirst();
+    String image = "palisade:" + version;
+
+    assertThat(DEPLOY.resolveSibling("install.md"))
+        .content(UTF_8)
+        .contains("scripts/image target/release/palisade-" + version + "-linux")
+        .contains("image:" + version + " docker-daemon:" + image + "\n");
+    for (String file : List.of("kubernetes.yaml", "compose.yaml")) {
+      assertThat(found("image: (.*)", DEPLOY.resolve(file))).as(file).containsOnly(image);
+    }
+  }
+
+  private static List<String> found(String pattern, Path file) throws IOException {
+    return Pattern.compile(pattern)
+        .matcher(Files.readString(file))
+        .results()
+        .map(match -> match.group(1))
+        .toList();
   }
 
   @Test

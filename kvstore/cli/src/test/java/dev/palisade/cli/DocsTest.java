@@ -47,10 +47,9 @@ class DocsTest {
             .filter(line -> line.contains("<version>"))
             .findFirst()
             .orElseThrow();
-    // A release changes the version only in the build files.
-    String number = version.strip().replaceFirst("(-SNAPSHOT)?</version>", "");
     for (String document : List.of("README.md", "docs/client.md")) {
-      assertThat(read(document)).contains("<artifactId>palisade-client</artifactId>\n  " + number);
+      assertThat(read(document))
+          .contains("<artifactId>palisade-client</artifactId>\n  " + version.strip());
     }
   }
 
