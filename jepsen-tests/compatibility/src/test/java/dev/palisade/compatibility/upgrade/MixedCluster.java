@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A temporary cluster of real processes, in which each node may run another program. */
-final class MixedCluster implements AutoCloseable {
+sealed class MixedCluster implements AutoCloseable permits EtcdFlagsCluster {
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   /** The system property with the folder from which a local cluster starts its nodes. */
@@ -26,6 +26,7 @@ final class MixedCluster implements AutoCloseable {
 
   private final TemporaryCluster temporary;
   private final LocalCluster cluster;
+  private final List<String> settings;
 
   /** Starts no node yet. */
   MixedCluster(int nodes) throws IOException {
@@ -35,9 +36,10 @@ final class MixedCluster implements AutoCloseable {
   /** The same with further settings, each KEY=VALUE. */
   MixedCluster(int nodes, List<String> settings) throws IOException {
     temporary = TemporaryCluster.create(nodes);
-    temporary.configure(
+    this.settings =
         Stream.concat(Stream.of("compare-states-seconds=1", "keep-revisions=0"), settings.stream())
-            .toArray(String[]::new));
+            .toList();
+    temporary.configure(this.settings.toArray(String[]::new));
     cluster = temporary.cluster();
   }
 
@@ -46,18 +48,41 @@ final class MixedCluster implements AutoCloseable {
     for (int node = 1; node <= endpoints().size(); node++) {
       start(node, home);
     }
+    awaitLeader();
+  }
+
+  void awaitLeader() throws IOException, InterruptedException {
     LocalClusterStart.awaitLeader(cluster, PATIENCE);
   }
 
   void start(int node, Path home) throws IOException {
     System.setProperty(HOME, home.toString());
     try {
-      if (!cluster.start(node)) {
+      if (!launch(node)) {
         throw new IllegalStateException("node " + node + " is still running");
       }
     } finally {
       System.setProperty(HOME, TODAY.toString());
     }
+  }
+
+  /** Starts the program that the system property names; false if the node runs. */
+  boolean launch(int node) throws IOException {
+    return cluster.start(node);
+  }
+
+  /** With SIGTERM; false if the node was not running. */
+  boolean stop(int node) throws IOException, InterruptedException {
+    return cluster.stop(node);
+  }
+
+  /** The same with SIGKILL. */
+  boolean kill(int node) throws IOException, InterruptedException {
+    return cluster.kill(node);
+  }
+
+  List<String> settings() {
+    return settings;
   }
 
   LocalCluster processes() {
@@ -69,7 +94,7 @@ final class MixedCluster implements AutoCloseable {
   }
 
   String endpoint(int node) {
-    return cluster.file().node(node).clientEndpoint();
+    return endpoints().get(node - 1);
   }
 
   PalisadeClientBuilder client() {

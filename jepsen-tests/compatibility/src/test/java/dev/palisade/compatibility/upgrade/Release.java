@@ -27,16 +27,24 @@ record Release(String name) {
   private static final String HOME_IN_CHECKOUT = "kvstore/cli/target";
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
-  /** The releases that have a version number. */
+  /** The releases that have a version number; {@code -Dpalisade.releases=REGEX} selects some. */
   static List<Release> numbered() throws IOException {
     try (Stream<Path> folders = Files.list(RELEASED)) {
       return folders
           .map(folder -> folder.getFileName().toString())
           .filter(name -> name.matches("\\d+\\.\\d+\\.\\d+"))
+          .filter(name -> name.matches(System.getProperty("palisade.releases", ".*")))
           .sorted()
           .map(Release::new)
           .toList();
     }
+  }
+
+  /** Those that have {@code palisade etcd}, which came with 0.3.0. */
+  static List<Release> withEtcdFlags() throws IOException {
+    return numbered().stream()
+        .filter(each -> !List.of("0.1.0", "0.2.0").contains(each.name))
+        .toList();
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.palisade.client.NodeStatus.ComparedStates;
 import dev.palisade.client.Nodes;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.StateHash;
+import dev.palisade.raft.FeatureLevel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,24 +39,39 @@ class RollingUpgradeIT {
     List<String> settings =
         release.hasEtcdPortAndArchive() ? ArchivedMoments.settings(folder) : List.of();
     try (MixedCluster cluster = new MixedCluster(NODES.size(), settings)) {
-      try {
-        cluster.startAll(earlier);
-        try (Application application = new Application(cluster);
-            EtcdApplication etcd =
-                release.hasEtcdPortAndArchive()
-                    ? new EtcdApplication(cluster, application)
-                    : null) {
-          List<Workload> workloads =
-              etcd == null
-                  ? List.of(application)
-                  : List.of(application, etcd, new ArchivedMoments(cluster, application, folder));
-          new Operator(cluster, application.root().nodes(), workloads, release, earlier)
-              .upgradeAndReturn();
-        }
-      } catch (Exception | AssertionError e) {
-        e.addSuppressed(new AssertionError("the logs of the nodes" + cluster.logs()));
-        throw e;
+      upgradeUnderLoad(cluster, release, earlier, folder);
+    }
+  }
+
+  @ParameterizedTest(name = "from {0}", allowZeroInvocations = true)
+  @MethodSource("dev.palisade.compatibility.upgrade.Release#withEtcdFlags")
+  @Timeout(3_600)
+  void membersWithTheFlagsOfEtcdAreUpgradedAndReturnUnderLoad(Release release, @TempDir Path folder)
+      throws Exception {
+    Path earlier = release.home();
+    try (MixedCluster cluster =
+        new EtcdFlagsCluster(NODES.size(), ArchivedMoments.settings(folder))) {
+      upgradeUnderLoad(cluster, release, earlier, folder);
+    }
+  }
+
+  private static void upgradeUnderLoad(
+      MixedCluster cluster, Release release, Path earlier, Path folder) throws Exception {
+    try {
+      cluster.startAll(earlier);
+      try (Application application = new Application(cluster);
+          EtcdApplication etcd =
+              release.hasEtcdPortAndArchive() ? new EtcdApplication(cluster, application) : null) {
+        List<Workload> workloads =
+            etcd == null
+                ? List.of(application)
+                : List.of(application, etcd, new ArchivedMoments(cluster, application, folder));
+        new Operator(cluster, application.root().nodes(), workloads, release, earlier)
+            .upgradeAndReturn();
       }
+    } catch (Exception | AssertionError e) {
+      e.addSuppressed(new AssertionError("the logs of the nodes" + cluster.logs()));
+      throw e;
     }
   }
 
@@ -79,6 +95,7 @@ class RollingUpgradeIT {
         upgrade(node);
       }
       int newest = status(1).supportedFeatureLevel();
+      assertThat(newest).as("the level of today's program").isEqualTo(FeatureLevel.newest());
       awaitLevel(newest);
       if (newest == level) {
         for (int node : NODES) {
@@ -102,7 +119,7 @@ class RollingUpgradeIT {
     /** Today's program opens a snapshot of the release, and what followed it. */
     private void upgrade(int node) throws Exception {
       nodes().takeSnapshot(cluster.endpoint(node));
-      assertThat(cluster.processes().stop(node)).as("node %d was running", node).isTrue();
+      assertThat(cluster.stop(node)).as("node %d was running", node).isTrue();
       cluster.start(node, TODAY);
       check(node);
     }
@@ -111,7 +128,7 @@ class RollingUpgradeIT {
     private void goBack(int node) throws Exception {
       nodes().takeSnapshot(cluster.endpoint(node));
       checkWorkloads();
-      assertThat(cluster.processes().kill(node)).as("node %d was running", node).isTrue();
+      assertThat(cluster.kill(node)).as("node %d was running", node).isTrue();
       cluster.start(node, earlier);
       check(node);
       assertRunsTheRelease(node);
