@@ -69,7 +69,7 @@ class ProgramsIT {
 
   @Test
   void theFirstReleasesHaveRecords() throws IOException {
-    assertThat(releases()).contains("0.1.0", "0.2.0", BEFORE_THE_PROMISE);
+    assertThat(releases()).contains("0.1.0", "0.2.0", "0.3.0", BEFORE_THE_PROMISE);
   }
 
   @Test

@@ -18,6 +18,11 @@ record Address(int node, int peerPort, int clientPort, int etcdPort) {
     }
   }
 
+  /** Under {@code palisade etcd}, one port serves both APIs. */
+  Address withOneClientPort() {
+    return new Address(node, peerPort, etcdPort, etcdPort);
+  }
+
   String peers() {
     return HOST + ":" + peerPort;
   }

@@ -17,6 +17,9 @@ final class Answers {
   /** Stands for any timestamp after the frozen ones. */
   private static final long LATER = 1;
 
+  /** A number further above the epoch is not a revision; it may be the id of a lease. */
+  private static final long LATER_REVISIONS = 1_000;
+
   private static final Set<String> LEFT_OUT =
       Set.of(
           "Result.id",
@@ -117,7 +120,8 @@ final class Answers {
       case Long hash when field.getFullName().endsWith("ListAccessResponse.version") -> hash;
       case Long seconds when field.getFullName().endsWith("TimeToLiveResponse.TTL") ->
           Math.min(seconds, 1);
-      case Long number when number >= epochRevision -> epochRevision - number - 1;
+      case Long number when number >= epochRevision && number - epochRevision < LATER_REVISIONS ->
+          epochRevision - number - 1;
       default -> value;
     };
   }

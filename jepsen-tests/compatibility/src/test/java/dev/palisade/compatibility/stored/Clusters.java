@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -118,7 +120,20 @@ final class Clusters {
     return replay(restoredRows, data, live);
   }
 
-  /** Leaves an archive whose base has a file of several chunks. Its values pack well. */
+  /** Writes the backup in etcd's format. */
+  void writeEtcdSnapshot() throws IOException, InterruptedException {
+    Path password = Files.writeString(scratch.resolve("root.password"), Wire.ROOT_PASSWORD);
+    program.require(
+        "snapshot to-etcd %s --backup %s --root-password-file %s"
+            .formatted(
+                Source.ETCD_SNAPSHOT.backupArguments(), Source.BACKUP.backupArguments(), password));
+    lastIndexes.put(Source.ETCD_SNAPSHOT, lastIndexOf(Source.BACKUP));
+  }
+
+  /**
+   * Leaves an archive whose base has a file of several chunks. The store compresses each value
+   * alone, so equal random ones fill a blob file and still pack well.
+   */
   void runLarge() throws Exception {
     String flags =
         "--node-id 1 --cluster-id 5 --data %s --members %s%s"
@@ -126,10 +141,14 @@ final class Clusters {
     try (RunningNode node = new RunningNode(program, flags);
         Wire wire = Wire.plain(fixture, address)) {
       node.awaitLeading(wire);
-      for (String letter : List.of("a", "b", "c")) {
-        wire.execute(
-            Wire.NOBODY, "put { key: '%s' value: '%s' }".formatted(letter, letter.repeat(800_000)));
+      node.awaitOwnLevel(wire);
+      byte[] random = new byte[3_000];
+      new Random(1).nextBytes(random);
+      String value = Base64.getEncoder().encodeToString(random);
+      for (int key = 0; key < 900; key++) {
+        wire.execute(Wire.NOBODY, "put { key: '%s' value: '%s' }".formatted(key, value));
       }
+      asAdmin("snapshot now"); // Otherwise the next start may divide them among several files.
     }
     try (RunningNode node = new RunningNode(program, flags + backupTo("archive.large"));
         Wire wire = Wire.plain(fixture, address)) {
@@ -178,9 +197,12 @@ final class Clusters {
       first.awaitLeading(wire);
       first.await(
           "to write a state verdict",
-          () ->
-              Internals.entriesOf(data).stream()
-                  .anyMatch(entry -> entry.kind() == LogEntry.STATE_VERDICT));
+          () -> {
+            // A hash may come too late, and the leader compares again only after new entries.
+            wire.execute(Wire.ADMIN, "change_access { enforce: true }");
+            return Internals.entriesOf(data).stream()
+                .anyMatch(entry -> entry.kind() == LogEntry.STATE_VERDICT);
+          });
       asAdmin("member remove 3 --force");
       asAdmin("member add " + Address.free(4).member());
       asAdmin("member remove 4 --force");

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,12 @@ record Fixture(Path folder) {
 
   /** The same for the cluster that was restored from that backup, and left the data folder. */
   static final String RESTORED_LOG = "restored-cluster.log.gz";
+
+  /** The same for {@link Source#CONVERTED}, from the end of its takeover on. */
+  static final String CONVERTED_LOG = "converted.log.gz";
+
+  /** The {@link Internals#founding} of the {@link MemberFolders} that have a node. */
+  static final String FOUNDING = "founding.txt";
 
   /** The script of the {@link GeneratedLog}s. */
   static final String LIMITS = "limits.script";
@@ -122,9 +129,25 @@ record Fixture(Path folder) {
         if (entry.isDirectory()) {
           Files.createDirectories(path);
         } else {
-          Files.copy(zip, path);
+          copySparsely(zip, path);
         }
       }
+    }
+  }
+
+  /** Logs are allocated in advance, so most of their bytes are zeros that need no disk. */
+  private static void copySparsely(InputStream in, Path path) throws IOException {
+    byte[] zeros = new byte[65_536];
+    byte[] block = new byte[zeros.length];
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      long length = 0;
+      for (int read; (read = in.readNBytes(block, 0, block.length)) > 0; length += read) {
+        if (!Arrays.equals(block, 0, read, zeros, 0, read)) {
+          file.seek(length);
+          file.write(block, 0, read);
+        }
+      }
+      file.setLength(length);
     }
   }
 

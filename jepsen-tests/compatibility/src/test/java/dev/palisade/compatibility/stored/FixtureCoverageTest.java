@@ -1,13 +1,19 @@
 package dev.palisade.compatibility.stored;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.proto.raft.FoundingNode;
+import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +37,9 @@ class FixtureCoverageTest {
   /** Further rows of the releases that have feature level 3, and with it command 60. */
   private static final List<String> ROWS_OF_LEVEL_3 =
       List.of("meta row 2", "row of access of kind 3", "row of access of kind 4");
+
+  /** It takes a mebibyte of keys, so only {@link Source#FOUNDED} has this table. */
+  private static final String PARTS_OF_CHANGES = "table 17";
 
   /** Rows that the code has in no list. */
   private static final List<String> OTHER_ROWS =
@@ -67,6 +76,8 @@ class FixtureCoverageTest {
     if (expected.contains("command 80")) {
       expected.add("meta row 6"); // Feature level 5 also has the last id of a lease.
     }
+    expected.remove(PARTS_OF_CHANGES);
+    found.remove("meta row 17"); // A pause of the recorder leaves it; a generated log always does.
     expected.removeAll(notInARealRunOf(newest));
     if (expected.contains("command 70")) {
       expected.add("outcome 16"); // A whole transaction can name a compacted revision.
@@ -156,8 +167,109 @@ class FixtureCoverageTest {
 
     try (Stream<Path> objects = Files.walk(folder.resolve("archive.large"))) {
       assertThat(objects.map(Path::toString))
-          .anyMatch(name -> name.matches(".*-0{15}1-\\d+\\.sst"));
+          .anyMatch(name -> name.matches(".*-0{15}1-\\d+\\.blob"));
     }
+  }
+
+  @Test
+  void aGeneratedLogRisesThroughEveryLevelUpToThatOfTheRealClusters() throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    int level =
+        RecordedLog.parse(newest.read(Fixture.FIRST_LOG)).entries().stream()
+            .filter(entry -> entry.kind() == LogEntry.MEMBERSHIP)
+            .mapToInt(entry -> entry.payload().byteAt(1))
+            .max()
+            .orElseThrow();
+
+    assertThat(level).isGreaterThanOrEqualTo(9);
+    assertRisesTo(level, newest.read(Fixture.LIMITS));
+  }
+
+  @Test
+  void theScriptForTheNextReleaseRisesToTodaysLevel() throws IOException {
+    assertRisesTo(FeatureLevel.newest(), Recording.resource(Fixture.LIMITS));
+  }
+
+  private static void assertRisesTo(int level, List<String> script) {
+    List<String> rising = GeneratedLog.logsOf(script).get("levels that rise over stored data");
+
+    assertThat(levelsIn(rising)).isEqualTo(IntStream.rangeClosed(2, level).boxed().toList());
+    assertThat(levelsIn(script).getFirst()).as("the level of the other logs").isEqualTo(level);
+  }
+
+  private static List<Integer> levelsIn(List<String> lines) {
+    String head = "1 kind 2 : 0x01";
+    return lines.stream()
+        .filter(line -> line.startsWith(head))
+        .map(line -> Integer.parseInt(line, head.length(), head.length() + 2, 16))
+        .toList();
+  }
+
+  @Test
+  void foldersAndBackupsHaveBlobFiles(@TempDir Path folder) throws IOException {
+    Fixture.all().getLast().unpack(folder);
+
+    for (String name : List.of("data", "founded", "archive.encrypted")) {
+      assertThat(folder.resolve(name)).isDirectoryRecursivelyContaining("glob:**.blob");
+    }
+    assertThat(folder.resolve("backup")).content(ISO_8859_1).containsPattern("\\d{6}\\.blob");
+  }
+
+  @Test
+  void theFoundedFolderHasItsCharterAndARevisionInParts(@TempDir Path folder) throws IOException {
+    Fixture.all().getLast().unpack(folder);
+    Path data = folder.resolve(Source.FOUNDED.label());
+
+    assertThat(Internals.founding(data)).endsWith("token 'frozen', data ''");
+    assertThat(Coverage.of(Internals.rowsOf(data))).contains(PARTS_OF_CHANGES);
+  }
+
+  @Test
+  void theConvertedFolderHasWhatEtcdHadOnlyLogged(@TempDir Path folder) throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    newest.unpack(folder);
+    Path data = folder.resolve(Source.CONVERTED.label());
+
+    assertThat(data.resolve("takeover/record")).isNotEmptyFile();
+    assertThat(data.resolve("takeover/copy")).doesNotExist();
+    assertThat(Coverage.of(Internals.rowsOf(data))).contains("meta row 16");
+    assertThat(data.resolve("member/snap/db"))
+        .content(ISO_8859_1)
+        .contains("mutex/7")
+        .doesNotContain(MemberFolders.ONLY_LOGGED);
+    assertThat(newest.read(Source.CONVERTED.answersFile()))
+        .anyMatch(line -> line.contains(MemberFolders.ONLY_LOGGED));
+  }
+
+  @Test
+  void theUnfinishedTakeoverHasNoNodeAndItsAnswersDependOnItsVote(@TempDir Path folder)
+      throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    newest.unpack(folder);
+    Path data = folder.resolve(Source.UNFINISHED_TAKEOVER.label());
+    byte[] vote = Files.readAllBytes(data.resolve("bootstrap/vote"));
+    long votedId = FoundingNode.parseFrom(ByteBuffer.wrap(vote).position(8)).getClusterId();
+
+    assertThat(data.toFile().list()).containsOnly("member", "proxy", "takeover", "bootstrap");
+    assertThat(data.resolve("takeover").toFile().list()).contains("record", "copy");
+    assertThat(newest.read(Source.UNFINISHED_TAKEOVER.answersFile()))
+        .anyMatch(
+            line ->
+                line.contains("cluster_id: " + votedId + " ")
+                    && line.contains(MemberFolders.ONLY_LOGGED));
+  }
+
+  @Test
+  void theSnapshotForEtcdIsADatabaseOfBboltThatBringsItsFencesBack(@TempDir Path folder)
+      throws IOException {
+    Fixture newest = Fixture.all().getLast();
+    newest.unpack(folder);
+    byte[] file = Files.readAllBytes(folder.resolve(Source.ETCD_SNAPSHOT.backupArguments()));
+
+    assertThat(HexFormat.of().formatHex(file, 16, 20)).as("the magic number").isEqualTo("edda0ced");
+    assertThat(newest.read(Source.ETCD_SNAPSHOT.answersFile()))
+        .anyMatch(line -> line.contains("list_fences") && line.contains("2/guarded/"))
+        .anyMatch(line -> line.startsWith("moved-1:") && line.contains("value: \"three\""));
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateInspection;
+import dev.palisade.kv.server.bootstrap.NodeFolder;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.codec.OutcomeCodec;
@@ -30,7 +31,11 @@ import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Entry;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.EntryKind;
+import dev.palisade.raft.Membership;
 import dev.palisade.raft.log.LogInspection;
+import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.runtime.ReadOnlyDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -164,6 +169,26 @@ final class Internals {
     return lines;
   }
 
+  /** What {@code bootstrap/identity} in this data folder says. Only that file has the charter. */
+  static String founding(Path dataFolder) throws IOException {
+    try (NodeFolder folder = new NodeFolder(dataFolder)) {
+      Identity identity = folder.identity();
+      Charter charter = Objects.requireNonNull(identity.charter(), "the charter in " + dataFolder);
+      return "cluster %d, node %d, first members %s, founders %s, token '%s', data '%s'"
+          .formatted(
+              identity.clusterId(),
+              identity.self().value(),
+              hexOf(identity.initial()),
+              hexOf(charter.members()),
+              charter.token(),
+              charter.fingerprint());
+    }
+  }
+
+  private static String hexOf(Membership members) {
+    return HEX.formatHex(ByteString.copyFrom(MembershipCodec.encode(members)).toByteArray());
+  }
+
   /** Every setting with its default; empty if it has none. */
   static Map<String, String> settings() {
     Map<String, String> settings = new LinkedHashMap<>();
@@ -217,8 +242,14 @@ final class Internals {
     number(kinds, "denied for reason", Outcome.Denied.Reason.values().length);
     number(kinds, "row of a fence of kind", Outcome.FenceKind.values().length);
     number(kinds, "row of a place in mode", LockShare.Mode.values().length);
-    number(kinds, "credential", Credential.class.getPermittedSubclasses().length);
+    number(kinds, "credential", recordsOf(Credential.class));
     return kinds;
+  }
+
+  private static int recordsOf(Class<?> type) {
+    return type.isSealed()
+        ? Arrays.stream(type.getPermittedSubclasses()).mapToInt(Internals::recordsOf).sum()
+        : 1;
   }
 
   private static void number(List<String> kinds, String name, int count) {

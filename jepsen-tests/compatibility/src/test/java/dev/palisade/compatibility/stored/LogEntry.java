@@ -10,6 +10,7 @@ import java.util.HexFormat;
  */
 record LogEntry(long index, long term, int kind, long hlc, ByteString payload) {
   static final int COMMAND = 1;
+  static final int MEMBERSHIP = 2;
   static final int STATE_VERDICT = 4;
 
   /** Reads what {@link #line} wrote. */
@@ -40,6 +41,10 @@ record LogEntry(long index, long term, int kind, long hlc, ByteString payload) {
     }
     if ((bits & 4) != 0) {
       fields.skipBytes();
+      fields.number();
+    }
+    if ((bits & 16) != 0) {
+      fields.number();
       fields.number();
     }
     return fields;

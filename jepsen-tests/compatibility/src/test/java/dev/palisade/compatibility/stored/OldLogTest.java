@@ -26,8 +26,8 @@ class OldLogTest {
       logs.add(Arguments.of(release, Fixture.FIRST_LOG));
       logs.add(Arguments.of(release, Fixture.RESTORED_LOG));
     }
-    for (Fixture release : Fixture.with(Fixture.CONVERSATION_LOG)) {
-      logs.add(Arguments.of(release, Fixture.CONVERSATION_LOG));
+    for (String name : List.of(Fixture.CONVERSATION_LOG, Fixture.CONVERTED_LOG)) {
+      Fixture.with(name).forEach(release -> logs.add(Arguments.of(release, name)));
     }
     return logs;
   }

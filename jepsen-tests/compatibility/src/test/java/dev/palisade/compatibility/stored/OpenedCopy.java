@@ -30,30 +30,38 @@ final class OpenedCopy implements AutoCloseable {
       Program program,
       Fixture fixture,
       Address address,
-      String flags,
-      boolean isSecure,
+      ProcessBuilder command,
+      Source source,
       long frozenHlc)
       throws Exception {
     this.fixture = fixture;
     this.address = address;
     this.frozenHlc = frozenHlc;
     certificates = program.folder().resolve("certs");
-    String all = flags;
+    boolean isSecure = source == Source.ENCRYPTED_BACKUP;
     if (isSecure) {
       CertificateDates.lift(certificates);
-      all += " --tls certs/node-1";
+      command.command().add("--tls=certs/node-1");
       wire = Wire.secure(fixture, address, certificates.resolve("client-visitor"));
     } else {
-      wire = Wire.plain(fixture, address);
+      wire = Wire.plain(fixture, address, source.admin());
     }
     etcd = !isSecure && fixture.has(Fixture.ETCD_SCHEMA) ? new EtcdAnswers(fixture, address) : null;
-    node = new RunningNode(program, etcd == null ? all : all + " --listen-etcd " + address.etcd());
+    if (etcd != null && !source.isMemberFolder()) {
+      command.command().add("--listen-etcd=" + address.etcd());
+    }
+    node = new RunningNode(command);
   }
 
   /** Unpacks the files into the program's folder, and waits until a node serves them. */
   static OpenedCopy of(Program program, Fixture fixture, Source source, long frozenHlc)
       throws Exception {
     fixture.unpack(program.folder());
+    if (source.isMemberFolder()) {
+      Address address = Address.free(1).withOneClientPort();
+      ProcessBuilder member = MemberFolders.command(program, source, address);
+      return new OpenedCopy(program, fixture, address, member, source, frozenHlc).serving(false);
+    }
     Address address = Address.free(1);
     String flags = "--members " + address.member();
     boolean isRestored = source != Source.DATA_FOLDER;
@@ -62,10 +70,8 @@ final class OpenedCopy implements AutoCloseable {
       program.require(
           "snapshot restore " + source.restoreArguments(frozenHlc) + " --node-id 1 " + flags);
     }
-    flags += " --config settings.properties";
-    return new OpenedCopy(
-            program, fixture, address, flags, source == Source.ENCRYPTED_BACKUP, frozenHlc)
-        .serving(isRestored);
+    ProcessBuilder server = program.builder("server --config settings.properties " + flags);
+    return new OpenedCopy(program, fixture, address, server, source, frozenHlc).serving(isRestored);
   }
 
   /**
@@ -75,7 +81,9 @@ final class OpenedCopy implements AutoCloseable {
     Address address = Address.free(1);
     String flags =
         "--node-id 1 --cluster-id 4 --data data --members " + address.member() + Clusters.QUIET;
-    return new OpenedCopy(program, fixture, address, flags, false, 0).serving(false);
+    return new OpenedCopy(
+            program, fixture, address, program.builder("server " + flags), Source.DATA_FOLDER, 0)
+        .serving(false);
   }
 
   private OpenedCopy serving(boolean isRestored) throws Exception {

@@ -47,7 +47,12 @@ record Program(Path checkout, Path folder) {
 
   /** The same for a command that calls a node as the administrator. */
   String asAdmin(Address node, String command) throws IOException, InterruptedException {
-    Path login = Files.writeString(Files.createTempFile("palisade", ".login"), Wire.ADMIN);
+    return as(Wire.ADMIN, node, command);
+  }
+
+  /** The same with a token or NAME:PASSWORD. */
+  String as(String secret, Address node, String command) throws IOException, InterruptedException {
+    Path login = Files.writeString(Files.createTempFile("palisade", ".login"), secret);
     try {
       return require(
           "%s --endpoints %s --login %s --timeout 60s".formatted(command, node.clients(), login));

@@ -69,7 +69,7 @@ final class Questions {
 
   /** Returns the answer. */
   String ask(String question) throws Exception {
-    return ask(Wire.ADMIN, question);
+    return ask(copy.wire().admin(), question);
   }
 
   String ask(String login, String question) throws Exception {
@@ -84,6 +84,6 @@ final class Questions {
   }
 
   private Message look(String read) throws Exception {
-    return copy.wire().execute(Wire.ADMIN, read);
+    return copy.wire().execute(copy.wire().admin(), read);
   }
 }

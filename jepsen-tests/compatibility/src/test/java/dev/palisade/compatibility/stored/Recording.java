@@ -28,6 +28,10 @@ final class Recording {
           "snapshot verify --deep " + Source.ENCRYPTED_ARCHIVE.backupArguments(),
           "snapshot restore archive --at-revision 20 --data past --node-id 1 --cluster-id 9"
               + " --members 1=127.0.0.1:1,127.0.0.1:2",
+          "snapshot verify --deep " + Source.ETCD_SNAPSHOT.backupArguments(),
+          "snapshot verify --deep unfinished-takeover/takeover/copy",
+          "inspect state converted",
+          "inspect state founded",
           "audit verify data/audit",
           "audit show data/audit",
           "chaos check chaos",
@@ -43,6 +47,7 @@ final class Recording {
           "revoked-token-1",
           "dropped-token-1",
           "worker-1:secret-1",
+          "moved-1:hashed-by-etcd",
           "worker-1:wrong");
 
   private final Path checkout;
@@ -79,6 +84,9 @@ final class Recording {
     Files.write(fixture.folder().resolve(Fixture.SCHEMA), Internals.schema());
     Files.write(fixture.folder().resolve(Fixture.ETCD_SCHEMA), Internals.etcdSchema());
     fixture.write(Fixture.KINDS, Internals.kinds());
+    System.out.println("founding a cluster with etcd's flags, and taking over from etcd");
+    MemberFolders members = new MemberFolders(fixture, new Program(checkout, files));
+    members.write();
     System.out.println("calling a new cluster through both APIs");
     recordConversation();
     Clusters clusters = new Clusters(fixture, new Program(checkout, files), work, scenario);
@@ -88,6 +96,7 @@ final class Recording {
     System.out.println("running the restored cluster");
     RecordedLog restored = clusters.runRestored();
     fixture.write(Fixture.RESTORED_LOG, restored.lines());
+    clusters.writeEtcdSnapshot();
     System.out.println("making a large archive, certificates, a local cluster and a chaos run");
     clusters.runLarge();
     makeCertificates();
@@ -97,6 +106,11 @@ final class Recording {
     fixture.pack(files);
     System.out.println("asking the release about its files");
     for (Source source : Source.values()) {
+      if (source.isMemberFolder()) {
+        members.recordAnswers(
+            new Program(checkout, Files.createTempDirectory(work, "copy")), source);
+        continue;
+      }
       RecordedLog log = source == Source.ARCHIVE ? first : restored;
       long frozenHlc = log.at(clusters.lastIndexOf(source)).entry().hlc();
       recordAnswers(source, clusters.revisionsOf(source), frozenHlc);

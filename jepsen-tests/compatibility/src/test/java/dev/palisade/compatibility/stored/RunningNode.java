@@ -18,13 +18,12 @@ final class RunningNode implements AutoCloseable {
   private final Path output;
 
   RunningNode(Program program, String flags) throws IOException {
+    this(program.builder("server " + flags));
+  }
+
+  RunningNode(ProcessBuilder command) throws IOException {
     output = Files.createTempFile("palisade-node", ".log");
-    process =
-        program
-            .builder("server " + flags)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    process = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
   }
 
   /** Waits until the node leads and has applied its whole log, and returns its status. */
@@ -42,7 +41,7 @@ final class RunningNode implements AutoCloseable {
           }
         });
     // A linearizable read waits for the first entry of the term, which may begin an epoch.
-    wire.execute(Wire.ADMIN, "get { key: 'any' }");
+    wire.execute(wire.admin(), "get { key: 'any' }");
     return wire.call("Node/Status", "");
   }
 
@@ -63,6 +62,14 @@ final class RunningNode implements AutoCloseable {
     await(
         "to archive its log",
         () -> Wire.number(wire.call("Node/Status", ""), "backup.restorable_hlc") >= hlc);
+  }
+
+  /** Waits until the process ends by itself, and returns its log. */
+  String awaitExit() throws IOException, InterruptedException {
+    if (!process.waitFor(PATIENCE)) {
+      throw new IOException("the node did not exit in time; its log:\n" + Files.readString(output));
+    }
+    return Files.readString(output);
   }
 
   /** Fails with the node's log if the node exits first, or the condition takes too long. */

@@ -14,7 +14,15 @@ enum Source {
   ARCHIVE("archive", "archive"),
 
   /** That of the restored cluster. */
-  ENCRYPTED_ARCHIVE("encrypted-archive", "archive.encrypted --key-file backup.key");
+  ENCRYPTED_ARCHIVE("encrypted-archive", "archive.encrypted --key-file backup.key"),
+
+  /** The backup in etcd's format. From 0.3.0 on, as all that follow. */
+  ETCD_SNAPSHOT("etcd-snapshot", "snapshot.db"),
+
+  /** This and the next two are the {@link MemberFolders}. */
+  FOUNDED("founded", ""),
+  CONVERTED("converted", ""),
+  UNFINISHED_TAKEOVER("unfinished-takeover", "");
 
   private final String label;
   private final String backupArguments;
@@ -30,6 +38,20 @@ enum Source {
    */
   String answersFile() {
     return label + ".answers.gz";
+  }
+
+  /** Whether it is a data folder of {@code palisade etcd}, which has the name {@link #label}. */
+  boolean isMemberFolder() {
+    return this == FOUNDED || this == CONVERTED || this == UNFINISHED_TAKEOVER;
+  }
+
+  String label() {
+    return label;
+  }
+
+  /** The login of its administrator. */
+  String admin() {
+    return isMemberFolder() ? Wire.ROOT : Wire.ADMIN;
   }
 
   /** What names the backup for the {@code snapshot} commands. */

@@ -41,6 +41,10 @@ class StoredDataIT {
     return Fixture.with(Fixture.CONVERSATION);
   }
 
+  static List<Fixture> foundings() throws IOException {
+    return Fixture.with(Fixture.FOUNDING);
+  }
+
   static List<Fixture> exports() throws IOException {
     return Fixture.with(Fixture.EXPORT);
   }
@@ -149,5 +153,14 @@ class StoredDataIT {
 
     assertThat(Internals.localCluster(folder.resolve("local")))
         .isEqualTo(release.read(Fixture.LOCAL_CLUSTER));
+  }
+
+  /** A node that cannot read this record starts all the same, but turns a late founder away. */
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("foundings")
+  void theRecordOfAFoundingNamesTheSameClusterAndCharter(Fixture release) throws IOException {
+    release.unpack(folder);
+
+    assertThat(MemberFolders.foundingsIn(folder)).isEqualTo(release.read(Fixture.FOUNDING));
   }
 }

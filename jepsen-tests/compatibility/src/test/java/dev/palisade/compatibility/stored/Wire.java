@@ -40,6 +40,8 @@ import java.util.function.Predicate;
  */
 final class Wire implements AutoCloseable {
   static final String ADMIN = "admin-token";
+  static final String ROOT_PASSWORD = "root-secret";
+  static final String ROOT = "root:" + ROOT_PASSWORD;
   static final String NOBODY = "nobody";
 
   static final long PATIENCE_MILLIS = 60_000;
@@ -49,8 +51,11 @@ final class Wire implements AutoCloseable {
 
   private final Map<String, Descriptors.ServiceDescriptor> services = new HashMap<>();
   private final ManagedChannel channel;
+  private final String admin;
 
-  private Wire(List<FileDescriptor> schema, int port, ChannelCredentials credentials) {
+  private Wire(
+      List<FileDescriptor> schema, int port, ChannelCredentials credentials, String admin) {
+    this.admin = admin;
     schema.forEach(file -> file.getServices().forEach(each -> services.put(each.getName(), each)));
     channel =
         Grpc.newChannelBuilderForAddress(Address.HOST, port, credentials)
@@ -59,8 +64,16 @@ final class Wire implements AutoCloseable {
   }
 
   static Wire plain(Fixture fixture, Address address) throws Exception {
+    return plain(fixture, address, ADMIN);
+  }
+
+  /** The same for a cluster whose administrator has this login. */
+  static Wire plain(Fixture fixture, Address address, String admin) throws Exception {
     return new Wire(
-        fixture.schema(Fixture.SCHEMA), address.clientPort(), InsecureChannelCredentials.create());
+        fixture.schema(Fixture.SCHEMA),
+        address.clientPort(),
+        InsecureChannelCredentials.create(),
+        admin);
   }
 
   /** Connects to the port for etcd's API. */
@@ -68,7 +81,8 @@ final class Wire implements AutoCloseable {
     return new Wire(
         fixture.schema(Fixture.ETCD_SCHEMA),
         address.etcdPort(),
-        InsecureChannelCredentials.create());
+        InsecureChannelCredentials.create(),
+        ADMIN);
   }
 
   /** Connects with the certificate in a folder. */
@@ -79,12 +93,17 @@ final class Wire implements AutoCloseable {
         TlsChannelCredentials.newBuilder()
             .keyManager(tls.resolve("tls.crt").toFile(), tls.resolve("tls.key").toFile())
             .trustManager(tls.resolve("ca.crt").toFile())
-            .build());
+            .build(),
+        ADMIN);
+  }
+
+  String admin() {
+    return admin;
   }
 
   /** Calls a method with one answer, such as {@code Node/Status}, as the administrator. */
   Message call(String method, String request) throws Exception {
-    return exchange(ADMIN, method, request, _ -> true).getFirst();
+    return exchange(admin, method, request, _ -> true).getFirst();
   }
 
   /** The {@code Result} of the {@code Operation} with these fields. */
