@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The process of an attack. It repeats its round until the standard input ends, and then removes
- * what it wrote to the store. The exit code is 0 if both succeeded.
+ * The process of an attack. It prints a line when it begins, repeats its round until the standard
+ * input ends, and then removes what it wrote to the store. The exit code is 0 if both succeeded.
  */
 public final class AttackProgram {
   private AttackProgram() {}
@@ -23,8 +23,10 @@ public final class AttackProgram {
     List<Victim> nodes = Arrays.stream(arguments[2].split(",", -1)).map(Victim::parse).toList();
     Thread attacker = Thread.currentThread();
     AtomicBoolean stopped = new AtomicBoolean();
-    Thread.ofPlatform().daemon().name("input").start(() -> awaitEnd(attacker, stopped));
+    Thread.ofPlatform().daemon().name("input").start(() -> awaitEnd(round, attacker, stopped));
     try (Victims victims = new Victims(nodes)) {
+      victims.status(nodes.getFirst()); // The first call of a JVM takes long.
+      System.out.println("attacking");
       attack(round, victims, rng, stopped);
       Thread.interrupted(); // The interrupt was for the attack and must not end the cleanup early.
       victims.hangUp();
@@ -48,13 +50,16 @@ public final class AttackProgram {
     }
   }
 
-  private static void awaitEnd(Thread attacker, AtomicBoolean stopped) {
+  private static void awaitEnd(Round round, Thread attacker, AtomicBoolean stopped) {
     try {
       while (System.in.read() >= 0) {
         // The input contains nothing; only its end matters.
       }
     } catch (IOException ended) {
       // An unreadable input counts as ended.
+    }
+    if (!round.needsCleanUp()) {
+      Runtime.getRuntime().halt(0); // Closing thousands of channels would take seconds.
     }
     stopped.set(true);
     attacker.interrupt();

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
@@ -118,6 +119,11 @@ final class Hoarding implements Round {
   }
 
   @Override
+  public boolean needsCleanUp() {
+    return true;
+  }
+
+  @Override
   public void cleanUp(Victims victims) throws InterruptedException {
     ManagedChannel channel = victims.connect(victims.leader().client());
     Guard guard = Guard.newBuilder().setFence(FENCE).setToken(grant(channel)).build();
@@ -128,10 +134,12 @@ final class Hoarding implements Round {
         i ->
             Operation.newBuilder()
                 .setUnprotect(UnprotectRequest.newBuilder().setPrefix(prefix(i)).addGuards(guard)));
+    CountDownLatch closed = new CountDownLatch(sessions.size());
     for (long session : sessions) {
       byte[] close = CloseSessionRequest.newBuilder().setSession(session).build().toByteArray();
-      Victims.ask(channel, SessionsGrpc.getCloseMethod(), close);
+      Victims.send(channel, SessionsGrpc.getCloseMethod(), close, closed);
     }
+    closed.await(WAIT_SECONDS, TimeUnit.SECONDS);
     sessions.clear();
     prefixes = 0;
     victims.hangUp();

@@ -10,15 +10,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
  * Attacks on Palisade's nodes, each in a separate process. A real attacker would use another
- * machine. Here it shares the cores with the nodes and the honest clients, so it runs at the lowest
- * priority. If honest calls become slower, the nodes are then the cause, and not the lack of cores.
- * Thread-safe.
+ * machine. Here it shares the cores with the nodes and the honest clients, so it runs at a lower
+ * priority, with a third of their share. At the lowest one, a busy machine would neither start nor
+ * stop it. Thread-safe.
  */
 public final class PalisadeAttacks implements Attacks {
+  private static final long START_SECONDS = 20;
   private static final long END_MILLIS = 20_000;
   private static final int HEAP_MIB = 512;
 
@@ -30,12 +35,31 @@ public final class PalisadeAttacks implements Attacks {
             .map(node -> new Victim(node.client(), node.peerBind()).toString())
             .collect(Collectors.joining(","));
     Path log = nodes.getFirst().directory().resolveSibling("attack-" + name + ".log");
-    List<String> line = new ArrayList<>(List.of("nice", "-n", "19"));
+    List<String> line = new ArrayList<>(List.of("nice", "-n", "5"));
     line.addAll(
         JavaProgram.line(
             AttackProgram.class, HEAP_MIB, List.of(name, Long.toString(seed), victims)));
     ClientProcess process = cluster.startClient("attack-" + name, line, log);
+    awaitStart(process, name, log);
     return () -> end(process, name, log);
+  }
+
+  /** On a busy machine, a short attack could otherwise be over before its program has started. */
+  private static void awaitStart(ClientProcess process, String name, Path log) {
+    FutureTask<Integer> signal = new FutureTask<>(process.output()::read);
+    Thread.ofPlatform().daemon().name("attack-start").start(signal);
+    try {
+      if (signal.get(START_SECONDS, TimeUnit.SECONDS) >= 0) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // Reported below.
+    }
+    process.close();
+    throw new ClusterException(
+        "the attack '%s' did not start within %d s; see %s".formatted(name, START_SECONDS, log));
   }
 
   private static void end(ClientProcess process, String name, Path log) {

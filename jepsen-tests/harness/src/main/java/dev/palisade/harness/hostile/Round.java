@@ -12,6 +12,11 @@ interface Round {
    */
   void run(Victims victims, RandomGenerator rng) throws InterruptedException;
 
+  /** Whether {@link #cleanUp} has work to do. */
+  default boolean needsCleanUp() {
+    return false;
+  }
+
   /** Removes what the attack wrote to the store; by default there is nothing to remove. */
   default void cleanUp(Victims victims) throws InterruptedException {}
 
