@@ -1,14 +1,17 @@
 // Assembles the page.
+// Rates and gaps count from the first call to the last event of a client. Before that, the nodes start.
+const firstCall = operations.begin.reduce((a, b) => Math.min(a, b), whole);
+const lastCall = operations.begin.reduce((last, begin, i) => Math.max(last, operations.ending[i] === INFO ? begin : operations.end[i]), firstCall);
 // The longest time without a success. Refusals and unknown outcomes do not count as successes.
 function longestWithoutSuccess() {
-  let last = 0, longest = 0;
+  let last = firstCall, longest = 0;
   for (let n = 0; n < byEnd.length; n++) {
     const i = byEnd[n];
-    // Actions on clients do not count as successes of the system.
-    if (operations.ending[i] !== OK || ["pause", "resume"].includes(operations.functions[operations.f[i]])) continue;
+    // Stale reads need no leader, and actions on clients are no successes of the system.
+    if (operations.ending[i] !== OK || /stale|^pause$|^resume$/.test(operations.functions[operations.f[i]])) continue;
     longest = Math.max(longest, ends[n] - last); last = ends[n];
   }
-  return Math.max(longest, whole - last);
+  return Math.max(longest, lastCall - last);
 }
 function quantileOf(q) {
   const some = [];
@@ -31,7 +34,7 @@ function header() {
   tile(whole3(operations.n), "operations: " + whole3(counts[OK]) + " ok, " + whole3(counts[FAIL]) + " failed, " + whole3(counts[INFO]) + " unknown");
   tile(whole3(faults.length), "faults of " + new Set(faults.map(fault => fault.name)).size + " kinds");
   if (leaders.size) tile(whole3(leaders.size), (leaders.size === 1 ? "leader" : "leaders") + ", terms " + Math.min(...terms) + " to " + Math.max(...terms));
-  tile(whole3(counts[OK] / whole) + "/s", "answered ok");
+  tile(whole3(counts[OK] / Math.max(0.001, lastCall - firstCall)) + "/s", "answered ok");
   if (median !== null) tile(duration(median), "median latency, p99 " + duration(slow));
   tile(duration(longestWithoutSuccess()), "longest time without a success");
   const stale = fences.reduce((sum, fence) => sum + fence.refused, 0), landed = fences.reduce((sum, fence) => sum + fence.landed, 0);

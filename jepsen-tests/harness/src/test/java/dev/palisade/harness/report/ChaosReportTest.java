@@ -78,6 +78,20 @@ class ChaosReportTest {
   }
 
   @Test
+  void ratesAndGapsCountFromTheFirstCall() throws Exception {
+    minimal(
+        """
+        {"process":0,"type":"invoke","f":"write","value":1,"time":13000000000}
+        {"process":0,"type":"ok","f":"write","value":1,"time":13100000000}
+        {"process":0,"type":"invoke","f":"write","value":2,"time":13200000000}
+        {"process":0,"type":"ok","f":"write","value":2,"time":13500000000}
+        """);
+
+    assertThat(browse(ChaosReport.write(folder), ""))
+        .contains("<b>4/s</b>", "<b>400 ms</b><span>longest time without a success");
+  }
+
+  @Test
   void aWriteThatOverlapsTheNewGrantIsNotStale() throws Exception {
     minimal(
         """
