@@ -8,6 +8,10 @@ final class Findings {
 
   private Findings() {}
 
+  static String times(long count) {
+    return count == 1 ? "once" : count + " times";
+  }
+
   /** The first finding, and how many more there are. */
   static String text(List<String> findings) {
     int shown = Math.min(MOST_SHOWN, findings.size());

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that an isolated node stays in its term (pre-vote). It has one second to finish an
- * election that it had already started.
+ * Checks that an isolated node stays in its term (pre-vote). It has at least one second to finish
+ * an election that it had already started.
  */
 final class IsolatedNodeCheck {
   static final String NAME = "an isolated node does not campaign";
 
-  private static final long GRACE_NANOS = 1_000_000_000L;
+  private static final int GRACE_POLLS = 4;
 
   private IsolatedNodeCheck() {}
 
@@ -24,12 +24,12 @@ final class IsolatedNodeCheck {
    * @param cuts when nodes received nothing from any other node
    */
   static CheckResult check(List<CutOff> cuts, LongCuts judging) {
-    List<CutOff> judged = judging.of(cuts, GRACE_NANOS);
+    List<CutOff> judged = judging.of(cuts, GRACE_POLLS);
     List<String> findings = new ArrayList<>();
     long first = Long.MAX_VALUE;
     long looks = 0;
     for (CutOff cut : judged) {
-      List<NodeObservation> answers = judging.answers(cut, GRACE_NANOS);
+      List<NodeObservation> answers = judging.answers(cut, GRACE_POLLS);
       looks += answers.size();
       if (answers.getLast().term() != answers.getFirst().term()) {
         findings.add(finding(cut, answers.getFirst().term(), answers.getLast().term()));
@@ -46,7 +46,8 @@ final class IsolatedNodeCheck {
       String why = "no node was isolated for three seconds";
       return CheckResult.nothingToJudge(NAME, why, figures);
     }
-    String summary = "each of %d isolated nodes stayed in its term".formatted(judged.size());
+    String summary =
+        "a node was isolated %s, and stayed in its term".formatted(Findings.times(judged.size()));
     return CheckResult.of(NAME, Outcome.VERIFIED, summary, figures);
   }
 

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that a leader cut off from a majority steps down (check-quorum). It has two seconds, which
- * is more than six election timeouts; claiming leadership in two observations after that is a
- * violation.
+ * Checks that a leader cut off from a majority steps down (check-quorum). It has at least two
+ * seconds, which is more than the longest election timeout; claiming leadership in two observations
+ * after that is a violation.
  */
 final class LeaderWithoutQuorum {
   static final String NAME = "a leader without a quorum steps down";
 
-  private static final long GRACE_NANOS = 2_000_000_000L;
+  private static final int GRACE_POLLS = 8;
 
   private LeaderWithoutQuorum() {}
 
@@ -25,12 +25,12 @@ final class LeaderWithoutQuorum {
    * @param cuts when nodes were cut off from a majority
    */
   static CheckResult check(List<CutOff> cuts, LongCuts judging) {
-    List<CutOff> judged = judging.of(cuts, GRACE_NANOS);
+    List<CutOff> judged = judging.of(cuts, GRACE_POLLS);
     List<String> findings = new ArrayList<>();
     long first = Long.MAX_VALUE;
     for (CutOff cut : judged) {
       NodeObservation previous = null;
-      for (NodeObservation look : judging.answers(cut, GRACE_NANOS)) {
+      for (NodeObservation look : judging.answers(cut, GRACE_POLLS)) {
         if (look.leads() && previous != null && previous.leads()) {
           findings.add(finding(cut, look));
           first = Math.min(first, look.nanos());
@@ -39,21 +39,22 @@ final class LeaderWithoutQuorum {
         previous = look;
       }
     }
-    long leaders = judged.stream().filter(judging::led).count();
+    List<CutOff> ofLeaders = judged.stream().filter(judging::led).toList();
+    long leaders = ofLeaders.size();
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("cuts judged", (long) judged.size());
     figures.put("of leaders", leaders);
     if (!findings.isEmpty()) {
       return CheckResult.of(NAME, Outcome.VIOLATION, Findings.text(findings), figures).at(first);
     }
-    if (judged.isEmpty()) {
-      String why = "no node was cut off from a majority for three seconds";
+    if (leaders == 0) {
+      String why = "no leader was cut off from a majority for three seconds";
       return CheckResult.nothingToJudge(NAME, why, figures);
     }
     String summary =
-        "none of %d nodes cut off from a majority kept claiming leadership; %d had been leader"
-                .formatted(judged.size(), leaders)
-            + CutOff.byRule(judged);
+        "a leader was cut off from a majority %s, and stepped down in time"
+                .formatted(Findings.times(leaders))
+            + CutOff.byRule(ofLeaders);
     return CheckResult.of(NAME, Outcome.VERIFIED, summary, figures);
   }
 

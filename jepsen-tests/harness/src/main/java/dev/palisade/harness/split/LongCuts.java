@@ -1,6 +1,5 @@
 package dev.palisade.harness.split;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,10 +22,10 @@ final class LongCuts {
     this.observations = observations;
   }
 
-  /** The cuts during which the node answered at least twice after a delay. */
-  List<CutOff> of(List<CutOff> cuts, long afterNanos) {
+  /** The cuts during which the node answered at least twice after the polls of its grace. */
+  List<CutOff> of(List<CutOff> cuts, int gracePolls) {
     return cuts.stream()
-        .filter(cut -> isToBeJudged(cut) && answers(cut, afterNanos).size() >= 2)
+        .filter(cut -> isToBeJudged(cut) && answers(cut, gracePolls).size() >= 2)
         .toList();
   }
 
@@ -38,17 +37,25 @@ final class LongCuts {
         && observations.within(cut.node(), around).stream().allMatch(NodeObservation::isUp);
   }
 
-  /** The answers of a node, from a delay after the start of the cut until its end. */
-  List<NodeObservation> answers(CutOff cut, long afterNanos) {
-    Span rest = new Span(cut.span().begin() + afterNanos, cut.span().end());
-    List<NodeObservation> answers = new ArrayList<>(observations.within(cut.node(), rest));
-    answers.removeIf(look -> !look.isAnswered());
-    return answers;
+  /**
+   * The answers of a node during a cut, without the first polls. A poll takes a quarter of a
+   * second, plus the time to answer. So the grace grows while the node waits for a processor, as
+   * its own timeouts do.
+   */
+  List<NodeObservation> answers(CutOff cut, int gracePolls) {
+    return observations.within(cut.node(), cut.span()).stream()
+        .skip(gracePolls)
+        .filter(NodeObservation::isAnswered)
+        .toList();
   }
 
-  /** Whether the node claimed to lead in the last observation before the cut. */
+  /** Whether the node claimed to lead in its last answer before the cut, or during it. */
   boolean led(CutOff cut) {
-    List<NodeObservation> before = observations.within(cut.node(), new Span(0, cut.span().begin()));
-    return !before.isEmpty() && before.getLast().leads();
+    List<NodeObservation> before =
+        observations.of(cut.node()).stream()
+            .filter(look -> look.isAnswered() && look.nanos() < cut.span().begin())
+            .toList();
+    return (!before.isEmpty() && before.getLast().leads())
+        || answers(cut, 0).stream().anyMatch(NodeObservation::leads);
   }
 }

@@ -81,10 +81,15 @@ class CutOffNodesTest {
             .change("grow", 7_000, 8_000, 13_500, "1,2,3")
             .alone(1, 9_000, 13_000)
             .alone(1, 15_000, 19_000)
-            .says(1, time -> Saying.follower(3));
+            .says(
+                1,
+                time ->
+                    time == 1_750 || time == 8_750 || time == 14_750
+                        ? Saying.leader(3)
+                        : Saying.follower(3));
     assertThat(leader(run).summary())
         .isEqualTo(
-            "none of 3 nodes cut off from a majority kept claiming leadership; 0 had been leader; 2"
+            "a leader was cut off from a majority 3 times, and stepped down in time; 2"
                 + " of these were cuts from a majority of the known members, and 1 from all nodes"
                 + " during a membership change");
   }
@@ -99,11 +104,31 @@ class CutOffNodesTest {
   }
 
   @Test
+  void aLeaderThatAnswersSlowlyGetsLongerButNotForEver() throws IOException {
+    RunRecord late =
+        new RunRecord()
+            .alone(1, 4_000, 12_000)
+            .says(1, 500, time -> time < 7_500 ? Saying.leader(3) : Saying.follower(3));
+    RunRecord never = new RunRecord().alone(1, 4_000, 12_000).says(1, 500, _ -> Saying.leader(3));
+
+    assertThat(leader(late).outcome()).isEqualTo(Outcome.VERIFIED);
+    assertThat(leader(never).outcome()).isEqualTo(Outcome.VIOLATION);
+  }
+
+  @Test
+  void aCutOfAFollowerShowsNothingAboutLeaders() throws IOException {
+    RunRecord run = new RunRecord().alone(1, 4_000, 8_000).says(1, _ -> Saying.follower(3));
+
+    assertThat(leader(run).outcome()).isEqualTo(Outcome.NOTHING_TO_JUDGE);
+  }
+
+  @Test
   void aShortCutIsNotJudged() throws IOException {
     RunRecord run = new RunRecord().alone(1, 4_000, 6_900).says(1, time -> Saying.leader(3));
     CheckResult result = leader(run);
     assertThat(result.outcome()).isEqualTo(Outcome.NOTHING_TO_JUDGE);
-    assertThat(result.summary()).isEqualTo("no node was cut off from a majority for three seconds");
+    assertThat(result.summary())
+        .isEqualTo("no leader was cut off from a majority for three seconds");
   }
 
   @Test

@@ -70,7 +70,11 @@ final class RunRecord {
 
   /** A node's reports, four per second for twenty seconds. */
   RunRecord says(int node, LongFunction<Saying> at) {
-    for (long time = 0; time <= 20_000; time += 250) {
+    return says(node, 250, at);
+  }
+
+  RunRecord says(int node, long everyMillis, LongFunction<Saying> at) {
+    for (long time = 0; time <= 20_000; time += everyMillis) {
       Saying saying = at.apply(time);
       String role = saying.role().isEmpty() ? "null" : "\"" + saying.role() + "\"";
       nodes.add(
