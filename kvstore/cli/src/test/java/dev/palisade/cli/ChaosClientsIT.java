@@ -119,7 +119,7 @@ class ChaosClientsIT {
       return Map.of();
     }
     assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(ExitCode.OK);
-    assertThat(run.out()).startsWith("verified: ").contains("(pause ");
+    assertThat(run.out()).startsWith("verified: ").contains("the leader is paused: verified");
     Path directory = directory(place);
     RunFile asked = RunFile.read(directory.resolve("run.json"));
     History history = HistoryFormat.JSONL.read(directory.resolve("history.jsonl"));

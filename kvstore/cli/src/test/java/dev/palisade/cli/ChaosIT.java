@@ -48,12 +48,19 @@ class ChaosIT {
   @Timeout(900)
   void partitionsKillsAndPausesAreOutlivedAndVerified() throws Exception {
     int exitCode = runUnderFaults(25);
-    if (exitCode == ExitCode.UNDECIDED || (exitCode == ExitCode.OK && !hasTestedEnough())) {
+    if (exitCode == ExitCode.OK && callsOf(directory()) <= FEWEST_CALLS) {
       exitCode = runUnderFaults(100); // A busy machine needs longer for as much.
     }
 
     assertThat(output()).as(errors()).startsWith("verified: fenced-register, bank on palisade");
     assertThat(exitCode).isEqualTo(ExitCode.OK);
+    assertThat(output())
+        .contains(
+            "the leader is cut off: verified",
+            "the leader is paused: verified",
+            "the leader is killed: verified")
+        .containsPattern("acknowledged none of [\\d,]{2,} calls")
+        .doesNotContain("nothing to judge");
     Path directory = directory();
     assertThat(directory.resolve("report.html")).isNotEmptyFile();
     String results = Files.readString(directory.resolve("results.json"));
@@ -66,7 +73,7 @@ class ChaosIT {
 
     Run again = Run.in(folder).palisade("chaos", "check", directory.toString());
     assertThat(again.exitCode()).as(again.err()).isEqualTo(ExitCode.OK);
-    assertThat(again.out()).startsWith("verified: ");
+    assertThat(again.out()).startsWith("verified: ").contains("the leader is cut off: verified");
     Run report = Run.in(folder).palisade("chaos", "report", directory.toString());
     assertThat(report.out().strip()).isEqualTo(directory.resolve("report.html").toString());
     assertThat(Run.in(folder).palisade("chaos", "trace", directory.toString()).out())
@@ -88,11 +95,6 @@ class ChaosIT {
             .waitFor();
     assertThat(nodesLeft()).isEmpty();
     return exitCode;
-  }
-
-  private boolean hasTestedEnough() throws IOException {
-    String results = Files.readString(directory().resolve("results.json"));
-    return callsOf(directory()) > FEWEST_CALLS && FAULTS.stream().allMatch(results::contains);
   }
 
   private static int callsOf(Path run) throws IOException {

@@ -26,6 +26,15 @@ public interface Target extends AutoCloseable {
    */
   Optional<ClientFactory> clients(String workload, Cluster cluster);
 
+  /**
+   * Opens a client that calls only this node. Without such clients, a run forces no failover.
+   *
+   * @return empty if the system has none
+   */
+  default Optional<NodeClient> nodeClient(Cluster cluster, int node) {
+    return Optional.empty();
+  }
+
   /** Releases anything it holds besides the nodes. Called after the run; idempotent. */
   @Override
   default void close() {}

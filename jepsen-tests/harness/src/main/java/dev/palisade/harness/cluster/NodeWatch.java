@@ -26,6 +26,7 @@ public final class NodeWatch implements AutoCloseable {
   private final BufferedWriter out;
   private final Map<Integer, NodeObservation> latest = new TreeMap<>();
   private final Map<Integer, Thread> threads = new TreeMap<>();
+  private final Map<Integer, Long> answers = new TreeMap<>();
   private boolean closed;
 
   /** The last observation of a node. */
@@ -84,6 +85,7 @@ public final class NodeWatch implements AutoCloseable {
   private synchronized void write(int node, NodeObservation look, long time)
       throws IOException, InterruptedException {
     latest.put(node, look);
+    answers.merge(node, look.view().reachable() ? 1L : 0L, Long::sum);
     if (closed) {
       return;
     }
@@ -111,6 +113,11 @@ public final class NodeWatch implements AutoCloseable {
   /** The last observation of each node that has been observed. */
   public synchronized Map<Integer, NodeObservation> latest() {
     return new TreeMap<>(latest);
+  }
+
+  /** How many polls a node has answered so far. */
+  public synchronized long answers(int node) {
+    return answers.getOrDefault(node, 0L);
   }
 
   /** Stops polling and completes the file. */

@@ -36,6 +36,11 @@ public interface SystemUnderTest {
     return view.reachable() && view.leader() != 0;
   }
 
+  /** Whether its nodes use the C library for files and clocks, where faults can disturb them. */
+  default boolean takesPreloads() {
+    return true;
+  }
+
   /** How to change its membership; empty if it does not support that. */
   default Optional<Membership> membership() {
     return Optional.empty();

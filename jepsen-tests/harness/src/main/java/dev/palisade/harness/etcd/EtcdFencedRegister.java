@@ -75,18 +75,25 @@ final class EtcdFencedRegister implements Client {
         Map.of(
             "key", EtcdGateway.base64(key(register)),
             "value", EtcdGateway.base64(String.valueOf(value)));
-    Map<String, ?> compare =
-        Map.of("key", EtcdGateway.base64(guard(register)), "target", "MOD", "mod_revision", token);
-    Map<?, ?> answer =
-        etcd.call(
-            "kv/txn",
-            Map.of("compare", List.of(compare), "success", List.of(Map.of("request_put", put))));
+
     Map<String, Object> noted = noted(register);
-    if (Boolean.TRUE.equals(answer.get("succeeded")) || (isProtected && lands(put))) {
+    if (putIfLive(etcd, put, guard(register), token) || (isProtected && lands(put))) {
       return new Completion(OpType.OK, value, noted);
     }
     noted.put("fenced", "stale");
     return new Completion(OpType.FAIL, value, noted);
+  }
+
+  /** False if the guard's revision is no longer the token. */
+  static boolean putIfLive(EtcdGateway etcd, Map<String, ?> put, String guard, long token)
+      throws EtcdException, InterruptedException {
+    Map<String, ?> compare =
+        Map.of("key", EtcdGateway.base64(guard), "target", "MOD", "mod_revision", token);
+    Map<?, ?> answer =
+        etcd.call(
+            "kv/txn",
+            Map.of("compare", List.of(compare), "success", List.of(Map.of("request_put", put))));
+    return Boolean.TRUE.equals(answer.get("succeeded"));
   }
 
   private boolean lands(Map<String, ?> plainPut) throws EtcdException, InterruptedException {

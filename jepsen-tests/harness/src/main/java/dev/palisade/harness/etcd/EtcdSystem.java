@@ -38,6 +38,12 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
     return "etcd";
   }
 
+  /** A Go program calls the kernel directly. */
+  @Override
+  public boolean takesPreloads() {
+    return false;
+  }
+
   @Override
   public Optional<String> unavailableReason() {
     return Programs.find("etcd").isPresent()

@@ -1,6 +1,7 @@
 package dev.palisade.harness.etcd;
 
 import dev.palisade.harness.client.ClientFactory;
+import dev.palisade.harness.client.NodeClient;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.SystemUnderTest;
@@ -25,6 +26,11 @@ public final class EtcdTarget implements Target {
   @Override
   public Optional<ClientFactory> clients(String workload, Cluster cluster) {
     return new EtcdClients(cluster, cluster::clientAddress, Protection.NONE, grpc).of(workload);
+  }
+
+  @Override
+  public Optional<NodeClient> nodeClient(Cluster cluster, int node) {
+    return Optional.of(new EtcdNodeClient(cluster.clientAddress(node), cluster.clientTls()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.palisade.harness.etcd;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.harness.client.ClientFactory;
+import dev.palisade.harness.client.NodeClient;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.SystemUnderTest;
@@ -43,6 +44,12 @@ public final class PalisadeEtcdTarget implements Target {
             (key, guard) -> protectedKeys.contains(key) || protect(cluster, key, guard),
             grpc)
         .of(workload);
+  }
+
+  @Override
+  public Optional<NodeClient> nodeClient(Cluster cluster, int node) {
+    return Optional.of(
+        new EtcdNodeClient(system.etcdAddress(cluster.plan(node)), cluster.clientTls()));
   }
 
   /** Only the native API can protect a prefix. */

@@ -2,6 +2,7 @@ package dev.palisade.harness.fault;
 
 import dev.palisade.checker.format.JsonText;
 import dev.palisade.harness.net.Link;
+import dev.palisade.harness.verdict.CheckResult;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,6 +68,16 @@ final class FaultLog implements AutoCloseable {
     line.put("time", nanos);
     line.put("description", "membership is as requested");
     line.put("members", members.stream().map(Long::valueOf).toList());
+    write(line);
+  }
+
+  /** The result of a forced failover. */
+  void failover(CheckResult result, long nanos) {
+    Map<String, @Nullable Object> line = new LinkedHashMap<>();
+    line.put("note", "failover");
+    line.put("time", nanos);
+    line.put("description", result.name());
+    line.put("check", result.fields());
     write(line);
   }
 

@@ -43,7 +43,7 @@ public record FaultPlan(List<Fault> faults, List<NotRun> notRun) {
   public static FaultPlan of(String names, Environment here) {
     Set<Fault> chosen = new LinkedHashSet<>();
     for (String name : names.split(",", -1)) {
-      chosen.addAll(named(name.strip().toLowerCase(Locale.ROOT)));
+      chosen.addAll(named(normal(name)));
     }
     List<Fault> faults = new ArrayList<>();
     List<NotRun> notRun = new ArrayList<>();
@@ -56,18 +56,31 @@ public record FaultPlan(List<Fault> faults, List<NotRun> notRun) {
     return new FaultPlan(faults, notRun);
   }
 
-  private static List<Fault> named(String name) {
+  /**
+   * The faults and families that a run has named and has available, but has not injected.
+   *
+   * @param requested names as {@link #of} takes them; any one fault satisfies a family
+   * @param injected names of faults
+   */
+  public static List<String> notInjected(
+      List<String> requested, List<NotRun> notRun, Set<String> injected) {
+    List<String> unavailable = notRun.stream().map(NotRun::fault).toList();
+    return requested.stream()
+        .map(FaultPlan::normal)
+        .filter(name -> !matching(name).map(Fault::name).allMatch(unavailable::contains))
+        .filter(name -> matching(name).map(Fault::name).noneMatch(injected::contains))
+        .toList();
+  }
+
+  private static String normal(String name) {
+    return name.strip().toLowerCase(Locale.ROOT);
+  }
+
+  static List<Fault> named(String name) {
     if (name.equals(NONE)) {
       return List.of();
     }
-    List<Fault> named =
-        Faults.all().stream()
-            .filter(
-                fault ->
-                    name.equals(ALL)
-                        || name.equals(fault.name())
-                        || name.equals(fault.family().word()))
-            .toList();
+    List<Fault> named = matching(name).toList();
     if (named.isEmpty()) {
       throw new IllegalArgumentException(
           "unknown fault '"
@@ -76,6 +89,15 @@ public record FaultPlan(List<Fault> faults, List<NotRun> notRun) {
               + words().collect(Collectors.joining(", ")));
     }
     return named;
+  }
+
+  private static Stream<Fault> matching(String name) {
+    return Faults.all().stream()
+        .filter(
+            fault ->
+                name.equals(ALL)
+                    || name.equals(fault.name())
+                    || name.equals(fault.family().word()));
   }
 
   private static Stream<String> words() {

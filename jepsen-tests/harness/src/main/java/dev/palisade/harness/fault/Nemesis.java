@@ -16,16 +16,20 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects faults into a cluster on its own thread, by a schedule that the seed determines, and
- * records them. It heals everything when its time is over, when it is closed, and when the process
- * is interrupted. Thread-safe.
+ * Injects faults into a cluster on its own thread, and records them: first each {@link Failover}
+ * that its plan allows, then a schedule that the seed determines. It heals everything when its time
+ * is over, when it is closed, and when the process is interrupted. Thread-safe.
  */
 public final class Nemesis implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
   private static final long RECOVERY_MILLIS = 60_000;
+
+  /** How long it waits for an event that it must provoke. */
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /**
    * Closing may have to wait for a fault that is being injected; stopping a node can take ten
@@ -34,12 +38,14 @@ public final class Nemesis implements AutoCloseable {
   private static final long JOIN_MILLIS = 30_000;
 
   private final Cluster cluster;
+  private final FaultPlan plan;
+  private final @Nullable Demands demands;
   private final Schedule schedule;
   private final SplittableRandom rng;
   private final FaultLog log;
   private final long startNanos;
   private final long calmUntilNanos;
-  private final long endNanos;
+  private final long randomNanos;
   private final Thread thread;
 
   private final Map<String, Active> active = new LinkedHashMap<>();
@@ -47,20 +53,24 @@ public final class Nemesis implements AutoCloseable {
   private final List<String> complaints = new ArrayList<>();
   private final Set<String> ended = new HashSet<>();
   private long longestRecoveryMillis;
+  private long endNanos;
   private int begun;
   private boolean stopping;
   private boolean finished;
 
   private record Active(Fault fault, Injection injection) {}
 
-  private Nemesis(Cluster cluster, FaultPlan plan, Timing timing, FaultLog log) {
+  private Nemesis(
+      Cluster cluster, FaultPlan plan, Timing timing, FaultLog log, @Nullable Demands demands) {
     this.cluster = cluster;
+    this.plan = plan;
+    this.demands = demands;
     this.rng = new SplittableRandom(timing.seed());
     this.schedule = new Schedule(plan.faults(), timing.atMost().toMillis(), rng.split());
     this.log = log;
     this.startNanos = timing.startNanos();
     this.calmUntilNanos = System.nanoTime() + timing.calm().toNanos();
-    this.endNanos = System.nanoTime() + timing.atMost().toNanos();
+    this.randomNanos = timing.atMost().minus(timing.calm()).toNanos();
     this.thread = Thread.ofPlatform().daemon().name("nemesis").unstarted(this::run);
   }
 
@@ -70,7 +80,7 @@ public final class Nemesis implements AutoCloseable {
    * @param startNanos when the run started, by {@link System#nanoTime}; recorded times are relative
    *     to it
    * @param calm initial time without faults
-   * @param atMost everything is healed after this time
+   * @param atMost the calm and the random faults last this long
    * @param seed determines the schedule
    */
   public record Timing(long startNanos, Duration calm, Duration atMost, long seed) {
@@ -81,13 +91,28 @@ public final class Nemesis implements AutoCloseable {
   }
 
   /**
-   * Starts the nemesis. Without faults in the plan it does nothing.
+   * What the nemesis must provoke, even if that takes longer than its time.
+   *
+   * @param requested names of faults and families; each must be injected once
+   * @param clients for the failovers
+   */
+  public record Demands(List<String> requested, RunClients clients) {}
+
+  /**
+   * Starts a nemesis with random faults only. Without faults in the plan it does nothing.
    *
    * @param file {@code faults.jsonl} of the run
    */
   public static Nemesis start(Cluster cluster, FaultPlan plan, Timing timing, Path file)
       throws IOException {
-    Nemesis nemesis = new Nemesis(cluster, plan, timing, new FaultLog(file));
+    return start(cluster, plan, timing, file, null);
+  }
+
+  /** The same with demands; null for none. */
+  public static Nemesis start(
+      Cluster cluster, FaultPlan plan, Timing timing, Path file, @Nullable Demands demands)
+      throws IOException {
+    Nemesis nemesis = new Nemesis(cluster, plan, timing, new FaultLog(file), demands);
     cluster.beforeEnd(nemesis::close);
     cluster.setCutListener(new CutRecorder(nemesis.log, timing.startNanos()));
     MemberTimes changes = new MemberTimes(nemesis.log, timing.startNanos());
@@ -128,9 +153,21 @@ public final class Nemesis implements AutoCloseable {
 
   private void runRounds() {
     sleepUntil(calmUntilNanos);
+    if (demands != null) {
+      forceFailovers(demands.clients());
+    }
+    endNanos = System.nanoTime() + randomNanos;
     while (!isOver()) {
       run(schedule.next());
     }
+  }
+
+  private void forceFailovers(RunClients clients) {
+    for (LeaderFault kind : LeaderFault.of(plan)) {
+      log.failover(new Failover(kind, cluster, clients, this, PATIENCE).force(), now());
+      recover();
+    }
+    clients.failoversEnded();
   }
 
   private void run(Round round) {
@@ -141,7 +178,7 @@ public final class Nemesis implements AutoCloseable {
       if (isOver()) {
         break;
       }
-      String id = begin(step.fault());
+      String id = begin(step.fault(), () -> step.fault().begin(cluster, rng));
       if (id != null) {
         due.put(id, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(step.holdMillis()));
       }
@@ -153,7 +190,7 @@ public final class Nemesis implements AutoCloseable {
       case NEXT -> revive();
       case RECOVERY -> recover();
     }
-    sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(round.quietMillis()));
+    sleep(round.quietMillis());
   }
 
   private void healDueUntil(Map<String, Long> due, long untilNanos) {
@@ -171,10 +208,10 @@ public final class Nemesis implements AutoCloseable {
   }
 
   /** Null if nothing was injected: then there is nothing to wait for or to count. */
-  private @Nullable String begin(Fault fault) {
+  @Nullable String begin(Fault fault, Supplier<Injection> inject) {
     Injection injection;
     try {
-      injection = fault.begin(cluster, rng);
+      injection = inject.get();
     } catch (RuntimeException e) {
       complain(fault.name() + " could not start: " + reason(e));
       return null;
@@ -201,7 +238,7 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  private void heal(String id) {
+  void heal(String id) {
     Active healed;
     synchronized (this) {
       healed = active.remove(id);
@@ -262,7 +299,7 @@ public final class Nemesis implements AutoCloseable {
                 .formatted(RECOVERY_MILLIS / 1_000, ClusterSummary.of(cluster)));
         return;
       }
-      sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+      sleep(POLL_MILLIS);
     }
   }
 
@@ -285,16 +322,26 @@ public final class Nemesis implements AutoCloseable {
     log.note("complaint", text, now());
   }
 
-  private long now() {
+  /** Nanoseconds since the start of the run. */
+  long now() {
     return System.nanoTime() - startNanos;
   }
 
-  private synchronized boolean isStopping() {
+  synchronized boolean isStopping() {
     return stopping;
   }
 
   private synchronized boolean isOver() {
-    return stopping || System.nanoTime() - endNanos >= 0;
+    boolean lacksFaults =
+        demands != null
+            && !FaultPlan.notInjected(demands.requested(), plan.notRun(), counts.keySet())
+                .isEmpty();
+    return stopping || System.nanoTime() - endNanos >= (lacksFaults ? PATIENCE.toNanos() : 0);
+  }
+
+  /** Returns early if the nemesis is closed. */
+  void sleep(long millis) {
+    sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   private synchronized void sleepUntil(long nanos) {

@@ -26,6 +26,14 @@ record Partition(String name, String explanation, int leastNodes, Shape shape) i
       List<Integer> others = Victims.others(cluster, some);
       return new Cut(Victims.show(some) + " | " + Victims.show(others), Link.between(some, others));
     }
+
+    Injection inject(Cluster cluster) {
+      if (links.isEmpty()) {
+        return Injected.missed(text + ": nothing to cut with so few nodes");
+      }
+      Net.Hold hold = cluster.net().impair(links, new Impairment.Cut());
+      return Injected.links(text, links, hold::off);
+    }
   }
 
   @Override
@@ -49,11 +57,6 @@ record Partition(String name, String explanation, int leastNodes, Shape shape) i
 
   @Override
   public Injection begin(Cluster cluster, RandomGenerator rng) {
-    Cut cut = shape.cut(cluster, rng);
-    if (cut.links().isEmpty()) {
-      return Injected.missed(cut.text() + ": nothing to cut with so few nodes");
-    }
-    Net.Hold hold = cluster.net().impair(cut.links(), new Impairment.Cut());
-    return Injected.links(cut.text(), cut.links(), hold::off);
+    return shape.cut(cluster, rng).inject(cluster);
   }
 }

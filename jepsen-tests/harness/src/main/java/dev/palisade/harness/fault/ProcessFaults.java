@@ -64,7 +64,7 @@ final class ProcessFaults {
   }
 
   /** Nodes that another fault has killed are left to that fault. */
-  private static Injection killed(List<Integer> victims, Cluster cluster) {
+  static Injection killed(List<Integer> victims, Cluster cluster) {
     List<Integer> killed = victims.stream().filter(cluster::kill).toList();
     return killed.isEmpty()
         ? Injected.missed("none killed: " + Victims.show(victims) + " not running")
@@ -81,7 +81,10 @@ final class ProcessFaults {
   }
 
   private static Injection pause(Cluster cluster, RandomGenerator rng) {
-    List<Integer> victims = Victims.minority(cluster, rng);
+    return paused(Victims.minority(cluster, rng), cluster);
+  }
+
+  static Injection paused(List<Integer> victims, Cluster cluster) {
     List<Integer> paused = victims.stream().filter(cluster::pause).toList();
     return paused.isEmpty()
         ? Injected.missed("none paused: " + Victims.show(victims) + " not running")

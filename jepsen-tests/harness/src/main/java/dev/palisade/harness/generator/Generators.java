@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
@@ -60,7 +61,12 @@ public final class Generators {
    * @param perSecond above 0
    */
   public static Generator rate(double perSecond, Generator of) {
-    return Paced.of(new Paced.Even((long) (1e9 / perSecond)), of);
+    return rate(() -> perSecond, of);
+  }
+
+  /** The same with a rate that may change. */
+  public static Generator rate(DoubleSupplier perSecond, Generator of) {
+    return Paced.of(new Paced.Even(perSecond), of);
   }
 
   /**

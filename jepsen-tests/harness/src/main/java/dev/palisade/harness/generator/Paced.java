@@ -1,5 +1,7 @@
 package dev.palisade.harness.generator;
 
+import java.util.function.DoubleSupplier;
+
 /**
  * Another generator, whose operations are spaced by a pace.
  *
@@ -43,9 +45,10 @@ record Paced(Pace pace, long notBefore, Generator of) implements Generator {
   }
 
   /** Equal intervals. Missed operations are not made up for, so there is no burst after a stall. */
-  record Even(long gapNanos) implements Pace {
+  record Even(DoubleSupplier perSecond) implements Pace {
     @Override
     public Then after(long nanos, long allowedFrom) {
+      long gapNanos = (long) (1e9 / perSecond.getAsDouble());
       return new Then(Math.max(allowedFrom, nanos - gapNanos) + gapNanos, this);
     }
   }

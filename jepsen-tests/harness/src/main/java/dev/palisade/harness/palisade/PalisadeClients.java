@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Palisade's clients for the workloads. */
 public final class PalisadeClients {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final long STALE_READ_MILLIS = 1_000;
 

@@ -1,6 +1,7 @@
 package dev.palisade.harness.palisade;
 
 import dev.palisade.harness.client.ClientFactory;
+import dev.palisade.harness.client.NodeClient;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.SystemUnderTest;
@@ -29,6 +30,12 @@ public final class PalisadeTarget implements Target {
   @Override
   public Optional<ClientFactory> clients(String workload, Cluster cluster) {
     return PalisadeClients.of(workload, cluster);
+  }
+
+  @Override
+  public Optional<NodeClient> nodeClient(Cluster cluster, int node) {
+    return Optional.of(
+        new PalisadeNodeClient(cluster.clientTls().channel(cluster.clientAddress(node)).build()));
   }
 
   @Override

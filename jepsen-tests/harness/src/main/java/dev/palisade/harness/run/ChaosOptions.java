@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param net how the nodes are connected
  * @param nemesis names of faults and of fault families, separated by commas; {@code all}, or {@code
  *     none}
- * @param duration how long clients and faults are active; healing, final reads and checks come
- *     after it
+ * @param duration how long the calm and the random faults last; forced failovers, healing, final
+ *     reads and checks come on top
  * @param calm how long clients work before the first fault; shorter than {@code duration}
  * @param seed determines the operations and the order of faults
  * @param workers number of concurrent clients, 1 to 1,000

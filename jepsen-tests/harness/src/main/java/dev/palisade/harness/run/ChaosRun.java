@@ -26,10 +26,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -212,7 +212,7 @@ public final class ChaosRun implements AutoCloseable {
           setUp(clients);
         }
         if (!interrupted) {
-          load(cluster, working);
+          load(cluster, working, watching);
         }
         if (!interrupted) {
           readAgain(cluster, working);
@@ -274,27 +274,44 @@ public final class ChaosRun implements AutoCloseable {
     }
   }
 
-  private void load(Cluster cluster, Interpreter working) throws IOException, InterruptedException {
+  private void load(Cluster cluster, Interpreter working, NodeWatch watching)
+      throws IOException, InterruptedException {
     Nemesis.Timing timing =
         new Nemesis.Timing(startNanos, options.calm(), options.duration(), options.seed());
     long end = System.nanoTime() + options.duration().toNanos();
-    try (UsageWatch _ =
+    Nemesis.Demands demands =
+        new Nemesis.Demands(
+            List.of(options.nemesis().split(",", -1)),
+            new WorkingClients(target, cluster, working, watching, assignment.coverage()));
+    try (LoadGovernor governor = new LoadGovernor(options.perSecond());
+        UsageWatch _ =
             checksGrowth ? UsageWatch.start(cluster, startNanos, directory.usage()) : null;
-        Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults())) {
+        Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults(), demands)) {
       nemesis = doing;
       phase = "running";
-      Generator load = Generators.rate(options.perSecond(), assignment.load(options.seed()));
+      governor.start();
+      Generator load = Generators.rate(governor::perSecond, assignment.load(options.seed()));
       // Clients keep working until everything is healed, so that operations follow each healing.
-      AtomicBoolean healed = new AtomicBoolean();
-      Thread.ofVirtual().name("await-healing").start(() -> awaitHealing(doing, healed));
+      CompletableFuture<Long> healed = new CompletableFuture<>();
+      Thread.ofVirtual().name("await-healing").start(() -> awaitHealing(doing, governor, healed));
       boolean isTimed = isTimed();
       working.run(
-          load, () -> interrupted || (isTimed && System.nanoTime() - end >= 0 && healed.get()));
+          load,
+          () -> interrupted || (isTimed && healed.isDone() && hasWorkedEnough(end, healed.join())));
+      governor.note().ifPresent(notes::add);
       phase = "healing";
       if (!interrupted) {
         doing.awaitEnd();
       }
     }
+  }
+
+  /** On a slow machine, clients go on for a while if their checks have nothing to judge yet. */
+  private boolean hasWorkedEnough(long endNanos, long healedNanos) {
+    long now = System.nanoTime();
+    long overtime = Math.min(now - endNanos, now - healedNanos);
+    return overtime >= SETTLE.toNanos()
+        || (overtime >= 0 && assignment.coverage().stream().allMatch(Coverage::suffices));
   }
 
   private boolean isTimed() {
@@ -317,10 +334,11 @@ public final class ChaosRun implements AutoCloseable {
         working.run(assignment.last(), () -> interrupted || System.nanoTime() - patience >= 0);
   }
 
-  private static void awaitHealing(Nemesis doing, AtomicBoolean healed) {
-    try {
+  private static void awaitHealing(
+      Nemesis doing, LoadGovernor governor, CompletableFuture<Long> healed) {
+    try (governor) {
       doing.awaitEnd();
-      healed.set(true);
+      healed.complete(System.nanoTime());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -3,6 +3,7 @@ package dev.palisade.harness.run;
 import dev.palisade.checker.history.Call;
 import dev.palisade.checker.history.History;
 import dev.palisade.checker.history.Outcome;
+import dev.palisade.harness.fault.FaultPlan;
 import dev.palisade.harness.verdict.CheckResult;
 import dev.palisade.harness.workload.Workload;
 import java.util.ArrayList;
@@ -98,6 +99,9 @@ final class CoverageCheck {
         run.nemesis().stream().map(String::strip).anyMatch(f -> !f.isEmpty() && !f.equals("none"));
     if (asked && faults.counts().isEmpty()) {
       why.add("no fault was injected, so nothing was tested under faults");
+    } else {
+      FaultPlan.notInjected(run.nemesis(), run.notRun(), faults.counts().keySet())
+          .forEach(name -> why.add("'%s' was requested, but never injected".formatted(name)));
     }
     String prefix = "complaint: ";
     faults.notes("complaint").stream()

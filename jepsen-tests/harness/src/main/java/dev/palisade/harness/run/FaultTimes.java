@@ -2,9 +2,11 @@ package dev.palisade.harness.run;
 
 import dev.palisade.harness.json.JsonFields;
 import dev.palisade.harness.json.JsonLines;
+import dev.palisade.harness.verdict.CheckResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.TreeSet;
 final class FaultTimes {
   private final Map<String, Span> spans = new LinkedHashMap<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<CheckResult> failovers = new ArrayList<>();
 
   /** When the waits for the cluster's recovery ended, whether it had recovered or not. */
   private final TreeSet<Long> awaited = new TreeSet<>();
@@ -43,6 +46,9 @@ final class FaultTimes {
   }
 
   private void accept(JsonFields line) {
+    if (line.get("check") instanceof Map<?, ?> check) {
+      failovers.add(checkOf(new JsonFields(check)));
+    }
     if (line.has("note")) {
       String text = line.text("note", "") + ": " + line.text("description", "");
       notes.add(text);
@@ -59,6 +65,26 @@ final class FaultTimes {
       long end = line.number("healed", line.number("end", Long.MAX_VALUE));
       spans.put(id, new Span(begun.name(), begun.begin(), end));
     }
+  }
+
+  private static CheckResult checkOf(JsonFields check) {
+    Map<String, Object> details = new LinkedHashMap<>();
+    if (check.get("details") instanceof Map<?, ?> figures) {
+      figures.forEach((name, value) -> details.put(String.valueOf(name), value));
+    }
+    CheckResult.Outcome outcome =
+        Arrays.stream(CheckResult.Outcome.values())
+            .filter(each -> each.word().equals(check.get("verdict")))
+            .findFirst()
+            .orElse(CheckResult.Outcome.UNDECIDED);
+    CheckResult result =
+        CheckResult.of(check.text("name", ""), outcome, check.text("summary", ""), details);
+    return check.has("moment") ? result.at(check.number("moment", 0)) : result;
+  }
+
+  /** What the forced failovers have shown. */
+  List<CheckResult> failovers() {
+    return failovers;
   }
 
   /** How often each fault was injected, by name. */

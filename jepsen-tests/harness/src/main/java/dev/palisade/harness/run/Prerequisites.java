@@ -3,10 +3,12 @@ package dev.palisade.harness.run;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.SmallDisks;
 import dev.palisade.harness.fault.Environment;
+import dev.palisade.harness.fault.Fault;
 import dev.palisade.harness.fault.FaultPlan;
 import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.net.Nets;
 import dev.palisade.harness.workload.Workload;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -40,8 +42,26 @@ final class Prerequisites {
     Environment here = Environment.of(target.system(), options.net(), options.nodes());
     FaultPlan plan =
         FaultPlan.of(options.nemesis(), diskMib(workloads) > 0 ? here.withFixedMembers() : here);
+    if (!target.system().takesPreloads()) {
+      plan = withoutPreloads(plan, target.system().name());
+    }
     requireFaults(options.nemesis(), plan);
     return plan;
+  }
+
+  /** Such a fault would count as injected, although no node notices it. */
+  private static FaultPlan withoutPreloads(FaultPlan plan, String system) {
+    List<Fault> faults = new ArrayList<>();
+    List<FaultPlan.NotRun> notRun = new ArrayList<>(plan.notRun());
+    for (Fault fault : plan.faults()) {
+      if (fault.preloads().isEmpty()) {
+        faults.add(fault);
+      } else {
+        notRun.add(
+            new FaultPlan.NotRun(fault.name(), "a preloaded library has no effect on " + system));
+      }
+    }
+    return new FaultPlan(faults, notRun);
   }
 
   /** The size of the small disks that the nodes need; 0 for none. */

@@ -82,7 +82,7 @@ final class Results {
 
   private List<CheckResult> checks(WorkerAssignment assignment, Judging judging)
       throws IOException {
-    List<CheckResult> checks = new ArrayList<>();
+    List<CheckResult> checks = new ArrayList<>(faults.failovers());
     for (Workload workload : assignment.workloads()) {
       History own = assignment.historyOf(workload, history);
       boolean any = own.calls().stream().anyMatch(call -> call.outcome() == Outcome.OK);

@@ -21,7 +21,7 @@ final class WorkerAssignment {
   private final int workers;
 
   /** The workers of one workload; the upper end is exclusive. */
-  private record Slice(Workload workload, int from, int to, KeysUsed keys) {
+  private record Slice(Workload workload, int from, int to, KeysUsed keys, Coverage coverage) {
     Generator last() {
       return Generators.onWorkers(from, to, workload.last(keys.soFar()));
     }
@@ -55,12 +55,17 @@ final class WorkerAssignment {
             "workload %s needs %d workers but would get %d of %d; raise --workers"
                 .formatted(workload.name(), workload.leastWorkers(), to - from, workers));
       }
-      slices.add(new Slice(workload, from, to, new KeysUsed()));
+      slices.add(new Slice(workload, from, to, new KeysUsed(), new Coverage(workload)));
     }
   }
 
   List<Workload> workloads() {
     return slices.stream().map(Slice::workload).toList();
+  }
+
+  /** What the clients of each workload have tested so far. */
+  List<Coverage> coverage() {
+    return slices.stream().map(Slice::coverage).toList();
   }
 
   Generator load(long seed) {
@@ -90,7 +95,7 @@ final class WorkerAssignment {
   ClientFactory clients(Function<Workload, ClientFactory> ofOne) {
     List<ClientFactory> factories = new ArrayList<>();
     for (Slice slice : slices) {
-      ClientFactory own = slice.keys().of(ofOne.apply(slice.workload()));
+      ClientFactory own = slice.coverage().of(slice.keys().of(ofOne.apply(slice.workload())));
       for (int worker = slice.from(); worker < slice.to(); worker++) {
         factories.add(own);
       }

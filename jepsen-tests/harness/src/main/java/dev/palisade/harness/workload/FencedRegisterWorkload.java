@@ -64,6 +64,11 @@ public record FencedRegisterWorkload() implements Workload {
   }
 
   @Override
+  public boolean sendsStaleTokens() {
+    return true;
+  }
+
+  @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
     StaleWrites stale = StaleWrites.of(history);
     String summary = "%,d writes with a stale token: %s, none landed";

@@ -60,6 +60,11 @@ public record LostLockWorkload() implements Workload {
   }
 
   @Override
+  public boolean sendsStaleTokens() {
+    return true;
+  }
+
+  @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
     History seen = ClientTimeline.of(history);
     List<CheckResult> results = new ArrayList<>();

@@ -57,6 +57,11 @@ public record PausedHolderWorkload() implements Workload {
   }
 
   @Override
+  public boolean sendsStaleTokens() {
+    return true;
+  }
+
+  @Override
   public List<CheckResult> judge(History history, Judging judging) throws IOException {
     return judge("paused holder", ClientTimeline.of(history), judging);
   }

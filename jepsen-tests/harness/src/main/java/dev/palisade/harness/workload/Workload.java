@@ -66,6 +66,14 @@ public interface Workload {
   Set<String> mustSucceed();
 
   /**
+   * Whether its clients write with stale tokens, and record each refusal as {@code fenced}. A run
+   * then waits for some of these refusals after its failovers.
+   */
+  default boolean sendsStaleTokens() {
+    return false;
+  }
+
+  /**
    * Checks the history.
    *
    * @param history the history of this workload only; may be incomplete

@@ -17,6 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks runs whose files are written by the test. */
 class ResultsTest {
@@ -106,6 +108,7 @@ class ResultsTest {
         """;
     assertThat(undecided(judge("fenced-register", history)))
         .containsExactly(
+            "no write with a stale token reached the fence, so the fence was not tested",
             "none of 2 invocations of write succeeded; checks that need them tested nothing");
   }
 
@@ -141,7 +144,26 @@ class ResultsTest {
     JsonFields results = judge("bank", BANK, "kill,pause", "");
     assertThat(undecided(results))
         .containsExactly("no fault was injected, so nothing was tested under faults");
-    assertThat(judge("bank", BANK, "kill,pause", KILLED).text("verdict", "")).isEqualTo("verified");
+  }
+
+  @Test
+  void eachNamedFaultAndOneOfEachNamedFamilyMustBeInjected() throws Exception {
+    assertThat(undecided(judge("bank", BANK, "kill,pause", KILLED)))
+        .containsExactly("'pause' was requested, but never injected");
+    assertThat(judge("bank", BANK, "process", KILLED).text("verdict", "")).isEqualTo("verified");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"verified", "undecided", "violation"})
+  void aForcedFailoverCountsForTheVerdict(String verdict) throws Exception {
+    String failover =
+        """
+        {"note":"failover","time":4,"check":{"name":"failover","verdict":"%s","summary":"why"}}
+        """
+            .formatted(verdict);
+
+    assertThat(judge("bank", BANK, "kill", KILLED + failover).text("verdict", ""))
+        .isEqualTo(verdict);
   }
 
   @Test

@@ -51,7 +51,7 @@ class WorkloadsTest {
         {"process":1,"type":"invoke","f":"grant","key":"f0","value":null}
         {"process":1,"type":"ok","f":"grant","key":"f0","value":5,"token":5}
         {"process":0,"type":"invoke","f":"write","key":"f0","value":11}
-        {"process":0,"type":"fail","f":"write","key":"f0","value":11,"token":4,"error":"fenced"}
+        {"process":0,"type":"fail","f":"write","key":"f0","value":11,"token":4,"fenced":"stale"}
         {"process":1,"type":"invoke","f":"write","key":"f0","value":12}
         {"process":1,"type":"info","f":"write","key":"f0","value":12,"token":5,"error":"lost"}
         {"process":0,"type":"invoke","f":"read","key":"f0","value":null}
@@ -60,6 +60,9 @@ class WorkloadsTest {
     List<CheckResult> right = judge(new FencedRegisterWorkload(), refused);
     assertThat(right).allSatisfy(each -> assertThat(each.outcome()).isEqualTo(Outcome.VERIFIED));
     assertThat(right.get(1).details()).containsEntry("trials", 1L);
+    String unanswered = refused.replace("\"fenced\":\"stale\"", "\"error\":\"no leader\"");
+    assertThat(judge(new FencedRegisterWorkload(), unanswered).get(1).outcome())
+        .isEqualTo(Outcome.NOTHING_TO_JUDGE);
     // Before any write with the new token, the register model alone cannot detect it.
     String landed = refused.replace("\"type\":\"fail\"", "\"type\":\"ok\"");
     List<CheckResult> wrong = judge(new FencedRegisterWorkload(), landed);

@@ -1,0 +1,19 @@
+package dev.palisade.harness.fault;
+
+import dev.palisade.harness.client.NodeClient;
+import java.util.Optional;
+
+/** The clients of a run, through which the {@link Nemesis} learns what its faults have done. */
+public interface RunClients {
+  /** Opens a client that calls only this node; empty if the system has none. */
+  Optional<NodeClient> open(int node);
+
+  /** How many operations of the workloads have succeeded so far. */
+  long successes();
+
+  /** How often a node has reported its role so far. */
+  long reports(int node);
+
+  /** Called once, between the forced failovers and the random faults. */
+  void failoversEnded();
+}

@@ -1,0 +1,82 @@
+package dev.palisade.harness.run;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Fits the rate of operations to the machine. If clients take all processor time, nodes start
+ * slowly, and faults begin and end late. So the rate falls while this process gets a processor
+ * late, and rises again once it is on time. Thread-safe.
+ */
+final class LoadGovernor implements AutoCloseable {
+  private static final long NAP_MILLIS = 50;
+  private static final int NAPS = 20;
+  private static final double MOST_LATE_MILLIS = 5;
+  private static final double DECREASE = 0.7;
+  private static final double INCREASE = 1.2;
+
+  /** Other programs may keep the machine busy for ever, and the checks still need operations. */
+  private static final double LEAST_PER_SECOND = 30;
+
+  private final double mostPerSecond;
+  private double perSecond;
+  private double lowestPerSecond;
+  private boolean closed;
+
+  LoadGovernor(double mostPerSecond) {
+    this.mostPerSecond = mostPerSecond;
+    perSecond = mostPerSecond;
+    lowestPerSecond = mostPerSecond;
+  }
+
+  /** Until then, and once it is closed, the rate is the highest one. */
+  void start() {
+    Thread.ofVirtual().name("load-governor").start(this::measure);
+  }
+
+  synchronized double perSecond() {
+    return closed ? mostPerSecond : perSecond;
+  }
+
+  /** For the results; empty if the rate never fell. */
+  synchronized Optional<String> note() {
+    return lowestPerSecond < mostPerSecond
+        ? Optional.of(
+            String.format(
+                Locale.ROOT,
+                "while the machine was busy, the run lowered its rate from %,.0f to as few as %,.0f operations a second",
+                mostPerSecond,
+                lowestPerSecond))
+        : Optional.empty();
+  }
+
+  /** Timers were this late on average, for about a second. */
+  synchronized void adapt(double lateMillis) {
+    double wanted = perSecond * (lateMillis > MOST_LATE_MILLIS ? DECREASE : INCREASE);
+    perSecond = Math.min(mostPerSecond, Math.max(LEAST_PER_SECOND, wanted));
+    lowestPerSecond = Math.min(lowestPerSecond, perSecond);
+  }
+
+  private void measure() {
+    try {
+      while (!isClosed()) {
+        long began = System.nanoTime();
+        for (int i = 0; i < NAPS; i++) {
+          Thread.sleep(NAP_MILLIS);
+        }
+        adapt((System.nanoTime() - began) / 1e6 / NAPS - NAP_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+  }
+}
