@@ -43,6 +43,15 @@ final class FailoverTest {
     two.close();
   }
 
+  /** On a busy machine, a new client may try the second node too, which then must not lead. */
+  private void putAtOne(PalisadeClient by, String key, String value) {
+    two.say("follower", 1);
+    two.follow(operation -> Scripts.notLeader(operation, one.endpoint(), 1));
+    by.put(key, value);
+    two.follow(store::apply);
+    two.forgetBatches();
+  }
+
   private static List<Long> sequences(FakeNode node) {
     return node.received(PUT).stream().map(operation -> operation.getOnce().getSequence()).toList();
   }
@@ -118,7 +127,7 @@ final class FailoverTest {
 
   @Test
   void aBrokenStreamSendsMutationsAgainWithTheSameSequence() throws Exception {
-    client.put("k0", "v");
+    putAtOne(client, "k0", "v");
     one.follow(operation -> null);
     CompletableFuture<PutResult> first = client.putAsync(Bytes.of("k1"), Bytes.of("v"));
     CompletableFuture<PutResult> second = client.putAsync(Bytes.of("k2"), Bytes.of("v"));
@@ -137,7 +146,7 @@ final class FailoverTest {
 
   @Test
   void aMutationThatWasAppliedBeforeTheStreamBrokeGetsItsFirstAnswer() throws Exception {
-    client.put("k", "1");
+    putAtOne(client, "k", "1");
     one.follow(
         operation -> {
           if (Scripts.isPut(operation)) {
@@ -157,7 +166,7 @@ final class FailoverTest {
   @Test
   void withoutSessionsABrokenStreamLeavesAMutationUnknownAndSendsReadsAgain() throws Exception {
     try (PalisadeClient plain = builder().exactlyOnce(false).build()) {
-      plain.put("k", "v");
+      putAtOne(plain, "k", "v");
       one.follow(operation -> null);
       CompletableFuture<PutResult> put = plain.putAsync(Bytes.of("k"), Bytes.of("w"));
       CompletableFuture<GetResult> get = plain.getAsync(Bytes.of("k"));
@@ -178,7 +187,7 @@ final class FailoverTest {
 
   @Test
   void aSilentLeaderIsLeftForOneWithALaterTerm() throws Exception {
-    client.put("k", "1");
+    putAtOne(client, "k", "1");
     one.fallSilent();
     two.say("leader", 2);
     CompletableFuture<PutResult> put = client.putAsync(Bytes.of("k"), Bytes.of("2"));
@@ -188,7 +197,7 @@ final class FailoverTest {
 
   @Test
   void aSlowLeaderIsKept() throws Exception {
-    client.put("k", "1");
+    putAtOne(client, "k", "1");
     one.follow(operation -> null);
     two.say("follower", 1);
     CompletableFuture<PutResult> put = client.putAsync(Bytes.of("k"), Bytes.of("2"));

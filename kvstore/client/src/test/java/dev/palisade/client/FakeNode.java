@@ -105,6 +105,10 @@ final class FakeNode implements AutoCloseable {
     }
   }
 
+  void forgetBatches() {
+    batches.clear();
+  }
+
   List<OperationBatch> batches() {
     return List.copyOf(batches);
   }
