@@ -84,7 +84,9 @@ final class ResultsPrinter {
     for (Object note : results.list("notes")) {
       line(text, "note", String.valueOf(note));
     }
-    if (!run.notRun().isEmpty()) {
+    if (run.notRun().size() == 1) {
+      line(text, "not run", run.notRun().getFirst().fault() + ": " + run.notRun().getFirst().why());
+    } else if (!run.notRun().isEmpty()) {
       line(
           text,
           "not run",

@@ -2,12 +2,12 @@ package dev.palisade.cli.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.cli.Selection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -42,10 +42,7 @@ class MutantServersIT {
               "|---|---|---|---|---|---|---|"));
 
   static List<Trial> trials() {
-    List<String> asked = Arrays.asList(System.getProperty(PROPERTY, "").split(",", -1));
-    return Trial.all().stream()
-        .filter(trial -> asked.contains("true") || asked.contains(trial.name()))
-        .toList();
+    return Selection.of(PROPERTY, Trial.all(), Trial::name);
   }
 
   @ParameterizedTest

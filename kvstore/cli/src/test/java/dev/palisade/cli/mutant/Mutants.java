@@ -62,6 +62,27 @@ final class Mutants {
                     }
                   """)));
 
+  /** It is correct until a cut outlasts its election timeout, so short partitions miss it. */
+  private static final Mutant LEADER_GOES_ON_ALONE =
+      new Mutant(
+          "leader-goes-on-alone",
+          "A leader that hears no majority stops serving.",
+          1,
+          List.of(
+              new Mutant.Edit(
+                  "dev/palisade/raft/core/Leader.java",
+                  """
+                      if (now >= contactDeadlineNanos() || state.isDiskStalled()) {
+                  """,
+                  """
+                      if (now >= contactDeadlineNanos()) {
+                        peers.clear();
+                        advanceCommitIndex();
+                        askForReads();
+                      }
+                      if (state.isDiskStalled()) {
+                  """)));
+
   private Mutants() {}
 
   /**
@@ -81,7 +102,7 @@ final class Mutants {
   }
 
   private static Mutant one(String name) {
-    return Stream.concat(Mutant.all().stream(), Stream.of(WALL_CLOCK_LEASE))
+    return Stream.concat(Mutant.all().stream(), Stream.of(WALL_CLOCK_LEASE, LEADER_GOES_ON_ALONE))
         .filter(each -> each.name().equals(name))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("there is no mutant " + name));

@@ -24,6 +24,9 @@ record Trial(
     int seconds,
     int mostRuns,
     Set<String> checks) {
+  /** The nemesis makes this check during the run. */
+  static final String FORCED_CUT = "failover: the leader is cut off";
+
   private static final String CHECK_QUORUM = "check-quorum-off";
   private static final Set<String> REGISTER = Set.of("register: linearizable per key");
   private static final Set<String> COUNTER =
@@ -34,6 +37,14 @@ record Trial(
   /** All trials. */
   static List<Trial> all() {
     return List.of(
+        // The README's partition test, which gets one try.
+        new Trial(
+            List.of("leader-goes-on-alone"),
+            "fenced-register,bank",
+            "partition",
+            20,
+            1,
+            Set.of(FORCED_CUT)),
         // A leader that is cut off may answer for the length of a good lease. Only an answer that
         // is out of date tells it from one that asks nobody, and from a lease that is too long.
         new Trial(

@@ -51,7 +51,8 @@ record TrialRun(String verdict, Map<String, String> checks, Path directory) {
             "./scripts/chaos-mutants " + trial.name(),
             "");
     try (ChaosRun run = ChaosRun.prepare(target(trial, home), workloads(trial), options)) {
-      if (!run.notRun().isEmpty()) {
+      List<String> named = List.of(trial.nemesis().split(",", -1));
+      if (run.notRun().stream().anyMatch(each -> named.contains(each.fault()))) {
         throw new IllegalStateException(trial + " needs " + run.notRun());
       }
       JsonFields results = run.run();
