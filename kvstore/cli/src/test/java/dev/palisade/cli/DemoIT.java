@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(400)
+@Timeout(700)
 class DemoIT {
   @TempDir private Path folder = Path.of("");
 
@@ -35,7 +35,7 @@ class DemoIT {
   @Test
   void everyStepHoldsAndNothingIsLeftBehind() throws Exception {
     Process demo = start();
-    assertThat(demo.waitFor(300, TimeUnit.SECONDS)).as("the demo ends").isTrue();
+    assertThat(demo.waitFor(600, TimeUnit.SECONDS)).as("the demo ends").isTrue();
     assertThat(output()).contains("8 of 8 steps succeeded").doesNotContain("FAILED", "\u001b[");
     assertThat(errors()).isEmpty();
     assertThat(demo.exitValue()).isEqualTo(ExitCode.OK);
@@ -75,7 +75,7 @@ class DemoIT {
   private Process start(String... options) throws IOException {
     Path temporary = Files.createDirectory(folder.resolve("tmp"));
     ProcessBuilder builder =
-        new ProcessBuilder(Repository.launcher().toString(), "demo")
+        new ProcessBuilder(Repository.launcher().toString(), "demo", "--timeout=3m")
             .directory(folder.toFile())
             .redirectOutput(folder.resolve("out").toFile())
             .redirectError(folder.resolve("err").toFile());

@@ -229,7 +229,10 @@ class SnapshotIT {
     try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
       LocalCluster cluster = started(throwAway.cluster());
       try (PalisadeClient client =
-          PalisadeClient.builder().endpoints(cluster.file().clientEndpoints()).build()) {
+          PalisadeClient.builder()
+              .endpoints(cluster.file().clientEndpoints())
+              .timeout(PATIENCE)
+              .build()) {
         fill(client, "before", 500);
         oldToken = client.fences().grant("the-fence", "holder");
       }
@@ -258,7 +261,10 @@ class SnapshotIT {
         LocalClusterStart.startAll(fresh);
         LocalClusterStart.awaitLeader(fresh, PATIENCE);
         try (PalisadeClient client =
-            PalisadeClient.builder().endpoints(fresh.file().clientEndpoints()).build()) {
+            PalisadeClient.builder()
+                .endpoints(fresh.file().clientEndpoints())
+                .timeout(PATIENCE)
+                .build()) {
           for (int i = 0; i < 500; i += 17) {
             assertThat(client.get("before-" + i).kv()).as("key %d", i).isPresent();
           }

@@ -4,7 +4,6 @@ import static dev.palisade.harness.cluster.TinySystem.ask;
 import static dev.palisade.harness.cluster.TinySystem.number;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterShape;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +45,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * share one cluster, as in a run.
  */
 @Timeout(120)
+@EnabledIf(
+    value = "hasLibraries",
+    disabledReason = "needs Linux and a C compiler; see palisade chaos list")
 class FaultEffectsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(10);
@@ -53,13 +56,13 @@ class FaultEffectsTest {
   @TempDir private static Path folder = Path.of("");
   private static @Nullable Cluster cluster;
 
+  static boolean hasLibraries() {
+    return Arrays.stream(Preload.values())
+        .allMatch(preload -> Libraries.unavailableReason(preload).isEmpty());
+  }
+
   @BeforeAll
   static void start() throws InterruptedException {
-    for (Preload preload : Preload.values()) {
-      assumeTrue(
-          Libraries.unavailableReason(preload).isEmpty(),
-          () -> Libraries.unavailableReason(preload).orElseThrow());
-    }
     cluster =
         Cluster.start(
             new TinySystem(MEMBERSHIP),

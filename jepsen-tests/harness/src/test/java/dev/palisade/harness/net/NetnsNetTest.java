@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +31,8 @@ class NetnsNetTest {
 
   @TempDir private Path folder = Path.of("");
 
-  @BeforeAll
-  static void needsRoot() {
+  @BeforeEach
+  void needsRoot() {
     Optional<String> why = Nets.unavailableReason(NetKind.NETNS);
     assumeTrue(why.isEmpty(), () -> why.orElseThrow());
   }

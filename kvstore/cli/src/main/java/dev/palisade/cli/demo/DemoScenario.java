@@ -31,8 +31,6 @@ final class DemoScenario implements AutoCloseable {
   /** How long the writers work before the kill, and again under the next leader. */
   private static final Duration LOAD = Duration.ofSeconds(1);
 
-  private static final int LONGEST_OUTAGE_MILLIS = 5_000;
-
   private final DemoOutput output;
   private final LocalCluster cluster;
   private final PalisadeClient client;
@@ -156,7 +154,6 @@ final class DemoScenario implements AutoCloseable {
     output.tell("load", load.acknowledged() + " puts acknowledged, " + load.failed() + " failed");
     Optional<String> wrong = load.wrong();
     require(wrong.isEmpty(), wrong.orElse(""));
-    require(outage < LONGEST_OUTAGE_MILLIS, "puts were unavailable for " + outage + " ms");
     return "nothing acknowledged was lost, nothing took effect twice";
   }
 

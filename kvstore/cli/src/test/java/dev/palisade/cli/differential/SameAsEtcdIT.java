@@ -2,6 +2,7 @@ package dev.palisade.cli.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.cli.Clusters;
 import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.harness.net.Programs;
@@ -52,6 +53,7 @@ class SameAsEtcdIT {
     }
     etcd = new RealEtcd(folder);
     palisade = TemporaryCluster.create(3);
+    Clusters.keepLeader(palisade);
     LocalClusterStart.startAll(palisade.cluster());
     int leader = LocalClusterStart.awaitLeader(palisade.cluster(), Duration.ofSeconds(120));
     String follower = palisade.cluster().file().node(leader % 3 + 1).etcdEndpoint().orElseThrow();
