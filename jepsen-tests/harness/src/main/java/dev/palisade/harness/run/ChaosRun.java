@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Call {@link #run} only once; any thread may call {@link #progress}.
  */
 public final class ChaosRun implements AutoCloseable {
-  private static final Duration START = Duration.ofSeconds(90);
+  private static final Duration START = Duration.ofMinutes(3);
   private static final Duration SETTLE = Duration.ofSeconds(60);
 
   /** For the last operations of a workload that runs alone. */
