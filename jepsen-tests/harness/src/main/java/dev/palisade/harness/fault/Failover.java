@@ -35,7 +35,9 @@ final class Failover {
   /** The checks of split brain skip eight reports, and need two more that lie within the cut. */
   private static final int LEAST_REPORTS = 14;
 
-  /** A workload may have finished, so a failover waits only for this part of its patience. */
+  /**
+   * A workload that has begun may also have finished, so it gets only this part of the patience.
+   */
   private static final int PART_FOR_WORKLOADS = 4;
 
   private final LeaderFault kind;
@@ -236,7 +238,8 @@ final class Failover {
   /** Lets the history of the workloads have operations under both leaders. */
   private void awaitWorkloads() {
     long enough = run.successes() + LEAST_CALLS;
-    long deadline = nemesis.now() + patience.toNanos() / PART_FOR_WORKLOADS;
+    boolean haveBegun = run.successes() >= LEAST_CALLS;
+    long deadline = nemesis.now() + patience.toNanos() / (haveBegun ? PART_FOR_WORKLOADS : 1);
     while (run.successes() < enough && nemesis.now() < deadline && !nemesis.isStopping()) {
       nemesis.sleep(POLL_MILLIS);
     }
