@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,6 +43,17 @@ class TrialsTest {
     assertThat(MutantCompiler.compile(Mutants.named(mutants))).isNotEmpty();
   }
 
+  @Test
+  void theFirstTrialIsThePartitionTestOfTheReadme() {
+    Trial trial = Trial.all().getFirst();
+
+    assertThat(Path.of("../../README.md"))
+        .content()
+        .contains(
+            "palisade chaos run --workload %s --nemesis %s --seconds %d\n"
+                .formatted(trial.workload(), trial.nemesis(), trial.seconds()));
+  }
+
   /** A check with a wrong name would detect nothing. */
   @ParameterizedTest
   @MethodSource("trials")
@@ -57,6 +69,7 @@ class TrialsTest {
     Path faults = folder.resolve("faults.jsonl");
     Path nodes = folder.resolve("nodes.jsonl");
     checks.addAll(new SplitBrain(faults, nodes, 3).judge(nothing, judging));
-    assertThat(checks.stream().map(CheckResult::name)).containsAll(trial.checks());
+    assertThat(Stream.concat(checks.stream().map(CheckResult::name), Stream.of(Trial.FORCED_CUT)))
+        .containsAll(trial.checks());
   }
 }
