@@ -343,8 +343,9 @@ public final class NodeStatus {
    *
    * @param index the index of the entry
    * @param equal members whose state is that of a majority
-   * @param different members with another state
-   * @param unknown members that did not report in time; all members if no majority agrees
+   * @param different members with another state; if no majority agrees, all that reported, unless
+   *     they have the same state
+   * @param unknown all other members: they did not report in time, or too few did
    */
   public record ComparedStates(
       long index, List<Integer> equal, List<Integer> different, List<Integer> unknown) {}

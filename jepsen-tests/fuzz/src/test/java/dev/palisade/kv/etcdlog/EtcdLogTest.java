@@ -110,6 +110,30 @@ class EtcdLogTest {
   }
 
   @Test
+  void membersAscendByUnsignedIdWithoutLearnersThatNeverStarted() throws IOException {
+    log.change(1, Kind.ADD, -1, "{peerURLs:[a],name:a}")
+        .change(2, Kind.ADD, 2, "{peerURLs:[b]}")
+        .change(3, Kind.ADD_LEARNER, 3, "{peerURLs:[c],isLearner:true}");
+
+    assertThat(open(log.cut()).end().getMembersList())
+        .map(each -> each.getName() + each.getPeerUrlsList())
+        .containsExactly("[b]", "a[a]");
+  }
+
+  @Test
+  void theSampleIsTheNewestCommittedEntryWithDataAfterTheSnapshot() throws IOException {
+    ByteString data = WalBuilder.v2Put("/0/version", "3.5.0");
+    log.entry(1, 2, data).entry(2, 2, data).entry(3, 2, EMPTY).entry(4, 2, data);
+    byte[] file = log.commit(3).snapshot(2, 2).cut();
+
+    assertThat(open(file).end())
+        .extracting(LogEnd::getSampleIndex, LogEnd::getSampleCrc)
+        .containsExactly(2L, EtcdLog.crcOf(data));
+    snap(2, 2, "{}");
+    assertThat(open(file).end().getSampleIndex()).isZero();
+  }
+
+  @Test
   void dataOfTheV2ApiIsRefused() throws IOException {
     ByteString nested =
         V2Request.newBuilder().setMethod(WalBuilder.v2Put("/1/key", "")).build().toByteString();

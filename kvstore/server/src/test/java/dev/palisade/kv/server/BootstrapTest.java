@@ -16,6 +16,9 @@ import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.RangeResponse;
+import dev.palisade.proto.raft.BootstrapGrpc;
+import dev.palisade.proto.raft.BootstrapRequest;
+import dev.palisade.proto.raft.RunningNode;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -136,6 +139,17 @@ class BootstrapTest {
     assertThat(config.clusterId()).isEqualTo(77);
     assertThat(config.self()).isEqualTo(self);
     assertThat(a.get().getHeader().getRevision()).isEqualTo(41);
+    ManagedChannel channel = NettyChannelBuilder.forTarget(a.peer).usePlaintext().build();
+    try {
+      var peer = BootstrapGrpc.newBlockingStub(channel);
+      RunningNode described = peer.describe(BootstrapRequest.getDefaultInstance()).getRunning();
+      assertThat(described.getClusterId()).isEqualTo(77);
+      assertThat(described.hasCharter()).as("no bootstrap has founded it").isFalse();
+      assertThatThrownBy(() -> peer.exchange(BootstrapRequest.getDefaultInstance()))
+          .hasMessage("UNAVAILABLE: this node is not converting data");
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   private static void assertHasRun(Future<ServerConfig> start) {

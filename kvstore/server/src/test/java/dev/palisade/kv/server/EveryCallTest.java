@@ -23,6 +23,7 @@ import dev.palisade.proto.kv.StateHashRequest;
 import dev.palisade.proto.kv.StateHashResponse;
 import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.StatusResponse;
+import dev.palisade.proto.kv.TermStart;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TxnGet;
 import dev.palisade.proto.kv.TxnOperation;
@@ -256,6 +257,30 @@ class EveryCallTest {
                       .toList();
               assertThat(hashes).containsOnly(hashes.getFirst());
             });
+  }
+
+  @Test
+  void aFollowersStatusHasOnlyWhatAppliesOrWasRequested() {
+    PutResponse put = put("status", "v");
+    NodeId follower = cluster.follower();
+    StatusResponse status =
+        Awaitility.await("the follower has applied the put")
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> status(follower), now -> now.getRevision() >= put.getRevision());
+
+    assertThat(status.getRole()).isEqualTo("follower");
+    assertThat(status.getHlc()).isGreaterThanOrEqualTo(put.getHlc());
+    assertThat(status.getStateHash()).hasSize(16);
+    assertThat(status.getCluster()).isNotIn(0L, status.getClusterId());
+    assertThat(status.getPeersList()).isEmpty();
+    assertThat(status.hasBackup()).isFalse();
+    assertThat(status.getServesMetrics()).isFalse();
+    assertThat(status.getTermStartsList()).isEmpty();
+    StatusRequest withTerms = StatusRequest.newBuilder().setWithTermStarts(true).build();
+    assertThat(cluster.node(follower).status(withTerms).getTermStartsList())
+        .map(TermStart::getTerm)
+        .isNotEmpty()
+        .isSorted();
   }
 
   @Test

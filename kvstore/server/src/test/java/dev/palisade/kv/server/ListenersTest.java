@@ -138,6 +138,11 @@ class ListenersTest {
       assertThatIOException().isThrownBy(() -> get(stranger, secure + "/metrics"));
       assertThat(get(stranger, secureMetrics + "/metrics")).startsWith("403");
     }
+    var status =
+        NodeGrpc.newBlockingStub(channel(URI.create(open).getAuthority()))
+            .status(StatusRequest.getDefaultInstance());
+    assertThat(status.getServesMetrics()).isTrue();
+    assertThat(status.getAdminEndpoint()).isEmpty();
     for (String page :
         List.of("/", "/console/", "/version", "/v3/kv/range", "/healthz/deep", "/readyz/x")) {
       assertThat(get(metrics + page)).startsWith("404");

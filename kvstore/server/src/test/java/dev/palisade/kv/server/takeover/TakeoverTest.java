@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +133,31 @@ class TakeoverTest {
 
     assertThat(member.answer("127.0.0.1:1", request)).isNotEmpty();
     assertThat(member.answer("127.0.0.2:1", request)).isEmpty();
+  }
+
+  @Test
+  void aMemberSendsOnlyTheNamedCopyFromTheOffsetOn() throws Exception {
+    rounds(1, "restored/a");
+    Takeover member = start("restored/a");
+    byte[] copy = Files.readAllBytes(folder("restored/a").copy());
+    TakeoverRequest.Builder request =
+        TakeoverRequest.newBuilder().setFingerprint(reportOf(member).getCopy().getFingerprint());
+
+    assertThat(member.answer("127.0.0.1:1", request.setOffset(9).build().toByteArray()))
+        .isEqualTo(Arrays.copyOfRange(copy, 9, copy.length));
+    assertThat(
+            member.answer("127.0.0.1:1", request.setFingerprint("another").build().toByteArray()))
+        .isEmpty();
+  }
+
+  @Test
+  void aRecordWithAFlippedBitIsRefused() throws Exception {
+    rounds(1, "restored/a");
+    Path record = folder("restored/a").own().resolve("record");
+
+    flip(record, (int) Files.size(record) - 1);
+
+    assertThatThrownBy(() -> start("restored/a")).hasMessageContaining("record is damaged");
   }
 
   @Test
