@@ -1,6 +1,7 @@
 package dev.palisade.harness.run;
 
 import dev.palisade.harness.client.ClientFactory;
+import dev.palisade.harness.client.NodeClient;
 import dev.palisade.harness.client.Target;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterException;
@@ -299,9 +300,19 @@ public final class ChaosRun implements AutoCloseable {
           load,
           () -> interrupted || (isTimed && healed.isDone() && hasWorkedEnough(end, healed.join())));
       governor.note().ifPresent(notes::add);
+      noteUntestedFences(cluster);
       phase = "healing";
       if (!interrupted) {
         doing.awaitEnd();
+      }
+    }
+  }
+
+  /** Not for a target without failovers, whose clients need not record why a write failed. */
+  private void noteUntestedFences(Cluster cluster) {
+    try (NodeClient any = target.nodeClient(cluster, 1).orElse(null)) {
+      if (any != null && !interrupted) {
+        assignment.coverage().forEach(each -> each.untestedFence().ifPresent(notes::add));
       }
     }
   }

@@ -8,6 +8,7 @@ import dev.palisade.harness.client.Operation;
 import dev.palisade.harness.workload.Workload;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tells during a run whether a workload has given its checks something to judge. Thread-safe. */
 final class Coverage {
@@ -45,6 +46,16 @@ final class Coverage {
     return hasSucceeded.containsValue(true)
         && workload.mustSucceed().stream().allMatch(f -> hasSucceeded.getOrDefault(f, true))
         && (refusals >= LEAST_REFUSALS || !workload.sendsStaleTokens());
+  }
+
+  /** A note for the results, if the fence has refused no stale token. */
+  synchronized Optional<String> untestedFence() {
+    return workload.sendsStaleTokens() && refusals == 0
+        ? Optional.of(
+            RunOutcome.UNTESTED
+                + "the fence refused no stale token of %s; raise --workers or --seconds"
+                    .formatted(workload.name()))
+        : Optional.empty();
   }
 
   private synchronized void began(Operation operation) {

@@ -92,6 +92,19 @@ final class CoverageCheck {
                 Map.of()));
   }
 
+  /** Cases that did not come although the run waited for them. */
+  static List<CheckResult> unprovoked(RunOutcome outcome) {
+    return outcome.notes().stream()
+        .filter(note -> note.startsWith(RunOutcome.UNTESTED))
+        .map(
+            note ->
+                undecided(
+                    "the clients provoked their case",
+                    note.substring(RunOutcome.UNTESTED.length()),
+                    Map.of()))
+        .toList();
+  }
+
   /** Requested faults that were never injected, or that stopped too early. */
   static Optional<CheckResult> faults(RunFile run, FaultTimes faults) {
     List<String> why = new ArrayList<>();

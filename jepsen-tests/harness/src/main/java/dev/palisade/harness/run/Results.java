@@ -66,6 +66,7 @@ final class Results {
     outcome.endedWithoutFaults().ifPresent(checks::add);
     if (!outcome.interrupted()) {
       checks.addAll(results.unread(assignment));
+      checks.addAll(CoverageCheck.unprovoked(outcome));
       CoverageCheck.endOfReads(outcome).ifPresent(checks::add);
       BackupCheck.judge(directory.backup()).ifPresent(checks::add);
     }

@@ -19,6 +19,9 @@ record RunOutcome(boolean interrupted, boolean readAgain, List<String> notes) {
   /** Begins the note about a node that exited although the run had no faults. */
   static final String ENDED = "ended without a fault: ";
 
+  /** Begins the note about a case for which the clients have worked in vain. */
+  static final String UNTESTED = "not tested: ";
+
   RunOutcome {
     notes = List.copyOf(notes);
   }

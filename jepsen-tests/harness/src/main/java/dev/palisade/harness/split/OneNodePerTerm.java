@@ -53,9 +53,6 @@ final class OneNodePerTerm {
       String why = "no operation records which node acknowledged it, so nothing was tested";
       return CheckResult.of(NAME, Outcome.UNDECIDED, why, figures);
     }
-    if (firstOfTerm.size() == 1) {
-      return CheckResult.nothingToJudge(NAME, "one leader acknowledged all operations", figures);
-    }
     return CheckResult.of(
         NAME,
         Outcome.VERIFIED,

@@ -137,11 +137,7 @@ record StaleWrites(long refused, long failed, long unknown, List<Landed> landed)
     details.put("unknown", unknown);
     details.put("landed", (long) landed.size());
     if (trials() == 0) {
-      return CheckResult.of(
-          name,
-          CheckResult.Outcome.UNDECIDED,
-          "no write with a stale token reached the fence, so the fence was not tested",
-          details);
+      return CheckResult.nothingToJudge(name, "no write with a stale token was tried", details);
     }
     if (trials() == failed) {
       // The clients of another system need not record why a write failed.

@@ -23,9 +23,11 @@ class CoverageTest {
     coverage.forgetRefusals();
     repeat("write", Completion.fail(1L, "no leader"));
     assertThat(coverage.suffices()).isFalse();
+    assertThat(coverage.untestedFence()).isPresent();
 
     repeat("write", FENCED);
     assertThat(coverage.suffices()).isTrue();
+    assertThat(coverage.untestedFence()).isEmpty();
   }
 
   @Test

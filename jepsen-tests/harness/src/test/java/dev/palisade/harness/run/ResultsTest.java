@@ -108,7 +108,6 @@ class ResultsTest {
         """;
     assertThat(undecided(judge("fenced-register", history)))
         .containsExactly(
-            "no write with a stale token reached the fence, so the fence was not tested",
             "none of 2 invocations of write succeeded; checks that need them tested nothing");
   }
 
@@ -173,6 +172,21 @@ class ResultsTest {
     JsonFields results = judge("bank", BANK, "kill", KILLED + ended);
     assertThat(results.text("verdict", "")).isEqualTo("undecided");
     assertThat(undecided(results)).containsExactly("the nemesis ended: no disk");
+  }
+
+  @Test
+  void aCaseThatWasNotProvokedLeavesARunUndecided() throws Exception {
+    judge("bank", BANK);
+    RunOutcome outcome = new RunOutcome(false, true, List.of(RunOutcome.UNTESTED + "why"));
+
+    JsonFields results =
+        Results.write(
+            new RunDirectory(folder),
+            Workloads.named("bank"),
+            () -> Duration.ofSeconds(20),
+            outcome);
+
+    assertThat(undecided(results)).containsExactly("why");
   }
 
   @Test

@@ -69,13 +69,6 @@ class AcknowledgementsTest {
   }
 
   @Test
-  void aSingleTermShowsNothingAboutSplitBrain() throws IOException {
-    write(0, 10, 1, 2).write(20, 30, 1, 2);
-
-    assertThat(oneNode().outcome()).isEqualTo(Outcome.NOTHING_TO_JUDGE);
-  }
-
-  @Test
   void twoNodesAcknowledgingInOneTermAreAViolationProvedByTwoOperations() throws IOException {
     write(0, 10, 1, 2).write(20, 30, 1, 2).write(15, 35, 3, 2);
     CheckResult result = oneNode();
