@@ -5,7 +5,10 @@ import dev.palisade.harness.cluster.ClientProcess;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.NodePlan;
+import dev.palisade.harness.net.Commands;
+import dev.palisade.harness.net.NetException;
 import dev.palisade.processes.JavaProgram;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +21,9 @@ import java.util.stream.Collectors;
 
 /**
  * Attacks on Palisade's nodes, each in a separate process. A real attacker would use another
- * machine. Here it shares the cores with the nodes and the honest clients, so it runs at a lower
- * priority, with a third of their share. At the lowest one, a busy machine would neither start nor
- * stop it. Thread-safe.
+ * machine. Here it shares the cores with the nodes and the honest clients, so it attacks at a lower
+ * priority, with a third of their share. At the lowest one, a busy machine would not stop it in
+ * time. Thread-safe.
  */
 public final class PalisadeAttacks implements Attacks {
   private static final long START_SECONDS = 20;
@@ -35,12 +38,12 @@ public final class PalisadeAttacks implements Attacks {
             .map(node -> new Victim(node.client(), node.peerBind()).toString())
             .collect(Collectors.joining(","));
     Path log = nodes.getFirst().directory().resolveSibling("attack-" + name + ".log");
-    List<String> line = new ArrayList<>(List.of("nice", "-n", "5"));
-    line.addAll(
+    List<String> line =
         JavaProgram.line(
-            AttackProgram.class, HEAP_MIB, List.of(name, Long.toString(seed), victims)));
+            AttackProgram.class, HEAP_MIB, List.of(name, Long.toString(seed), victims));
     ClientProcess process = cluster.startClient("attack-" + name, line, log);
     awaitStart(process, name, log);
+    lowerPriority(process.pid());
     return () -> end(process, name, log);
   }
 
@@ -60,6 +63,18 @@ public final class PalisadeAttacks implements Attacks {
     process.close();
     throw new ClusterException(
         "the attack '%s' did not start within %d s; see %s".formatted(name, START_SECONDS, log));
+  }
+
+  /** On Linux, each thread has a priority of its own, and passes it on to those that it starts. */
+  private static void lowerPriority(long pid) {
+    String[] threads = new File("/proc/" + pid + "/task").list();
+    List<String> line = new ArrayList<>(List.of("renice", "-n", "5", "-p"));
+    line.addAll(threads == null ? List.of(Long.toString(pid)) : List.of(threads));
+    try {
+      Commands.run(line, "");
+    } catch (NetException e) {
+      // A thread may just have ended. At a higher priority, the attack is only harder.
+    }
   }
 
   private static void end(ClientProcess process, String name, Path log) {

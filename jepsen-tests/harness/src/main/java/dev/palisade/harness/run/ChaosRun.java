@@ -290,7 +290,7 @@ public final class ChaosRun implements AutoCloseable {
         Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults(), demands)) {
       nemesis = doing;
       phase = "running";
-      governor.start();
+      governor.start(() -> answering(watching) >= cluster.majority());
       Generator load = Generators.rate(governor::perSecond, assignment.load(options.seed()));
       // Clients keep working until everything is healed, so that operations follow each healing.
       CompletableFuture<Long> healed = new CompletableFuture<>();
@@ -306,6 +306,10 @@ public final class ChaosRun implements AutoCloseable {
         doing.awaitEnd();
       }
     }
+  }
+
+  private static long answering(NodeWatch watching) {
+    return watching.latest().values().stream().filter(look -> look.view().reachable()).count();
   }
 
   /** Not for a target without failovers, whose clients need not record why a write failed. */

@@ -2,6 +2,7 @@ package dev.palisade.harness.run;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Fits the rate of operations to the machine. If clients take all processor time, nodes start
@@ -18,9 +19,13 @@ final class LoadGovernor implements AutoCloseable {
   /** Other programs may keep the machine busy for ever, and the checks still need operations. */
   private static final double LEAST_PER_SECOND = 30;
 
+  /** Without a majority, clients only search for a leader, and slow down the nodes that start. */
+  private static final double PER_SECOND_WITHOUT_MAJORITY = 2;
+
   private final double mostPerSecond;
   private double perSecond;
   private double lowestPerSecond;
+  private boolean hasMajority = true;
   private boolean closed;
 
   LoadGovernor(double mostPerSecond) {
@@ -30,12 +35,15 @@ final class LoadGovernor implements AutoCloseable {
   }
 
   /** Until then, and once it is closed, the rate is the highest one. */
-  void start() {
-    Thread.ofVirtual().name("load-governor").start(this::measure);
+  void start(BooleanSupplier majorityAnswers) {
+    Thread.ofVirtual().name("load-governor").start(() -> measure(majorityAnswers));
   }
 
   synchronized double perSecond() {
-    return closed ? mostPerSecond : perSecond;
+    if (closed) {
+      return mostPerSecond;
+    }
+    return hasMajority ? perSecond : Math.min(perSecond, PER_SECOND_WITHOUT_MAJORITY);
   }
 
   /** For the results; empty if the rate never fell. */
@@ -51,20 +59,22 @@ final class LoadGovernor implements AutoCloseable {
   }
 
   /** Timers were this late on average, for about a second. */
-  synchronized void adapt(double lateMillis) {
+  synchronized void adapt(double lateMillis, boolean majorityAnswers) {
+    hasMajority = majorityAnswers;
     double wanted = perSecond * (lateMillis > MOST_LATE_MILLIS ? DECREASE : INCREASE);
     perSecond = Math.min(mostPerSecond, Math.max(LEAST_PER_SECOND, wanted));
     lowestPerSecond = Math.min(lowestPerSecond, perSecond);
   }
 
-  private void measure() {
+  private void measure(BooleanSupplier majorityAnswers) {
     try {
       while (!isClosed()) {
         long began = System.nanoTime();
         for (int i = 0; i < NAPS; i++) {
           Thread.sleep(NAP_MILLIS);
         }
-        adapt((System.nanoTime() - began) / 1e6 / NAPS - NAP_MILLIS);
+        adapt(
+            (System.nanoTime() - began) / 1e6 / NAPS - NAP_MILLIS, majorityAnswers.getAsBoolean());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

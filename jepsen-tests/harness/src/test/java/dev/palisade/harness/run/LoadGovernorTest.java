@@ -15,6 +15,17 @@ class LoadGovernorTest {
   }
 
   @Test
+  void clientsHoldBackOnlyWhileNoMajorityAnswers() {
+    LoadGovernor governor = new LoadGovernor(300);
+
+    governor.adapt(1, false);
+    assertThat(governor.perSecond()).isEqualTo(2);
+
+    governor.adapt(1, true);
+    assertThat(governor.perSecond()).isEqualTo(300);
+  }
+
+  @Test
   void theFloorNeverRaisesTheRequestedRate() {
     LoadGovernor governor = new LoadGovernor(5);
 
@@ -25,7 +36,7 @@ class LoadGovernorTest {
   @Test
   void onceTheFaultsAreOverClientsGetTheFullRate() {
     LoadGovernor governor = new LoadGovernor(300);
-    governor.adapt(40);
+    governor.adapt(40, false);
 
     governor.close();
 
@@ -34,7 +45,7 @@ class LoadGovernorTest {
 
   private static double afterAMinute(LoadGovernor governor, double lateMillis) {
     for (int second = 0; second < 60; second++) {
-      governor.adapt(lateMillis);
+      governor.adapt(lateMillis, true);
     }
     return governor.perSecond();
   }
