@@ -171,9 +171,9 @@ public final class Nemesis implements AutoCloseable {
   }
 
   private void run(Round round) {
+    Map<String, Long> due = beginAttacks(round);
     long began = System.nanoTime();
-    Map<String, Long> due = new LinkedHashMap<>();
-    for (Round.Step step : round.steps()) {
+    for (Round.Step step : round.steps().stream().filter(each -> !each.isAttack()).toList()) {
       healDueUntil(due, began + TimeUnit.MILLISECONDS.toNanos(step.afterMillis()));
       if (isOver()) {
         break;
@@ -191,6 +191,22 @@ public final class Nemesis implements AutoCloseable {
       case RECOVERY -> recover();
     }
     sleep(round.quietMillis());
+  }
+
+  /**
+   * An attack takes seconds to start, and no other fault could end meanwhile. So the time of a
+   * round counts from when its attacks run. Returns when each must end.
+   */
+  private Map<String, Long> beginAttacks(Round round) {
+    Map<String, Long> due = new LinkedHashMap<>();
+    for (Round.Step step : round.steps().stream().filter(Round.Step::isAttack).toList()) {
+      String id = isOver() ? null : begin(step.fault(), () -> step.fault().begin(cluster, rng));
+      if (id != null) {
+        due.put(id, TimeUnit.MILLISECONDS.toNanos((long) step.afterMillis() + step.holdMillis()));
+      }
+    }
+    due.replaceAll((_, nanos) -> System.nanoTime() + nanos);
+    return due;
   }
 
   private void healDueUntil(Map<String, Long> due, long untilNanos) {

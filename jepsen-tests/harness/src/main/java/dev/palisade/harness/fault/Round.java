@@ -24,5 +24,9 @@ record Round(List<Step> steps, Then then, int quietMillis) {
    * @param afterMillis from the start of the round
    * @param holdMillis how long it lasts
    */
-  record Step(Fault fault, int afterMillis, int holdMillis) {}
+  record Step(Fault fault, int afterMillis, int holdMillis) {
+    boolean isAttack() {
+      return fault.family() == Family.HOSTILE;
+    }
+  }
 }

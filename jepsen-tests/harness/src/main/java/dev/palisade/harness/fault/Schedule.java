@@ -105,8 +105,6 @@ final class Schedule {
     }
     List<Fault> order = new ArrayList<>(choose());
     Collections.shuffle(order, Random.from(rng));
-    // An attack takes seconds to start, and no other fault of the round could end meanwhile.
-    order.sort(Comparator.comparing(fault -> fault.family() != Family.HOSTILE));
     untilRecovery -= order.size();
     isCopyTaken |= takesCopy(order);
     Round.Then then = isRecoveryDue() ? Round.Then.RECOVERY : Round.Then.NEXT;
