@@ -85,7 +85,8 @@ public final class ComparisonRounds {
     dueNanos = nowNanos + everyNanos;
     open = null;
     boolean isNews = lastIndex > markedIndex;
-    markedIndex = lastIndex + 1;
+    markedIndex = isNews ? lastIndex + 1 : lastIndex;
+
     return isNews;
   }
 

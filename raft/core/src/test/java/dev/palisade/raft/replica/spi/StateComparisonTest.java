@@ -101,7 +101,7 @@ class StateComparisonTest {
     assertThat(late).isNotNull().extracting(StateComparison::unknown).isEqualTo(ids(3));
     assertThat(comparing.judge(THREE, 2_000)).as("it is over").isNull();
     assertThat(comparing.begin(2_000, 6)).as("only the mark itself is new").isFalse();
-    assertThat(comparing.begin(3_000, 8)).isTrue();
+    assertThat(comparing.begin(3_000, 7)).as("one entry after an idle round").isTrue();
   }
 
   @Test
