@@ -171,7 +171,9 @@ public final class Nemesis implements AutoCloseable {
   }
 
   private void run(Round round) {
-    Map<String, Long> due = beginAttacks(round);
+    Map<String, Long> attacks = beginAttacks(round);
+    Map<String, Long> due = new LinkedHashMap<>();
+
     long began = System.nanoTime();
     for (Round.Step step : round.steps().stream().filter(each -> !each.isAttack()).toList()) {
       healDueUntil(due, began + TimeUnit.MILLISECONDS.toNanos(step.afterMillis()));
@@ -183,8 +185,9 @@ public final class Nemesis implements AutoCloseable {
         due.put(id, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(step.holdMillis()));
       }
     }
-    long last = due.values().stream().mapToLong(Long::longValue).max().orElse(began);
-    healDueUntil(due, last);
+    healWhenDue(due);
+    healWhenDue(attacks);
+
     healAll();
     switch (round.then()) {
       case NEXT -> revive();
@@ -194,8 +197,8 @@ public final class Nemesis implements AutoCloseable {
   }
 
   /**
-   * An attack takes seconds to start, and no other fault could end meanwhile. So the time of a
-   * round counts from when its attacks run. Returns when each must end.
+   * An attack takes seconds to start and to clean up, and no other fault could end meanwhile. So
+   * attacks start first in their round, and end last. Returns the earliest end of each.
    */
   private Map<String, Long> beginAttacks(Round round) {
     Map<String, Long> due = new LinkedHashMap<>();
@@ -207,6 +210,10 @@ public final class Nemesis implements AutoCloseable {
     }
     due.replaceAll((_, nanos) -> System.nanoTime() + nanos);
     return due;
+  }
+
+  private void healWhenDue(Map<String, Long> due) {
+    due.values().stream().max(Long::compare).ifPresent(last -> healDueUntil(due, last));
   }
 
   private void healDueUntil(Map<String, Long> due, long untilNanos) {
