@@ -150,7 +150,7 @@ class HoldingCommandsIT {
         """
         trap 'sleep 0.2; echo yes > tidied; exit' TERM
         echo $$ > child
-        while :; do sleep 0.1; done
+        while :; do sleep 0.1; done 2>/dev/null
         """);
     CompletableFuture<Run> lock =
         CompletableFuture.supplyAsync(
