@@ -9,6 +9,7 @@ import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.Member;
 import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
@@ -61,9 +62,20 @@ class AnyNodeTest {
       assertThat(kv.put(put("after")).getRevision()).isEqualTo(3);
       ChangeMembershipRequest remove =
           ChangeMembershipRequest.newBuilder().addRemove(third.value()).build();
-      assertThat(cluster.node(follower).changeMembership(remove).getMembersList())
+      var changed = cluster.node(follower).changeMembership(remove);
+      assertThat(changed.getMembersList())
           .extracting(Member::getNode)
           .containsExactlyInAnyOrder(follower.value(), leader.value());
+      assertThat(changed.getRetiredList()).containsExactly(third.value());
+      Awaitility.await("the status has the retired id")
+          .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+          .until(
+              () ->
+                  cluster
+                      .node(follower)
+                      .status(StatusRequest.getDefaultInstance())
+                      .getRetiredList(),
+              changed.getRetiredList()::equals);
       assertThat(cluster.halts).isEmpty();
     }
   }

@@ -8,19 +8,26 @@ import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.SaveSnapshotHeader;
 import dev.palisade.proto.kv.SaveSnapshotRequest;
 import dev.palisade.proto.kv.SnapshotsGrpc;
+import dev.palisade.proto.kv.StatusRequest;
+import dev.palisade.proto.kv.StatusResponse;
 import dev.palisade.proto.kv.TakeSnapshotRequest;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.runtime.LoopbackPorts;
+import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +44,11 @@ import java.util.concurrent.Semaphore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotCallsTest {
   /** Of 16, one address gets three quarters. */
@@ -46,6 +57,7 @@ class SnapshotCallsTest {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final List<NodeSupervisor> nodes = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
+  private final Map<String, String> settings = new TreeMap<>();
 
   @AfterEach
   void stop() {
@@ -54,6 +66,7 @@ class SnapshotCallsTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs several loopback addresses")
   void callsThatWaitForSnapshotsAreLimitedAndCounted(@TempDir Path directory) throws Exception {
     Semaphore held = new Semaphore(0);
     try (ServerCluster cluster = ServerCluster.of(directory)) {
@@ -77,6 +90,14 @@ class SnapshotCallsTest {
             .contains(
                 new QueueUse("snapshot_takes", TAKES_OF_ADDRESS, 16),
                 new QueueUse("snapshot_saves", 1, 2));
+
+        String endpoint = cluster.endpoint(node);
+        saveFrom("127.0.0.2", endpoint);
+        await(() -> server.queues().contains(new QueueUse("snapshot_saves", 2, 2)));
+        saveFrom("127.0.0.3", endpoint);
+        await(() -> failures.size() == 7);
+        assertThat(ServerCluster.errorOf(failures.getLast()).getCode())
+            .isEqualTo(ErrorCode.OVERLOADED);
       } finally {
         held.release();
       }
@@ -87,7 +108,7 @@ class SnapshotCallsTest {
   @Test
   void anyNodeSavesWhatWasAcknowledgedAndWithoutAQuorumOnlyIfItMayBeStale(@TempDir Path directory)
       throws Exception {
-    startTwoWithRealSnapshots(directory);
+    startWithRealSnapshots(directory, 2);
     byte[] noise = new byte[600_000];
     new Random(1).nextBytes(noise);
     PutRequest put =
@@ -114,6 +135,38 @@ class SnapshotCallsTest {
     assertThat(failures).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, false", "3600, true"})
+  void theStatusOfABackupHasARehearsalOnlyIfTheNodeRehearses(
+      String seconds, boolean rehearses, @TempDir Path directory) throws IOException {
+    settings.put("backup-to", Files.createDirectory(directory.resolve("archive")).toString());
+    settings.put("backup-rehearse-seconds", seconds);
+    startWithRealSnapshots(directory, 1);
+
+    await(() -> status(1).getBackup().getRestorableHlc() != 0);
+
+    assertThat(status(1).getBackup().hasRehearsal()).isEqualTo(rehearses);
+  }
+
+  private StatusResponse status(int node) {
+    return NodeGrpc.newBlockingStub(channels.get(node - 1))
+        .status(StatusRequest.getDefaultInstance());
+  }
+
+  private void saveFrom(String ownHost, String endpoint) {
+    var picker =
+        new NettyChannelBuilder.LocalSocketPicker() {
+          @Override
+          public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
+            return new InetSocketAddress(ownHost, 0);
+          }
+        };
+    channels.add(
+        NettyChannelBuilder.forTarget(endpoint).localSocketPicker(picker).usePlaintext().build());
+    SnapshotsGrpc.newStub(channels.getLast())
+        .save(SaveSnapshotRequest.newBuilder().setStale(true).build(), new Failures<>());
+  }
+
   /** Checks the header and the chunks too. */
   private SnapshotManifest save(int node, boolean mayBeStale) throws IOException {
     long beganMillis = System.currentTimeMillis();
@@ -138,19 +191,21 @@ class SnapshotCallsTest {
         .withDeadlineAfter(Duration.ofSeconds(60));
   }
 
-  private void startTwoWithRealSnapshots(Path directory) throws IOException {
+  private void startWithRealSnapshots(Path directory, int size) throws IOException {
     StringJoiner members = new StringJoiner(";");
-    for (int id = 1; id <= 2; id++) {
+    for (int id = 1; id <= size; id++) {
       String client = "127.0.0.1:" + LoopbackPorts.next();
       members.add(id + "=127.0.0.1:" + LoopbackPorts.next() + "," + client);
       channels.add(NettyChannelBuilder.forTarget(client).usePlaintext().build());
     }
-    for (String id : List.of("1", "2")) {
+    for (int node = 1; node <= size; node++) {
+      String id = Integer.toString(node);
       Map<String, String> flags =
           new TreeMap<>(Map.of("node-id", id, "cluster-id", "7", "members", members.toString()));
       flags.put("data", directory.resolve(id).toString());
       flags.put("segment-bytes", "1048576");
       flags.put("admin-listen", "");
+      flags.putAll(settings);
       ServerConfig config = ServerConfig.load(flags, Map.of(), Optional.empty());
       nodes.add(new NodeSupervisor(config, (_, cause) -> failures.add(cause)));
       nodes.getLast().start();
