@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Exit codes: 0 every failure was named within 10 s in 95 %% of its trials, 7 it was not, 8 a failure did not reach its node."
+      "Exit codes: 0 every failure was named within 10 s in 95 %% of its trials, 7 it was not, 8 a failure did not reach its node, or the machine was too busy."
     })
 public final class DetectCommand implements Callable<Integer> {
   private static final Duration IN_TIME = Duration.ofSeconds(10);

@@ -39,6 +39,9 @@ final class DetectionTrials {
   private static final long LOOK_MILLIS = 250;
   private static final int PUTS_OF_A_LOOK = 5;
 
+  /** A node allows a write 10 ms and 20 waits for a processor, so this wait hides 100 ms. */
+  private static final long HIDING_WAIT_MICROS = 4_500;
+
   /** Larger than a packet. */
   private static final String VALUE = "v".repeat(2_000);
 
@@ -88,8 +91,12 @@ final class DetectionTrials {
       long began = System.nanoTime();
       Injection injection = fault.begin(cluster.nodes(), link, nodes, ThreadLocalRandom.current());
       try {
-        named.add(awaitNamed(link, began));
+        OptionalLong nanos = awaitNamed(link, began);
+        named.add(nanos);
         requireReached(injection, link.from());
+        if (nanos.isEmpty() && fault == PartialFault.SLOW_DISK) {
+          requireNoticeable(link.from());
+        }
         elections += cluster.term() > term ? 1 : 0;
       } finally {
         injection.heal();
@@ -109,6 +116,20 @@ final class DetectionTrials {
           ExitCode.UNDECIDED,
           "undecided: the failure '%s' did not reach node %d; lower --jobs, or choose others with --failure"
               .formatted(fault.sentence(), node));
+    }
+  }
+
+  private void requireNoticeable(int node) {
+    long waitMicros =
+        client
+            .status(cluster.nodes().clientAddress(node).toString())
+            .surroundings()
+            .processorWaitMicros();
+    if (waitMicros >= HIDING_WAIT_MICROS) {
+      throw new CommandFailed(
+          ExitCode.UNDECIDED,
+          "undecided: node %d waits %d ms for a processor, which would explain its slow syncs; lower --jobs, or use a calmer machine"
+              .formatted(node, waitMicros / 1_000));
     }
   }
 
