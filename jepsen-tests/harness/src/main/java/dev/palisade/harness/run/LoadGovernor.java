@@ -52,7 +52,7 @@ final class LoadGovernor implements AutoCloseable {
         ? Optional.of(
             String.format(
                 Locale.ROOT,
-                "while the machine was busy, the run lowered its rate from %,.0f to as few as %,.0f operations a second",
+                "while the machine was busy, the run lowered its rate limit from %,.0f to as few as %,.0f operations a second",
                 mostPerSecond,
                 lowestPerSecond))
         : Optional.empty();
