@@ -1,7 +1,6 @@
 package dev.palisade.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.base.ExitCode;
@@ -47,7 +46,6 @@ class PartialFailuresIT {
 
   private void assertNamed(String failure) {
     Run run = chaos("detect --trials=1 -o json --failure=" + failure);
-    assumeFalse(run.err().contains("which would explain its slow syncs"), run.err());
     assertThat(run.out()).as(run.err()).containsPattern("\"named_after_seconds\": \\[\\d");
   }
 
