@@ -37,7 +37,7 @@ class PartialFailuresIT {
         "lossy-link",
         "heartbeats-only",
         "clock-step",
-        "slow-disk",
+        "very-slow-disk",
         "stalling-disk"
       })
   void theFailureIsNamed(String failure) {

@@ -110,7 +110,9 @@ final class DetectionTrials {
 
   private void requireReached(Injection injection, int node) {
     // A stalling disk is not among these, because each stall resets the count.
-    boolean isCounted = fault == PartialFault.SLOW_DISK || fault == PartialFault.FULL_DISK;
+    boolean isCounted =
+        Set.of(PartialFault.SLOW_DISK, PartialFault.VERY_SLOW_DISK, PartialFault.FULL_DISK)
+            .contains(fault);
     if (injection.isMissed() || (isCounted && cluster.nodes().preloaded(node).touched() == 0)) {
       throw new CommandFailed(
           ExitCode.UNDECIDED,
@@ -128,7 +130,7 @@ final class DetectionTrials {
     if (waitMicros >= HIDING_WAIT_MICROS) {
       throw new CommandFailed(
           ExitCode.UNDECIDED,
-          "undecided: node %d waits %d ms for a processor, which would explain its slow syncs; lower --jobs, or use a calmer machine"
+          "undecided: node %d waits %d ms for a processor, which would explain its slow syncs; lower --jobs, or use --failure very-slow-disk"
               .formatted(node, waitMicros / 1_000));
     }
   }
@@ -146,7 +148,7 @@ final class DetectionTrials {
     String cause =
         switch (fault) {
           case TLS, DNS -> fault.name();
-          case SLOW_DISK -> "disk";
+          case SLOW_DISK, VERY_SLOW_DISK -> "disk";
           case CLOCK_AHEAD, CLOCK_DRIFT, CLOCK_STEP -> "clock";
           default -> "";
         };

@@ -34,7 +34,9 @@ public final class Preloaded {
     /** Each sync takes 100 ms longer. */
     SLOW,
     /** Each sync takes 300 ms longer. */
-    SLOWER
+    SLOWER,
+    /** Each sync takes 500 ms longer. */
+    SLOWEST
   }
 
   private static final int CONTROL_BYTES = 4096;

@@ -33,7 +33,9 @@ public enum PartialFault {
   HEARTBEATS_ONLY("only small packets, such as heartbeats, pass from and to a node"),
   SLOW_ENTRIES("each connection to a follower carries only 20 kB/s"),
   TLS("a node restarts with a certificate of another CA"),
-  DNS("a node restarts and cannot resolve the names of its peers");
+  DNS("a node restarts and cannot resolve the names of its peers"),
+  /** Unlike {@link #SLOW_DISK}, it is slower than any wait for a processor can explain. */
+  VERY_SLOW_DISK("each sync takes 500 ms longer");
 
   /** Nodes that can be given a broken configuration for their next start. */
   public interface Configuration {
@@ -71,7 +73,7 @@ public enum PartialFault {
   /** The libraries that nodes must have been started with. */
   public Set<Preload> preloads() {
     return switch (this) {
-      case SLOW_DISK, STALLING_DISK, FULL_DISK -> Set.of(Preload.DISK);
+      case SLOW_DISK, VERY_SLOW_DISK, STALLING_DISK, FULL_DISK -> Set.of(Preload.DISK);
       case CLOCK_AHEAD, CLOCK_DRIFT, CLOCK_STEP -> Set.of(Preload.CLOCK);
       default -> Set.of();
     };
@@ -90,6 +92,7 @@ public enum PartialFault {
     List<Link> all = Link.between(List.of(node), others);
     return switch (this) {
       case SLOW_DISK -> DiskFaults.set(cluster, node, Disk.SLOW, sentence);
+      case VERY_SLOW_DISK -> DiskFaults.set(cluster, node, Disk.SLOWEST, sentence);
       case STALLING_DISK -> DiskFaults.stalling(cluster, node, rng);
       case FULL_DISK -> DiskFaults.set(cluster, node, Disk.FULL, sentence);
       case SLOW_CPU -> ProcessFaults.slowCpu(cluster, node, rng);

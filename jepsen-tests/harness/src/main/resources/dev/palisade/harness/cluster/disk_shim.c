@@ -22,7 +22,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum mode { FINE = 0, FULL = 1, STALLED = 2, SYNC_FAILS = 3, UNSYNCED = 4, SLOW = 5, SLOWER = 6 };
+enum mode {
+  FINE = 0, FULL = 1, STALLED = 2, SYNC_FAILS = 3, UNSYNCED = 4, SLOW = 5, SLOWER = 6, SLOWEST = 7
+};
 
 static _Atomic uint32_t *control;
 static const char *below;
@@ -125,7 +127,7 @@ static void note(int fd, const char *path, size_t bytes, off_t offset) {
 // file's current one.
 static int before_write(int fd, size_t bytes, off_t offset) {
   uint32_t now = mode();
-  if (now == FINE || now == SYNC_FAILS || now == SLOW || now == SLOWER) return 0;
+  if (now == FINE || now == SYNC_FAILS || now >= SLOW) return 0;
   char path[PATH_MAX];
   if (!path_of(fd, path) || !concerns(path)) return 0;
   if (now == FULL) {
@@ -151,8 +153,8 @@ static int before_sync(int fd) {
     count();
     return EIO;
   }
-  if (now == SLOW || now == SLOWER) {
-    struct timespec longer = {0, now == SLOW ? 100000000 : 300000000};
+  if (now >= SLOW) {
+    struct timespec longer = {0, now == SLOW ? 100000000 : now == SLOWER ? 300000000 : 500000000};
     count();
     syscall(SYS_nanosleep, &longer, NULL);
     return 0;
