@@ -55,14 +55,12 @@
     <module>kvstore/guards/requests</module>
     <module>kvstore/guards/shedlock</module>
     <module>kvstore/guards/spring</module>
-    <module>jepsen-tests/model</module>
     <module>jepsen-tests/simulator</module>
     <module>jepsen-tests/simulations</module>
-    <module>jepsen-tests/fuzz</module>
     <module>jepsen-tests/harness</module>
-    <module>kvstore/command</module>
-    <module>jepsen-tests/commands</module>
     <module>kvstore/cli</module>
+    <module>jepsen-tests/commands</module>
+    <module>jepsen-tests/system</module>
     <module>jepsen-tests/junit</module>
     <module>kvstore/client-shaded</module>
     <module>kvstore/guards/boot</module>
@@ -93,6 +91,8 @@
     <lint.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.warnings}</lint.plugin>
     <!-- Tests get Error Prone too, but not NullAway. -->
     <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:OFF ${lint.warnings}</lint.tests>
+    <!-- The folder from which the launcher runs the command. -->
+    <palisade.built>${maven.multiModuleProjectDirectory}/kvstore/cli/target</palisade.built>
     <!-- The java on the path may be an older one. -->
     <java.command>${java.home}/bin/java</java.command>
 
@@ -520,11 +520,6 @@
       </dependency>
       <dependency>
         <groupId>dev.palisade</groupId>
-        <artifactId>palisade-model</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.palisade</groupId>
         <artifactId>palisade-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -605,7 +600,7 @@
       </dependency>
       <dependency>
         <groupId>dev.palisade</groupId>
-        <artifactId>palisade-kvstore-command</artifactId>
+        <artifactId>palisade-kvstore-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
-      <artifactId>palisade-kvstore-command</artifactId>
+      <artifactId>palisade-kvstore-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
@@ -58,5 +58,55 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <!-- These commands add themselves to the built product, in lib/tools, which no node loads. -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <!-- All that the product lacks. -->
+              <includeArtifactIds>h2,palisade-checker,palisade-guard-jdbc,palisade-guard-requests,palisade-harness,palisade-simulator</includeArtifactIds>
+              <outputDirectory>${palisade.built}/lib/tools</outputDirectory>
+              <outputProperty>tools.class.path</outputProperty>
+              <prefix>.</prefix>
+              <fileSeparator>/</fileSeparator>
+              <!-- A manifest wants a space, but Maven ignores a value that is only a space. -->
+              <pathSeparator xml:space="preserve"> ./</pathSeparator>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- This jar is written last: its age tells scripts/palisade whether a build is needed. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <outputDirectory>${palisade.built}/lib/tools</outputDirectory>
+          <archive>
+            <manifestEntries>
+              <Class-Path>${tools.class.path}</Class-Path>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

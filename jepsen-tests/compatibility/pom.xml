@@ -170,7 +170,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <palisade.home>${project.basedir}/../../kvstore/cli/target</palisade.home>
+            <palisade.home>${palisade.built}</palisade.home>
           </systemPropertyVariables>
           <environmentVariables>
             <PALISADE_JVM>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</PALISADE_JVM>

@@ -34,8 +34,7 @@
          server's. Only the build needs it. -->
     <dependency>
       <groupId>dev.palisade</groupId>
-      <artifactId>palisade-kvstore-cli</artifactId>
-      <version>${project.version}</version>
+      <artifactId>palisade-test-commands</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>

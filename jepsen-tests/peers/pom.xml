@@ -15,7 +15,7 @@
     <module.internal>true</module.internal>
     <zookeeper.version>3.9.5</zookeeper.version>
     <jraft.version>1.3.15</jraft.version>
-    <command.sources>${project.basedir}/../../kvstore/command/src/main/java</command.sources>
+    <command.sources>${project.basedir}/../../kvstore/cli/src/main/java</command.sources>
     <driver.sources>${project.basedir}/../commands/src/main/java</driver.sources>
   </properties>
 

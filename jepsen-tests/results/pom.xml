@@ -48,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
-      <artifactId>palisade-fuzz</artifactId>
+      <artifactId>palisade-system-tests</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

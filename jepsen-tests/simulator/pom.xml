@@ -29,10 +29,6 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
-      <artifactId>palisade-model</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.palisade</groupId>
       <artifactId>palisade-kvstore-edge</artifactId>
     </dependency>
     <dependency>

@@ -37,17 +37,6 @@
       <artifactId>palisade-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-kvstore-command</artifactId>
-    </dependency>
-    <!-- The tools: commands that register themselves, and all that only they need. The scope keeps
-         them off a node's class path; ArchitectureTest checks that nothing here uses them. -->
-    <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-test-commands</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -59,76 +48,25 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
-    <!-- Only so that ArchitectureTest sees them. -->
     <dependency>
       <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-kafka</artifactId>
-      <scope>test</scope>
+      <artifactId>palisade-processes</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-objects</artifactId>
-      <scope>test</scope>
+      <groupId>org.slf4j</groupId>
+      <artifactId>jul-to-slf4j</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-shedlock</artifactId>
-      <scope>test</scope>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-spring</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- An S3 server, for ContinuousBackupIT. -->
-    <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-guard-objects</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <!-- DeployTest reads the manifests for Kubernetes with its types. -->
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-apps</artifactId>
-      <scope>test</scope>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-policy</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.palisade</groupId>
-      <artifactId>palisade-golden</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry.proto</groupId>
-      <artifactId>opentelemetry-proto</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>selenium</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- RimMutantsIT runs single tests of other modules. -->
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-rng-sampling</artifactId>
     </dependency>
   </dependencies>
   <build>
@@ -161,7 +99,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- target/lib gets the product, and target/lib/tools what only the tools need. -->
+      <!-- target/lib gets the product. jepsen-tests/commands adds target/lib/tools. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -177,27 +115,9 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <execution>
-            <id>tools</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <outputDirectory>${project.build.directory}/lib/tools</outputDirectory>
-              <outputProperty>tools.class.path</outputProperty>
-              <prefix>tools</prefix>
-              <fileSeparator>/</fileSeparator>
-              <!-- A manifest wants a space, but Maven ignores a value that is only a space. -->
-              <pathSeparator xml:space="preserve"> ./</pathSeparator>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
-      <!-- palisade-cli.jar is written last and anew each time: its age tells scripts/palisade whether
-           a build is needed. The other two jars hold only a manifest. -->
+      <!-- Beside palisade-cli.jar lie two jars that hold only a manifest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -211,6 +131,16 @@
           </archive>
         </configuration>
         <executions>
+          <!-- The tests of other modules run commands as those here do. -->
+          <execution>
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
           <!-- A node's whole class path. It names the jars of the product in a fixed order, which
                the warm-up cache needs. -->
           <execution>
@@ -250,7 +180,7 @@
               </excludes>
               <archive>
                 <manifestEntries>
-                  <Class-Path>${tools.class.path}</Class-Path>
+                  <Class-Path>tools/palisade-test-commands-${project.version}.jar</Class-Path>
                 </manifestEntries>
               </archive>
             </configuration>
@@ -273,7 +203,7 @@
             </goals>
             <configuration>
               <executable>${java.command}</executable>
-              <commandlineArgs>"@${project.basedir}/../command/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
+              <commandlineArgs>"@${project.basedir}/src/main/resources/dev/palisade/cli/local/server.options" -Xmx512m -XX:MaxDirectMemorySize=512m -XX:AOTCacheOutput=${project.build.directory}/palisade.aot -Xlog:aot=off -Xlog:cds=off -cp "${project.build.directory}/lib/palisade-cli-server.jar" dev.palisade.cli.WarmUp "${project.build.directory}"</commandlineArgs>
               <outputFile>${project.build.directory}/warm-up.log</outputFile>
               <!-- Without the record all works, only slower. -->
               <successCodes>
@@ -283,34 +213,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Two classes at a time: the modules that are left all wait for this one. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-      <!-- The processes of these tests are started as by the launcher, from this folder. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Two classes at a time: each also waits for elections, time-outs and disks. -->
-          <forkCount>2</forkCount>
-          <systemPropertyVariables>
-            <palisade.home>${project.build.directory}</palisade.home>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <!-- Nodes and commands of these tests live for seconds: optimizing their code, or
-                 compiling it in advance, costs more than it saves. -->
-            <PALISADE_JVM>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</PALISADE_JVM>
-            <!-- Those of the S3 server that a test starts. -->
-            <AWS_ACCESS_KEY_ID>guard</AWS_ACCESS_KEY_ID>
-            <AWS_SECRET_ACCESS_KEY>only-for-tests</AWS_SECRET_ACCESS_KEY>
-          </environmentVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -32,8 +32,8 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- jepsen-tests/model depends on this module, so the tests here cannot depend on it. They
-           compile its sources, and other modules' tests get the classes with them. -->
+      <!-- The simulator depends on this module, so the tests here cannot depend on it. They compile
+           its model and its store in memory, and other modules' tests get those with them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -43,8 +43,11 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../../jepsen-tests/model/src/main/java</root>
+                <root>${project.basedir}/../../jepsen-tests/simulator/src/main/java</root>
               </compileSourceRoots>
+              <testIncludes>
+                <include>dev/palisade/kv/**/*.java</include>
+              </testIncludes>
             </configuration>
           </execution>
         </executions>

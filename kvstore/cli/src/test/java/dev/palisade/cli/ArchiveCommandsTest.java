@@ -1,6 +1,6 @@
 package dev.palisade.cli;
 
-import static dev.palisade.cli.Clusters.ok;
+import static dev.palisade.cli.Run.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -144,7 +144,7 @@ class ArchiveCommandsTest {
   }
 
   private Run run(String command, String... options) {
-    return Clusters.run(
-        Run.in(folder), List.of("snapshot", command, "target", "--key-file=key"), options);
+    return Run.in(folder)
+        .palisade(List.of("snapshot", command, "target", "--key-file=key"), options);
   }
 }

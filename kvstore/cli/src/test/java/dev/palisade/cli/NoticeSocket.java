@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The socket at which systemd hears from a service. */
-final class NoticeSocket implements AutoCloseable {
+public final class NoticeSocket implements AutoCloseable {
   private static final int SOCK_NONBLOCK = 0x800;
 
   private final int descriptor =
@@ -27,7 +27,7 @@ final class NoticeSocket implements AutoCloseable {
               0);
   private final List<String> heard = new ArrayList<>();
 
-  NoticeSocket(String name) {
+  public NoticeSocket(String name) {
     MethodHandle bind =
         ServiceNotice.function(
             "bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
@@ -38,7 +38,7 @@ final class NoticeSocket implements AutoCloseable {
   }
 
   /** All assignments so far. */
-  synchronized List<String> heard() {
+  public synchronized List<String> heard() {
     MethodHandle read =
         ServiceNotice.function(
             "read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));

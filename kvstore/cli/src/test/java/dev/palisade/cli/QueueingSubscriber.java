@@ -9,18 +9,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A subscriber that asks for an item only when a test wants one. */
-final class QueueingSubscriber<T> implements Flow.Subscriber<T> {
-  final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
-  final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-  final BlockingQueue<T> items = new LinkedBlockingQueue<>();
+public final class QueueingSubscriber<T> implements Flow.Subscriber<T> {
+  public final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+  public final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  public final BlockingQueue<T> items = new LinkedBlockingQueue<>();
 
-  static <T> QueueingSubscriber<T> of(Flow.Publisher<T> publisher) {
+  public static <T> QueueingSubscriber<T> of(Flow.Publisher<T> publisher) {
     QueueingSubscriber<T> subscriber = new QueueingSubscriber<>();
     publisher.subscribe(subscriber);
     return subscriber;
   }
 
-  T next() throws InterruptedException {
+  public T next() throws InterruptedException {
     subscription.join().request(1);
     T item = items.poll(30, TimeUnit.SECONDS);
     assertThat(item).as("the next item; the end is %s", failure).isNotNull();

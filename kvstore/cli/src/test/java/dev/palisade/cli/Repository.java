@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /** The folder of this repository. */
-final class Repository {
+public final class Repository {
   private Repository() {}
 
   /** Its top folder: the one above that holds scripts/palisade. */
-  static Path root() {
+  public static Path root() {
     Path folder = Path.of("").toAbsolutePath();
     while (!Files.exists(folder.resolve("scripts/palisade"))) {
       folder = Objects.requireNonNull(folder.getParent(), "no scripts/palisade above");
@@ -18,7 +18,7 @@ final class Repository {
   }
 
   /** The launcher. */
-  static Path launcher() {
+  public static Path launcher() {
     return root().resolve("scripts/palisade");
   }
 }

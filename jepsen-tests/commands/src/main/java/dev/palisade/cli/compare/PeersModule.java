@@ -38,7 +38,7 @@ final class PeersModule {
           "pom.xml",
           MODULE + "/pom.xml",
           MODULE + "/src",
-          "kvstore/command/src/main/java/dev/palisade/cli/bench",
+          "kvstore/cli/src/main/java/dev/palisade/cli/bench",
           "jepsen-tests/commands/src/main/java/dev/palisade/cli/driver");
 
   private final Path root;

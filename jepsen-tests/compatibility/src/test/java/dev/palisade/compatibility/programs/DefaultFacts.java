@@ -153,9 +153,7 @@ final class DefaultFacts {
   /** Asks the launcher's script about made-up machines. */
   private void addMemory(Checkout checkout, Path scratch) throws IOException {
     Path script =
-        checkout
-            .root()
-            .resolve("kvstore/command/src/main/resources/dev/palisade/cli/local/memory.sh");
+        checkout.root().resolve("kvstore/cli/src/main/resources/dev/palisade/cli/local/memory.sh");
     Path memory = Files.createDirectories(scratch.resolve("proc")).resolve("meminfo");
     for (int gib : List.of(1, 8, 64)) {
       Files.writeString(memory, "MemTotal: " + (gib << 20) + " kB\n");

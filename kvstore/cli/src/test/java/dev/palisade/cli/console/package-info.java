@@ -1,5 +1,0 @@
-/** The console in a real browser, also while faults occur that operators must recognize. */
-@NullMarked
-package dev.palisade.cli.console;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The files of docs/deploy, run as their instructions say, in network namespaces. */
-@NullMarked
-package dev.palisade.cli.deploy;
-
-import org.jspecify.annotations.NullMarked;

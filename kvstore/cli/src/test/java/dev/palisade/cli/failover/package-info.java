@@ -1,4 +1,0 @@
-@NullMarked
-package dev.palisade.cli.failover;
-
-import org.jspecify.annotations.NullMarked;
