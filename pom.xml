@@ -98,7 +98,7 @@
 
     <grpc.version>1.85.1</grpc.version>
     <!-- Generated code needs a runtime at least as new as its generator, and Spring Boot chooses the
-         runtime of an application. These are the least versions of docs/client.md. -->
+         runtime of an application. These are the least versions of docs/build/client.md. -->
     <grpc.generator.version>1.80.0</grpc.generator.version>
     <protobuf.generator.version>4.34.2</protobuf.generator.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -135,7 +135,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- gRPC brings versions of these two with known vulnerabilities; see docs/security.md. -->
+      <!-- gRPC brings versions of these two with known vulnerabilities; see docs/operate/security.md. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -1,4 +1,4 @@
-# Three nodes on Kubernetes. docs/kubernetes.md has the steps to install, upgrade and replace them.
+# Three nodes on Kubernetes. docs/operate/kubernetes.md has the steps to install, upgrade and replace them.
 #
 # Each node has a ReplicaSet of one pod, with its own secret, claim and host name: all pods of a
 # StatefulSet would mount the same secret. Applying a changed file restarts no pod.

@@ -1,6 +1,6 @@
 package dev.palisade.checker;
 
-/** The algorithms that decide linearizability; {@code docs/checker.md} explains each. */
+/** The algorithms that decide linearizability; {@code docs/internals/checker.md} explains each. */
 public enum Algorithm {
   /** Chooses per partition, depending on what the history allows. */
   AUTO("auto"),

@@ -14,7 +14,7 @@ class GuideTest {
   void theGuideShowsWhatRuns(String name) throws IOException {
     String source = Files.readString(Path.of("src/test/java/dev/palisade/test", name));
     String shown = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("// end\n"));
-    assertThat(Files.readString(Path.of("../../docs/testing-your-application.md")))
+    assertThat(Files.readString(Path.of("../../docs/build/testing-your-application.md")))
         .contains("```java\n" + shown + "```");
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/testing-your-application.md, which shows it as it is here. */
+/** The example of docs/build/testing-your-application.md, which shows it as it is here. */
 @Tag("slow")
 // begin
 @Palisade(nodes = 3)

@@ -64,7 +64,7 @@ public final class SnapshotReader implements AutoCloseable {
     return Instant.ofEpochMilli(header.getCreatedMillis());
   }
 
-  /** Describes the snapshot and its parts, in the format that docs/formats.md defines. */
+  /** Describes the snapshot and its parts, in the format that docs/internals/formats.md defines. */
   public Bytes manifest() {
     return Bytes.of(header.getManifest());
   }

@@ -2,7 +2,7 @@ package dev.palisade.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The first example of docs/client.md, which shows what stands between the marks. */
+/** The first example of docs/build/client.md, which shows what stands between the marks. */
 final class ClientExample {
   private ClientExample() {}
 

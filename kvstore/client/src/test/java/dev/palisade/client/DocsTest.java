@@ -47,13 +47,14 @@ final class DocsTest {
   @Test
   void theDocumentationShowsTheExamplesThatAreCompiled() throws IOException {
     assertThat(javaBlocks("README.md")).isEqualTo(examples(ReadmeExample.class));
-    assertThat(javaBlocks("docs/client.md").subList(0, 1)).isEqualTo(examples(ClientExample.class));
+    assertThat(javaBlocks("docs/build/client.md").subList(0, 1))
+        .isEqualTo(examples(ClientExample.class));
   }
 
   @Test
   void thePagesOnLocksAndFencesShowExamplesThatAreCompiled() throws IOException {
-    List<String> shown = new ArrayList<>(javaBlocks("docs/locks.md"));
-    shown.addAll(javaBlocks("docs/fences.md"));
+    List<String> shown = new ArrayList<>(javaBlocks("docs/build/locks.md"));
+    shown.addAll(javaBlocks("docs/build/fences.md"));
     assertThat(shown).containsExactlyInAnyOrderElementsOf(examples(OwnershipExample.class));
   }
 

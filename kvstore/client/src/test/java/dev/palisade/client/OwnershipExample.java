@@ -5,7 +5,10 @@ import static java.time.Duration.ofSeconds;
 
 import java.util.Optional;
 
-/** The examples of docs/locks.md and docs/fences.md, which show what stands between the marks. */
+/**
+ * The examples of docs/build/locks.md and docs/build/fences.md, which show what stands between the
+ * marks.
+ */
 final class OwnershipExample {
   private OwnershipExample() {}
 

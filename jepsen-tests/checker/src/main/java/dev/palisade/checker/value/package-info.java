@@ -1,6 +1,7 @@
 /**
  * Values of histories for which Java has no class: keywords, symbols, ratios, tagged elements, and
- * values that a reader did not understand. Equality is Clojure's, see {@code docs/checker.md}.
+ * values that a reader did not understand. Equality is Clojure's, see {@code
+ * docs/internals/checker.md}.
  *
  * <p>Imports nothing but the JDK. {@code ExactTest} shows it best.
  */

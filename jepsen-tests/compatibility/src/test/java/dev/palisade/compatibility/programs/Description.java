@@ -116,7 +116,7 @@ public final class Description {
     NameFacts.settings(List.of(ConfigKey.values())).write(into.resolve("settings.txt"));
     NameFacts.springProperties(checkout.jar("palisade-spring-boot-starter"))
         .write(into.resolve("spring-properties.txt"));
-    MetricFacts.ofServer(Files.readString(checkout.root().resolve("docs/metrics.md")))
+    MetricFacts.ofServer(Files.readString(checkout.root().resolve("docs/reference/metrics.md")))
         .write(into.resolve("metrics.txt"));
   }
 

@@ -21,9 +21,9 @@ final class MetricFacts {
   private MetricFacts() {}
 
   /**
-   * The metrics of a server, from the table in docs/metrics.md. {@code MetricsTest} generates that
-   * table from the registry and fails if they differ. A scrape would miss some, because a running
-   * node shows them only in certain roles and states.
+   * The metrics of a server, from the table in docs/reference/metrics.md. {@code MetricsTest}
+   * generates that table from the registry and fails if they differ. A scrape would miss some,
+   * because a running node shows them only in certain roles and states.
    */
   static Facts ofServer(String document) {
     List<String> lines = new ArrayList<>();

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 
 /**
- * An entry of a log, in the terms of {@code docs/formats.md}.
+ * An entry of a log, in the terms of {@code docs/internals/formats.md}.
  *
  * @param kind its code on disk
  */

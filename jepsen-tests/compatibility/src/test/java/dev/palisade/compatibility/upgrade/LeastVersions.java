@@ -12,7 +12,7 @@ final class LeastVersions {
   static final Comparator<String> OLDEST_FIRST =
       Comparator.comparing(LeastVersions::numbers, Arrays::compare);
 
-  private static final Path MANUAL = Path.of("../../docs/client.md");
+  private static final Path MANUAL = Path.of("../../docs/build/client.md");
 
   private LeastVersions() {}
 

@@ -31,7 +31,7 @@ class LeastVersionsTest {
     String least = LeastVersions.of(library);
     assertThat(OLDEST_FIRST.compare(generator, least))
         .withFailMessage(
-            "the generator of %s is %s, but docs/client.md promises applications %s; lower it in pom.xml",
+            "the generator of %s is %s, but docs/build/client.md promises applications %s; lower it in pom.xml",
             library, generator, least)
         .isNotPositive();
   }

@@ -121,7 +121,7 @@ class ChaosRunTest {
     Matcher region = REGION.matcher(Files.readString(source));
     assertThat(region.find()).isTrue();
     String shown = region.group(1).replaceAll("(?m)^    ", "");
-    assertThat(Files.readString(Path.of("../../docs/chaos.md")))
+    assertThat(Files.readString(Path.of("../../docs/internals/chaos.md")))
         .contains("```java\n" + shown + "```\n");
   }
 

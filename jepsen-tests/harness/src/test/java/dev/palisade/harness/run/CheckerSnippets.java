@@ -32,7 +32,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The examples of docs/checker.md, and one of docs/chaos.md, so that they are compiled. */
+/**
+ * The examples of docs/internals/checker.md, and one of docs/internals/chaos.md, so that they are
+ * compiled.
+ */
 final class CheckerSnippets {
   private CheckerSnippets() {}
 

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The example in docs/chaos.md; {@link ChaosRunTest} compiles and runs it. */
+/** The example in docs/internals/chaos.md; {@link ChaosRunTest} compiles and runs it. */
 final class OtherSystemExample {
   private OtherSystemExample() {}
 

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The fences and protections of {@link NaiveModel}: the rules of docs/fences.md, one by one. */
+/**
+ * The fences and protections of {@link NaiveModel}: the rules of docs/build/fences.md, one by one.
+ */
 final class NaiveFences {
   final TreeMap<String, FenceState> states = new TreeMap<>();
   private final int most;

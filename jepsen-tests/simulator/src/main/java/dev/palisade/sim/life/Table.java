@@ -1,6 +1,9 @@
 package dev.palisade.sim.life;
 
-/** The tables of the state, from docs/formats-state.md. The first byte of a row's key names one. */
+/**
+ * The tables of the state, from docs/internals/formats-state.md. The first byte of a row's key
+ * names one.
+ */
 enum Table {
   META(1),
   KEYS(2),

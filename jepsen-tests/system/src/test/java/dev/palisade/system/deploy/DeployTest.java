@@ -112,7 +112,7 @@ class DeployTest {
         found("<version>(.*)</version>", Repository.root().resolve("pom.xml")).getFirst();
     String image = "palisade:" + version;
 
-    assertThat(DEPLOY.resolveSibling("install.md"))
+    assertThat(DEPLOY.resolveSibling("operate/install.md"))
         .content(UTF_8)
         .contains("scripts/image target/release/palisade-" + version + "-linux")
         .contains("image:" + version + " docker-daemon:" + image + "\n");

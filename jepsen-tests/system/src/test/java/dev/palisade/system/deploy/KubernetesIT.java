@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manifests and the steps of docs/kubernetes.md, against a real control plane. */
+/** The manifests and the steps of docs/operate/kubernetes.md, against a real control plane. */
 @Tag("slow")
 @Timeout(1800)
 class KubernetesIT {
@@ -292,8 +292,8 @@ class KubernetesIT {
   private static String commandsUnder(String heading) throws IOException {
     Path docs = Containers.REPOSITORY.resolve("docs");
     String manual =
-        Files.readString(docs.resolve("kubernetes.md"))
-            + Files.readString(docs.resolve("upgrade.md"));
+        Files.readString(docs.resolve("operate/kubernetes.md"))
+            + Files.readString(docs.resolve("operate/upgrade.md"));
     assertThat(manual).contains("\n" + heading + "\n");
     int start = manual.indexOf("```\n", manual.indexOf("\n" + heading + "\n")) + 4;
     return manual.substring(start, manual.indexOf("```", start)).replaceAll("(?m)^\\$ ", "");

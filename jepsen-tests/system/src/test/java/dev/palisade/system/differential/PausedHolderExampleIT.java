@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/etcd.md, with Python's unchanged client. */
+/** The example of docs/etcd/clients.md, with Python's unchanged client. */
 @Tag("slow")
 @Timeout(300)
 class PausedHolderExampleIT {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Checks the dependencies in docs/architecture.md. */
+/** Checks the dependencies in docs/internals/architecture.md. */
 @AnalyzeClasses(
     packages = "dev.palisade",
     importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.HandWritten.class})

@@ -47,7 +47,7 @@ class DocsTest {
             .filter(line -> line.contains("<version>"))
             .findFirst()
             .orElseThrow();
-    for (String document : List.of("README.md", "docs/client.md")) {
+    for (String document : List.of("README.md", "docs/build/client.md")) {
       assertThat(read(document))
           .contains("<artifactId>palisade-client</artifactId>\n  " + version.strip());
     }
@@ -96,7 +96,8 @@ class DocsTest {
     CommandLine root = Run.allCommands();
     CommandLine chaos = Objects.requireNonNull(root.getSubcommands().get("chaos"));
     CommandLine run = Objects.requireNonNull(chaos.getSubcommands().get("run"));
-    List<String> rows = read("docs/chaos.md").lines().filter(OPTION.asPredicate()).toList();
+    List<String> rows =
+        read("docs/internals/chaos.md").lines().filter(OPTION.asPredicate()).toList();
     for (CommandLine.Model.OptionSpec option : run.getCommandSpec().options()) {
       if (option.inherited() || option.usageHelp() || option.versionHelp()) {
         continue;
@@ -122,7 +123,7 @@ class DocsTest {
 
   @Test
   void everyWorkloadIsInTheTable() throws IOException {
-    String chaos = read("docs/chaos.md");
+    String chaos = read("docs/internals/chaos.md");
     for (Workload workload : Workloads.all()) {
       assertThat(chaos).contains("\n| `" + workload.name() + "` | ");
     }

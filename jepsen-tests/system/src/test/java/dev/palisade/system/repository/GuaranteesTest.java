@@ -22,7 +22,7 @@ class GuaranteesTest {
   void everyGuaranteeNamesTestsThatEveryBuildRuns() throws IOException {
     Map<String, String> sources = SourceTree.read().java();
     List<String> rows =
-        Files.readAllLines(Repository.root().resolve("docs/guarantees.md")).stream()
+        Files.readAllLines(Repository.root().resolve("docs/start/guarantees.md")).stream()
             .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee "))
             .toList();
 

@@ -66,7 +66,7 @@ class LogEventsTest {
 
   @Test
   void everyEventIsInTheDocumentation() throws IOException {
-    Path file = Repository.root().resolve("docs/events.md");
+    Path file = Repository.root().resolve("docs/reference/events.md");
     String now = Files.readString(file);
     String introduction = now.substring(0, now.indexOf("| id |"));
     String expected =
@@ -77,7 +77,7 @@ class LogEventsTest {
       Files.writeString(file, expected);
     }
     assertThat(Files.readString(file))
-        .as("docs/events.md; write it again with -Ddocs.update=true")
+        .as("docs/reference/events.md; write it again with -Ddocs.update=true")
         .isEqualTo(expected);
   }
 

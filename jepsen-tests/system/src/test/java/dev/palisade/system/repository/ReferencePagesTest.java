@@ -25,8 +25,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * The marked blocks of docs/settings.md and docs/cli.md are generated from the code. With {@code
- * -Ddocs.update=true} this test writes them again.
+ * The marked blocks of docs/reference/settings.md and docs/reference/cli.md are generated from the
+ * code. With {@code -Ddocs.update=true} this test writes them again.
  */
 class ReferencePagesTest {
   private static final String END = "<!-- end -->\n";
@@ -39,7 +39,7 @@ class ReferencePagesTest {
     for (ConfigKey key : ConfigKey.values()) {
       table.append("| `%s` | %s | %s |\n".formatted(key.key(), defaultOf(key), key.description()));
     }
-    assertBlock("docs/settings.md", "settings", table.toString());
+    assertBlock("docs/reference/settings.md", "settings", table.toString());
   }
 
   @Test
@@ -52,7 +52,7 @@ class ReferencePagesTest {
             .sorted(Comparator.comparing(command -> command.qualifiedName()))
             .map(command -> "- `%s`: %s\n".formatted(synopsis(command), firstSentence(command)))
             .collect(Collectors.joining());
-    assertBlock("docs/cli.md", "commands", list);
+    assertBlock("docs/reference/cli.md", "commands", list);
   }
 
   @Test
@@ -68,14 +68,15 @@ class ReferencePagesTest {
     }
     StringBuilder table = new StringBuilder("| code | meaning |\n|---:|---|\n");
     meanings.forEach((code, meaning) -> table.append("| %d | %s |\n".formatted(code, meaning)));
-    assertBlock("docs/cli.md", "exit codes", table.toString());
+    assertBlock("docs/reference/cli.md", "exit codes", table.toString());
   }
 
   @Test
   void everyFlagOfEtcdIsListedAsItIsTreated() throws IOException {
-    assertBlock("docs/etcd-flags.md", "translated", tableOf("meaning", EtcdFlags.TRANSLATED));
-    assertBlock("docs/etcd-flags.md", "ignored", tableOf("because", EtcdFlags.IGNORED));
-    assertBlock("docs/etcd-flags.md", "refused", tableOf("because", EtcdFlags.REFUSED));
+    assertBlock(
+        "docs/reference/etcd-flags.md", "translated", tableOf("meaning", EtcdFlags.TRANSLATED));
+    assertBlock("docs/reference/etcd-flags.md", "ignored", tableOf("because", EtcdFlags.IGNORED));
+    assertBlock("docs/reference/etcd-flags.md", "refused", tableOf("because", EtcdFlags.REFUSED));
   }
 
   private static String tableOf(String heading, List<EtcdFlags.Row> rows) {

@@ -1,6 +1,9 @@
 package dev.palisade.cli.base;
 
-/** The exit codes. The table in docs/cli.md is generated from these comments. Never renumber. */
+/**
+ * The exit codes. The table in docs/reference/cli.md is generated from these comments. Never
+ * renumber.
+ */
 public final class ExitCode {
   /** Success. */
   public static final int OK = 0;

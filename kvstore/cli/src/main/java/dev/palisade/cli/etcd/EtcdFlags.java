@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What becomes of each flag of etcd 3.4 to 3.6. docs/etcd-flags.md is generated from it. */
+/**
+ * What becomes of each flag of etcd 3.4 to 3.6. docs/reference/etcd-flags.md is generated from it.
+ */
 public final class EtcdFlags {
   /**
    * Flags that are treated alike.

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Describes a snapshot. It is the file {@value #NAME} next to the parts, and the beginning of a
- * backup. docs/formats.md describes it byte by byte.
+ * backup. docs/internals/formats.md describes it byte by byte.
  *
  * @param snapshot its reference is the name of its folder
  * @param state a summary of the content; {@link State#UNKNOWN} while it is being fetched

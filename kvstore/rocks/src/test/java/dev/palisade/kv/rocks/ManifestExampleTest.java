@@ -34,7 +34,7 @@ class ManifestExampleTest {
   @Test
   void theExampleInTheDocumentationIsWhatTheProgramWrites() throws IOException {
     ByteArrayOutputStream documented = new ByteArrayOutputStream();
-    for (String line : Files.readAllLines(Path.of("../../docs/formats.md"))) {
+    for (String line : Files.readAllLines(Path.of("../../docs/internals/formats.md"))) {
       Matcher bytes = LINE.matcher(line);
       if (bytes.matches()) {
         documented.write(HexFormat.ofDelimiter(" ").parseHex(bytes.group(1)));

@@ -127,7 +127,7 @@ public final class Metrics implements AutoCloseable {
   private static void add(QueueUse queue, Exposition into) {
     into.gauge(
         "palisade_queue_length",
-        "Elements in a queue; docs/overload.md lists the queues.",
+        "Elements in a queue; docs/operate/overload.md lists the queues.",
         queue.length(),
         "queue",
         queue.name());

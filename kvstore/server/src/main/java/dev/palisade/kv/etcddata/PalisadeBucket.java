@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bucket in which a file of etcd keeps the {@link CarriedRows}. etcd copies it along and never
  * reads it. Data that has it begins a new epoch here: the cluster that wrote it may have granted
- * further tokens, and so may an earlier restore of the same file. docs/formats.md has the layout.
+ * further tokens, and so may an earlier restore of the same file. docs/internals/formats.md has the
+ * layout.
  */
 public final class PalisadeBucket {
   /** The last row: feature level, timestamp, whether final, checksum. On disk: never change. */

@@ -84,7 +84,7 @@ class MetricsTest {
 
   @Test
   void everyMetricIsInTheDocumentation() throws IOException {
-    Path file = repository().resolve("docs/metrics.md");
+    Path file = repository().resolve("docs/reference/metrics.md");
     String now = Files.readString(file);
     String introduction = now.substring(0, now.indexOf(GENERATED) + GENERATED.length());
     String expected = introduction + "\n" + table();
@@ -92,7 +92,7 @@ class MetricsTest {
       Files.writeString(file, expected);
     }
     assertThat(Files.readString(file))
-        .as("docs/metrics.md; write it again with -Ddocs.update=true")
+        .as("docs/reference/metrics.md; write it again with -Ddocs.update=true")
         .isEqualTo(expected);
   }
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MissingRowTest {
-  private static final byte HISTORY = 3; // As docs/formats-state.md says.
+  private static final byte HISTORY = 3; // As docs/internals/formats-state.md says.
 
   @Test
   void aMissingRowOfTheStateIsDamageThatTheNodeRepairs() {

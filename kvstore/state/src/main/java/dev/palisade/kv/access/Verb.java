@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a role can allow. {@code docs/security.md} says what each covers. The codes are on disk and
- * on the wire: never renumber.
+ * What a role can allow. {@code docs/operate/security.md} says what each covers. The codes are on
+ * disk and on the wire: never renumber.
  */
 public enum Verb {
   /** Read keys, or see the state of fences and locks. */

@@ -14,8 +14,8 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * Reads a state of format 2, which docs/formats-state.md describes. It never writes to the store.
- * {@link Format2Conversion} turns it into today's format.
+ * Reads a state of format 2, which docs/internals/formats-state.md describes. It never writes to
+ * the store. {@link Format2Conversion} turns it into today's format.
  */
 public final class Format2State {
   public static final int FORMAT = StateFormatException.CONVERTIBLE_FORMAT;

@@ -6,7 +6,7 @@
  *
  * <p>This package and those below it are pure: no thread, file, clock or randomness. The same
  * entries give the same state, answers and state hash on every replica, however they are batched.
- * docs/formats-state.md describes the rows.
+ * docs/internals/formats-state.md describes the rows.
  *
  * <p>Imports the packages below it, which depend on each other in one direction: {@code prefixes},
  * {@code lock}, {@code keys}, then {@code fence}, {@code lease}, {@code session} and {@code auth},

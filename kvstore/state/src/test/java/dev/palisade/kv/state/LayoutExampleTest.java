@@ -15,9 +15,9 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The program writes exactly the example of docs/formats-state.md. */
+/** The program writes exactly the example of docs/internals/formats-state.md. */
 class LayoutExampleTest {
-  private static final Path PAGE = Path.of("../../docs/formats-state.md");
+  private static final Path PAGE = Path.of("../../docs/internals/formats-state.md");
   private static final int BYTES_A_LINE = 24;
 
   @Test

@@ -31,7 +31,7 @@ class LogExampleTest {
 
     byte[] written = disk.content(Segment.name(1));
     byte[] documented = new byte[written.length];
-    for (String line : Files.readAllLines(Path.of("../../docs/formats.md"))) {
+    for (String line : Files.readAllLines(Path.of("../../docs/internals/formats.md"))) {
       if (line.matches(" +\\d+ ( [0-9a-f]{2}){8} .*")) {
         int at = Integer.parseInt(line.substring(0, 5).strip());
         byte[] bytes = HexFormat.ofDelimiter(" ").parseHex(line.substring(7, 30));

@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The beginning of a backup: its origin, and the manifest of its snapshot. The contents of the
- * parts follow in the order of the manifest, then {@link #END}. docs/formats.md describes it byte
- * by byte.
+ * parts follow in the order of the manifest, then {@link #END}. docs/internals/formats.md describes
+ * it byte by byte.
  *
  * @param clusterId of the cluster that it was taken from
  * @param node that sent it

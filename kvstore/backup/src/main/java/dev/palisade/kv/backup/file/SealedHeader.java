@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 /**
  * The beginning of an encrypted backup. Chunks follow, each encrypted with AES-GCM and with a tag
  * of 16 bytes after it; together they contain a backup as {@link BackupHeader} begins it.
- * docs/formats.md describes it byte by byte.
+ * docs/internals/formats.md describes it byte by byte.
  *
  * @param chunkBytes of the content of each chunk but the last, which is not empty and at most as
  *     long

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The object in the archive by which nodes know of each other's rehearsals. docs/formats.md
- * describes its bytes.
+ * The object in the archive by which nodes know of each other's rehearsals.
+ * docs/internals/formats.md describes its bytes.
  *
  * @param serial rises with each report, so that they differ whatever the clocks show
  * @param writtenMillis by the clock of its writer

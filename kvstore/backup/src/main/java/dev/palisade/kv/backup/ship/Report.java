@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the leader last found. Followers read it instead of listing the archive, and the next leader
- * goes on from it. docs/formats.md describes the bytes.
+ * goes on from it. docs/internals/formats.md describes the bytes.
  *
  * @param writtenMillis by the leader's wall clock
  * @param base that of the newest moment

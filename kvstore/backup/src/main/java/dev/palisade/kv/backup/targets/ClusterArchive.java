@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The archive of one cluster within a target. It gives each object a version and a checksum, and
- * encrypts it if there is a key. docs/formats.md describes the bytes. Thread-safe.
+ * encrypts it if there is a key. docs/internals/formats.md describes the bytes. Thread-safe.
  */
 public final class ClusterArchive implements Archive {
   private static final long MAGIC = 0x50414c4953415243L; // "PALISARC"

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A place in a bucket: {@code s3://BUCKET/PREFIX?OPTION=VALUE&OPTION=VALUE}. docs/buckets.md
- * describes the options.
+ * A place in a bucket: {@code s3://BUCKET/PREFIX?OPTION=VALUE&OPTION=VALUE}.
+ * docs/operate/buckets.md describes the options.
  *
  * @param prefix empty, or with a slash at its end
  * @param options by their names; each value has the form that its option needs

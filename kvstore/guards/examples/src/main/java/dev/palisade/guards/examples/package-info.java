@@ -1,6 +1,6 @@
 /**
  * A program for each guard and adapter: two workers use a lock one after the other, and the late
- * write of the first one is refused. docs/guards.md says how to run them.
+ * write of the first one is refused. docs/build/guards.md says how to run them.
  *
  * <p>Imports the client, the guards, and what they adapt to. {@code GuardsIT} runs each of them.
  */

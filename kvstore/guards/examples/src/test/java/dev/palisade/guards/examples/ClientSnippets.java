@@ -35,7 +35,7 @@ import org.springframework.test.context.DynamicPropertySource;
 final class ClientSnippets {
   private ClientSnippets() {}
 
-  /** Of docs/client.md, as the others without a comment; {@link GuardsIT} runs it. */
+  /** Of docs/build/client.md, as the others without a comment; {@link GuardsIT} runs it. */
   static void run(PalisadeClient client, Lease lease) {
     client
         .txn()
@@ -76,7 +76,7 @@ final class ClientSnippets {
     new PalisadeClientMetrics(client).bindTo(registry);
   }
 
-  /** Of docs/spring-boot.md. */
+  /** Of docs/build/spring-boot.md. */
   static class Reports {
     private final PalisadeClient client;
 
@@ -95,7 +95,7 @@ final class ClientSnippets {
     }
   }
 
-  /** Of docs/testing-your-application.md. */
+  /** Of docs/build/testing-your-application.md. */
   static class WithSpring {
     @RegisterExtension static final PalisadeExtension PALISADE = PalisadeExtension.ofNodes(3);
 

@@ -14,8 +14,8 @@ import dev.palisade.kv.state.legacy.FlatTxnCodec;
 import java.nio.ByteBuffer;
 
 /**
- * Converts an {@link Outcome} to the bytes that a session keeps, and back; docs/formats-state.md
- * describes them. Stateless, thread-safe.
+ * Converts an {@link Outcome} to the bytes that a session keeps, and back;
+ * docs/internals/formats-state.md describes them. Stateless, thread-safe.
  */
 public final class OutcomeCodec {
   // On disk: never renumber.

@@ -18,8 +18,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Converts a {@link Request} to the payload of a log entry, and back; docs/formats-state.md
- * describes it byte by byte. Stateless, thread-safe.
+ * Converts a {@link Request} to the payload of a log entry, and back;
+ * docs/internals/formats-state.md describes it byte by byte. Stateless, thread-safe.
  */
 public final class RequestCodec {
   // On disk and on the wire: never renumber.

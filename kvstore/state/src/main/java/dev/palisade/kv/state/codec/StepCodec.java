@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a transaction in a log entry; docs/formats-state.md describes them. */
+/** The bytes of a transaction in a log entry; docs/internals/formats-state.md describes them. */
 final class StepCodec {
   // On disk and on the wire: never renumber.
   private static final int PUT = 0;

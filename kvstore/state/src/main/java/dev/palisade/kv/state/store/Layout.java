@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * The layout of the state in the store's single key space: the first byte of a row's key is its
- * table. docs/formats-state.md describes every row byte by byte. Numbers are big-endian, so that
- * their order is that of the bytes.
+ * table. docs/internals/formats-state.md describes every row byte by byte. Numbers are big-endian,
+ * so that their order is that of the bytes.
  */
 public final class Layout {
   // On disk: never renumber.

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a restore picks its first revision. Each rule reads it from a clock that runs faster than a
  * cluster makes revisions, so a later restore starts higher.
- * docs/decisions/revisions-jump-by-the-clock.md has the assumptions. Logs depend on every number
- * here: never change one.
+ * docs/internals/decisions/revisions-jump-by-the-clock.md has the assumptions. Logs depend on every
+ * number here: never change one.
  *
  * <p>Example: at 2027-01-01T00:00Z, a small jump goes to 4,253,111,627,776, and a large one to
  * 1,798,761,600,000,000.

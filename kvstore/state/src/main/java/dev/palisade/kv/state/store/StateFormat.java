@@ -2,7 +2,7 @@ package dev.palisade.kv.state.store;
 
 import java.util.OptionalInt;
 
-/** The version of the layout of a state; docs/formats-state.md describes each. */
+/** The version of the layout of a state; docs/internals/formats-state.md describes each. */
 public final class StateFormat {
   /** The format from feature level 6 on. It only adds rows to that of a new store. */
   public static final int NEWEST = 12;

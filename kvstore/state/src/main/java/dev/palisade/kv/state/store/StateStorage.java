@@ -28,8 +28,8 @@ public interface StateStorage extends AutoCloseable {
   Pin pin(String reference);
 
   /**
-   * The manifest of the snapshot with this reference, as docs/formats.md describes it; empty if the
-   * snapshot does not exist, or no longer exists. Any thread.
+   * The manifest of the snapshot with this reference, as docs/internals/formats.md describes it;
+   * empty if the snapshot does not exist, or no longer exists. Any thread.
    */
   Optional<ByteBuffer> manifest(String reference);
 

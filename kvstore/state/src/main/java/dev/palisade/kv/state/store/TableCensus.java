@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The size of one table of the state, as far as it is readable.
  *
- * @param table its name in docs/formats-state.md
+ * @param table its name in docs/internals/formats-state.md
  * @param rows read
  * @param bytes of their keys and values
  * @param problem why reading it failed; null if it was read completely

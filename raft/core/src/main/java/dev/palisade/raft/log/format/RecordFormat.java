@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The common format of all records: a head of 16 bytes, and zeros up to a multiple of 8.
- * Big-endian. On disk and on the wire: never renumber. The bytes are described in docs/formats.md.
+ * Big-endian. On disk and on the wire: never renumber. The bytes are described in
+ * docs/internals/formats.md.
  *
  * <pre>
  *  0  4  CRC32C of everything that follows, padding included

@@ -60,7 +60,7 @@ class MembershipCodecTest {
   @Test
   void theExampleInTheDocumentationIsThePayload() throws IOException {
     ByteBuffer documented = ByteBuffer.allocate(JOINT.payloadBytes());
-    for (String line : Files.readAllLines(Path.of("../../docs/formats.md"))) {
+    for (String line : Files.readAllLines(Path.of("../../docs/internals/formats.md"))) {
       if (line.matches(" +\\d+ ( [0-9a-f]{2}){4}   .*")) {
         documented.put(HexFormat.ofDelimiter(" ").parseHex(line.substring(7, 18)));
       }
