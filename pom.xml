@@ -41,6 +41,8 @@
     <module>raft/node</module>
     <module>kvstore/state</module>
     <module>kvstore/edge</module>
+    <module>kvstore/http</module>
+    <module>kvstore/console</module>
     <module>kvstore/etcd</module>
     <module>kvstore/rocks</module>
     <module>kvstore/backup</module>
@@ -536,6 +538,16 @@
       <dependency>
         <groupId>dev.palisade</groupId>
         <artifactId>palisade-kvstore-edge</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-kvstore-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-kvstore-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

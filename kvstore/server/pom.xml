@@ -38,6 +38,14 @@
     </dependency>
     <dependency>
       <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
       <artifactId>palisade-kvstore-etcd</artifactId>
     </dependency>
     <dependency>
@@ -64,10 +72,6 @@
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
-    </dependency>
     <!-- Over the JDK's HTTP client instead of another one. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
@@ -83,14 +87,6 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>preact</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -53,6 +53,7 @@ class ArchitectureTest {
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
+  private static final String HTTP = "dev.palisade.kv.http";
   private static final String CONSOLE = "dev.palisade.kv.console";
   private static final String ACTIVITY = "dev.palisade.kv.activity";
   static final String HEALTH = "dev.palisade.kv.health";
@@ -193,7 +194,18 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule etcdsApiImportsTheEdgeAndBothContracts =
-      room(ETCD, RAFT, CORE, REPLICA, ACCESS, STATE, EDGE, PROTO_KV, PROTO_FORWARD, PROTO_ETCD);
+      room(
+          ETCD,
+          HTTP,
+          RAFT,
+          CORE,
+          REPLICA,
+          ACCESS,
+          STATE,
+          EDGE,
+          PROTO_KV,
+          PROTO_FORWARD,
+          PROTO_ETCD);
 
   @ArchTest
   static final ArchRule theRoomsOfEtcdsApiAreLayers =
@@ -261,6 +273,7 @@ class ArchitectureTest {
           ADMIN,
           AUDIT,
           CONSOLE,
+          HTTP,
           FLIGHT,
           TRACE,
           BBOLT,
@@ -272,14 +285,16 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theAdminPortImportsFigures =
-      room(ADMIN, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, EDGE, ROCKS, PROTO_KV);
+      room(ADMIN, HTTP, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, EDGE, ROCKS, PROTO_KV);
 
   @ArchTest static final ArchRule tracesAreOfStages = room(TRACE, RAFT, REPLICA, EDGE, PROTO_KV);
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);
 
   @ArchTest
   static final ArchRule theConsoleIsAClientLikeAnyOther =
-      room(CONSOLE, PROTO_KV, ADMIN, ACTIVITY, HEALTH, HISTORY);
+      room(CONSOLE, PROTO_KV, HTTP, ACTIVITY, HEALTH, HISTORY);
+
+  @ArchTest static final ArchRule httpImportsNothing = room(HTTP);
 
   @ArchTest static final ArchRule activityIsMadeOfAnswers = room(ACTIVITY, PROTO_KV);
 

@@ -23,6 +23,8 @@ class LogEventsTest {
       List.of(
           "raft/tls/src/main",
           "raft/node/src/main",
+          "kvstore/http/src/main",
+          "kvstore/console/src/main",
           "kvstore/etcd/src/main",
           "kvstore/backup/src/main",
           "kvstore/rocks/src/main",

@@ -1,5 +1,7 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Pages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

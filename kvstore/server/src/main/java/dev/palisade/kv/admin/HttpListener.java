@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.http.Exchange;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.runtime.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.http.Exchange;
 import java.util.Optional;
 
 /** Decides who may see a node's figures. Thread-safe. */

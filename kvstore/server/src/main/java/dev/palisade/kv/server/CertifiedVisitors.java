@@ -2,8 +2,8 @@ package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.admin.Exchange;
 import dev.palisade.kv.admin.Visitors;
+import dev.palisade.kv.http.Exchange;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.kv.server.port.SubjectSpellings;

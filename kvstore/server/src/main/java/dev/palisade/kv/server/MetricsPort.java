@@ -1,11 +1,11 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.admin.Exchange;
 import dev.palisade.kv.admin.HttpListener;
 import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.etcd.gateway.Page;
 import dev.palisade.kv.etcd.gateway.Probes;
+import dev.palisade.kv.http.Exchange;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.SecurityConfig;

@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.observe;
 
-import dev.palisade.kv.admin.RecentFigures;
+import dev.palisade.kv.console.RecentFigures;
 import dev.palisade.kv.flight.FlightRecording;
 import dev.palisade.kv.server.config.ServerConfig;
 

@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.service;
 
-import dev.palisade.kv.admin.RecentFigures;
+import dev.palisade.kv.console.RecentFigures;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.observe.ConsoleKeys;
 import dev.palisade.kv.server.observe.Diagnostics;

@@ -1,7 +1,7 @@
 package dev.palisade.kv.console;
 
-import dev.palisade.kv.admin.Exchange;
-import dev.palisade.kv.admin.Pages;
+import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Pages;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.gson.JsonObject;
-import dev.palisade.kv.admin.RecentFigures;
 import dev.palisade.kv.health.ClusterStatus;
 import dev.palisade.kv.health.ClusterStatus.Unanswered;
 import dev.palisade.kv.health.Verdict;

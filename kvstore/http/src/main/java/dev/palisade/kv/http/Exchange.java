@@ -1,4 +1,4 @@
-package dev.palisade.kv.admin;
+package dev.palisade.kv.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -41,7 +41,7 @@ public final class Exchange {
    * @param uri the page of the request
    * @param streaming runs when the answer turns out to be a stream of events
    */
-  Exchange(Channel channel, HttpRequest request, URI uri, Runnable streaming) {
+  public Exchange(Channel channel, HttpRequest request, URI uri, Runnable streaming) {
     this.channel = channel;
     this.request = request;
     this.uri = uri;

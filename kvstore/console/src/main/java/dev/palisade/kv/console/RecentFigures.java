@@ -1,4 +1,4 @@
-package dev.palisade.kv.admin;
+package dev.palisade.kv.console;
 
 import dev.palisade.proto.kv.NodeFigures;
 import java.util.ArrayDeque;

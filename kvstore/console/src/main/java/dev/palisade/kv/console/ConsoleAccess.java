@@ -1,6 +1,6 @@
 package dev.palisade.kv.console;
 
-import dev.palisade.kv.admin.Exchange;
+import dev.palisade.kv.http.Exchange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.palisade.kv.admin;
+package dev.palisade.kv.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.palisade.kv.admin;
+package dev.palisade.kv.http;
 
 import java.io.IOException;
 
