@@ -22,7 +22,7 @@ import java.util.TreeMap;
 final class UnderAttack {
   /**
    * Upper limit for a node with default settings, whatever clients do. The chapter about memory in
-   * docs/reference/limits.md adds it up.
+   * docs/operate/sizing.md adds it up.
    */
   static final long MOST_RESIDENT_MIB = 640;
 

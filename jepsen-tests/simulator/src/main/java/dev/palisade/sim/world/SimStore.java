@@ -19,8 +19,7 @@ final class SimStore implements Store {
   private static final byte[] HIGHEST = {(byte) 0xFF, (byte) 0xFF};
 
   // From docs/internals/formats-state.md: the row that is read first; the table of latest versions,
-  // whose
-  // rows start with the revision and a sub-number; and the table of history.
+  // whose rows start with the revision and a sub-number; and the table of history.
   private static final byte[] HEAD = {1, 0};
   private static final byte[] LATEST = {2};
   private static final byte[] LATEST_END = {3};

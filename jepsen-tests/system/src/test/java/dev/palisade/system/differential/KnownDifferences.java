@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * All that the comparison leaves out: what differs between two servers of etcd as well, the bugs of
- * etcd 3.4.23, what its versions disagree on, and the limits that docs/etcd/clients.md states.
+ * etcd 3.4.23, what its versions disagree on, and the limits that docs/etcd/differences.md states.
  */
 final class KnownDifferences {
   /** Unspecified: the order of pairs that sort as equal. Up to this many, etcd keeps key order. */

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Sets the limits that the JVM of a server needs before it starts; MemoryPlan derives all others.
 # The launcher sources this, and ServerProgram runs it for the nodes that it starts.
-# It needs a function 'fail'. docs/reference/limits.md has the figures.
+# It needs a function 'fail'. docs/operate/sizing.md has the figures.
 
 # Sets 'mib' to the share of one server among $1 on this machine, from 640 to 4096. Together they
 # take a quarter of the machine, and at most three quarters of their container or service.

@@ -205,10 +205,10 @@ class ServerMemoryTest {
   @Test
   void theManualHasTheFiguresOfThePlan() throws IOException {
     List<MemoryPlan> plans = List.of(plan("640m"), plan("1g"), plan("2g"), plan("4g"), plan("16g"));
-    String manual = Files.readString(Path.of("../../docs/reference/limits.md"));
+    String manual = Files.readString(Path.of("../../docs/operate/sizing.md"));
     for (String table : MemoryTables.of(plans)) {
       assertThat(manual.contains(table))
-          .as("docs/reference/limits.md has the rows%n%s", table)
+          .as("docs/operate/sizing.md has the rows%n%s", table)
           .isTrue();
     }
   }

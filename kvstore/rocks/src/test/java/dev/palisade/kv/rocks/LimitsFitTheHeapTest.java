@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Fills the state machine with everything that clients can make it keep, up to every limit at once.
- * It must not need more heap than its share of the memory plan in docs/reference/limits.md. {@code
+ * It must not need more heap than its share of the memory plan in docs/operate/sizing.md. {@code
  * AllLimitsAtOnceIT} adds the clients of a real node.
  */
 @Isolated("measures what the whole heap holds")

@@ -121,7 +121,7 @@ class ApplyCostTest {
     assertThat(store.scans).isLessThanOrEqualTo(1);
   }
 
-  /** docs/reference/limits.md reserves 24 MiB of the heap for a turn of the applier. */
+  /** docs/operate/sizing.md reserves 24 MiB of the heap for a turn of the applier. */
   @Test
   void theEndOfALeaseWithManyLocksFitsIntoATurnOfTheApplier() {
     apply(new Command.GrantLease(60_000));

@@ -47,7 +47,7 @@ public record Bounds(
   /** Each rewrites the history of its fence, up to 20 KiB. */
   private static final int STANDARD_HANDOVERS = 1_000;
 
-  /** The limits of a cluster. docs/reference/limits.md lists how much heap they allow. */
+  /** The limits of a cluster. docs/operate/sizing.md lists how much heap they allow. */
   public static final Bounds STANDARD =
       new Bounds(10_000, 8 << 20, 64 << 20, 24_576, 100_000, 4 << 20);
 
