@@ -46,6 +46,7 @@
     <module>kvstore/etcd</module>
     <module>kvstore/rocks</module>
     <module>kvstore/backup</module>
+    <module>kvstore/migration</module>
     <module>kvstore/server</module>
     <module>kvstore/client</module>
     <module>kvstore/client-micrometer</module>
@@ -553,6 +554,11 @@
       <dependency>
         <groupId>dev.palisade</groupId>
         <artifactId>palisade-kvstore-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.palisade</groupId>
+        <artifactId>palisade-kvstore-migration</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

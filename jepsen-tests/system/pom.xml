@@ -31,6 +31,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-migration</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Only so that ArchitectureTest sees them. -->
     <dependency>
       <groupId>dev.palisade</groupId>

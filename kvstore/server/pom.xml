@@ -109,6 +109,10 @@
       <artifactId>palisade-kvstore-backup</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-migration</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

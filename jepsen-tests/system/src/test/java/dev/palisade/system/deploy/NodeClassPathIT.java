@@ -52,6 +52,7 @@ class NodeClassPathIT {
           "palisade-kvstore-console",
           "palisade-kvstore-edge",
           "palisade-kvstore-etcd",
+          "palisade-kvstore-migration",
           "palisade-kvstore-http",
           "palisade-kvstore-rocks",
           "palisade-kvstore-server",

@@ -18,7 +18,7 @@ import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
 import dev.palisade.harness.net.Programs;
-import dev.palisade.kv.etcddata.EtcdDatabase;
+import dev.palisade.kv.migration.database.EtcdDatabase;
 import dev.palisade.system.Clusters;
 import dev.palisade.system.differential.RealEtcd;
 import java.io.IOException;

@@ -47,9 +47,10 @@ class ArchitectureTest {
   static final String SHIP = "dev.palisade.kv.backup.ship";
   static final String REHEARSAL = "dev.palisade.kv.backup.rehearsal";
   private static final String ETCD = "dev.palisade.kv.etcd..";
-  private static final String BBOLT = "dev.palisade.kv.bbolt";
-  private static final String ETCD_DATA = "dev.palisade.kv.etcddata";
-  private static final String ETCD_LOG = "dev.palisade.kv.etcdlog";
+  private static final String MIGRATION = "dev.palisade.kv.migration..";
+  private static final String BBOLT = "dev.palisade.kv.migration.bbolt";
+  private static final String ETCD_DATA = "dev.palisade.kv.migration.database";
+  private static final String ETCD_LOG = "dev.palisade.kv.migration.log";
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
@@ -211,7 +212,6 @@ class ArchitectureTest {
   static final ArchRule theRoomsOfEtcdsApiAreLayers =
       layers(
           "dev.palisade.kv.etcd",
-          "takeover",
           "gateway",
           "cluster",
           "auth",
@@ -220,6 +220,10 @@ class ArchitectureTest {
           "lease",
           "kv",
           "call");
+
+  @ArchTest
+  static final ArchRule theMigrationImportsEtcdsApiAndBackupFiles =
+      room(MIGRATION, RAFT, ACCESS, STATE, EDGE, ROCKS, BACKUP_FILE, ETCD, PROTO_KV, PROTO_ETCD);
 
   @ArchTest static final ArchRule bboltImportsNothing = room(BBOLT);
 
@@ -276,9 +280,7 @@ class ArchitectureTest {
           HTTP,
           FLIGHT,
           TRACE,
-          BBOLT,
-          ETCD_DATA,
-          ETCD_LOG,
+          MIGRATION,
           PROTO_FORWARD,
           ETCD,
           PROTO_ETCD);

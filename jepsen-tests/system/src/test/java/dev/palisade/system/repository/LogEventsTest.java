@@ -28,6 +28,7 @@ class LogEventsTest {
           "kvstore/etcd/src/main",
           "kvstore/backup/src/main",
           "kvstore/rocks/src/main",
+          "kvstore/migration/src/main",
           "kvstore/server/src/main",
           "kvstore/cli/src/main");
 

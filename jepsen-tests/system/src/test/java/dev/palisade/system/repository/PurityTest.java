@@ -55,14 +55,14 @@ class PurityTest {
     "dev.palisade.harness.generator", "dev.palisade.harness.split", "dev.palisade.harness.workload"
   };
 
-  /** What decides behind the etcd port. */
+  /** What decides behind the etcd port, and in a takeover. */
   private static final String[] ETCD = {
     "dev.palisade.kv.etcd.call",
     "dev.palisade.kv.etcd.kv",
     "dev.palisade.kv.etcd.lease",
     "dev.palisade.kv.etcd.lock",
-    "dev.palisade.kv.etcd.takeover",
-    "dev.palisade.kv.etcd.watch"
+    "dev.palisade.kv.etcd.watch",
+    "dev.palisade.kv.migration.rules"
   };
 
   private static final String[] ORDERED =

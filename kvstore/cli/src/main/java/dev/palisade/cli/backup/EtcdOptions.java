@@ -5,6 +5,7 @@ import dev.palisade.cli.base.SecretFile;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Role;
+import dev.palisade.kv.migration.live.EtcdSource;
 import dev.palisade.kv.server.port.Bcrypt;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.tls.HolderNames;

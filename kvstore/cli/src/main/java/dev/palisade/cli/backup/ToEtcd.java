@@ -9,7 +9,7 @@ import dev.palisade.kv.backup.file.BackupFile;
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.recovery.FinalState;
 import dev.palisade.kv.etcd.auth.EtcdUsers;
-import dev.palisade.kv.etcddata.EtcdExport;
+import dev.palisade.kv.migration.database.EtcdExport;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.server.port.Bcrypt;

@@ -7,7 +7,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.backup.file.BackupReport;
-import dev.palisade.kv.etcddata.EtcdDatabase;
+import dev.palisade.kv.migration.database.EtcdDatabase;
 import dev.palisade.kv.rocks.StateInspection;
 import dev.palisade.kv.rocks.StateInspection.DatabaseReport;
 import dev.palisade.kv.rocks.StoredFormat;

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.server.bootstrap.BootstrapException;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
@@ -8,7 +10,6 @@ import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.takeover.EtcdFolder;
 import dev.palisade.kv.server.takeover.Takeover;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.MemberProfile;
@@ -79,7 +80,7 @@ public final class Bootstrap {
       MemberAddress own =
           initial.ownAt(known == null ? initial.advertisedPeerUrls() : peerUrlsOf(known, config));
       return settings.apply(ids(identity.clusterId(), identity.self(), own)).with(identity);
-    } catch (BootstrapException e) {
+    } catch (BootstrapException | TakeoverException e) {
       throw new NodeFailedException(
           "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
     }

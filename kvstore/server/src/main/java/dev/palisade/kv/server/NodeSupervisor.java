@@ -1,5 +1,7 @@
 package dev.palisade.kv.server;
 
+import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.rocks.LastMembership;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.StoredFormat;
@@ -10,7 +12,6 @@ import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.LogTail;
 import dev.palisade.kv.server.port.ClientCapacity;
 import dev.palisade.kv.server.service.NodeStorage;
-import dev.palisade.kv.server.takeover.EtcdFolder;
 import dev.palisade.kv.state.store.StateFormatException;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.Membership;
@@ -109,7 +110,7 @@ public final class NodeSupervisor {
     try {
       new EtcdFolder(config.data(), null).requireUsableByNode();
       StoredFormat.requireCurrent(stateFolder);
-    } catch (StateFormatException | BootstrapException e) {
+    } catch (StateFormatException | BootstrapException | TakeoverException e) {
       throw new NodeFailedException(
           "cannot use %s, which is unchanged: %s".formatted(config.data(), e.getMessage()), e);
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.palisade.kv.backup.recovery.FinalState;
-import dev.palisade.kv.etcddata.EtcdDatabase;
-import dev.palisade.kv.etcddata.EtcdImport;
+import dev.palisade.kv.migration.database.EtcdDatabase;
+import dev.palisade.kv.migration.database.EtcdImport;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.store.MemoryStore;

@@ -3,7 +3,7 @@ package dev.palisade.kv.server.etcd;
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.etcd.auth.EtcdUsers;
 import dev.palisade.kv.etcd.cluster.EtcdVersion;
-import dev.palisade.kv.etcddata.EtcdExport;
+import dev.palisade.kv.migration.database.EtcdExport;
 import dev.palisade.kv.server.service.StateEncoder;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.etcd.SnapshotResponse;

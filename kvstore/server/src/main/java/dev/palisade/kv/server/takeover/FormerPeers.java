@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.takeover;
 
-import dev.palisade.kv.etcd.takeover.TakeoverRules;
+import dev.palisade.kv.migration.rules.TakeoverRules;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.proto.etcd.takeover.FormerMember;
 import dev.palisade.proto.etcd.takeover.LogEnd;

@@ -1,11 +1,14 @@
 package dev.palisade.kv.server.takeover;
 
 import dev.palisade.kv.backup.file.BackupFile;
-import dev.palisade.kv.etcd.takeover.TakeoverRules;
-import dev.palisade.kv.etcdlog.EtcdLog;
-import dev.palisade.kv.etcdlog.V2DataException;
+import dev.palisade.kv.migration.folder.Conversion;
+import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.migration.folder.Steps;
+import dev.palisade.kv.migration.folder.TakeoverException;
+import dev.palisade.kv.migration.log.EtcdLog;
+import dev.palisade.kv.migration.log.V2DataException;
+import dev.palisade.kv.migration.rules.TakeoverRules;
 import dev.palisade.kv.rocks.StoreSizes;
-import dev.palisade.kv.server.bootstrap.BootstrapException;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.state.store.Continuation;
@@ -57,7 +60,7 @@ public final class Takeover {
   /**
    * Reads etcd's log, and changes nothing.
    *
-   * @throws BootstrapException if the folder cannot be taken over
+   * @throws TakeoverException if the folder cannot be taken over
    */
   public Takeover(EtcdFolder folder, StoreSizes sizes) throws IOException {
     this.folder = folder;
@@ -70,7 +73,7 @@ public final class Takeover {
     } catch (FileSystemException e) {
       throw e;
     } catch (IOException e) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           e.getMessage()
               + ". "
               + (e instanceof V2DataException
@@ -78,7 +81,7 @@ public final class Takeover {
                   : Steps.REPAIR));
     }
     if (end.getMembersCount() == 0) {
-      throw new BootstrapException("etcd's log names no members yet. " + Steps.SETTLE);
+      throw new TakeoverException("etcd's log names no members yet. " + Steps.SETTLE);
     }
     membersOf(end);
     TakeoverRecord kept = folder.record();
@@ -86,7 +89,7 @@ public final class Takeover {
         kept.getReport().getLog().equals(end) && folder.isUnchangedSince(kept.getDatabase());
     // The copy of a member that has decided is deleted only when its node exists.
     if (isSameData && kept.getReport().getDecided() && Files.notExists(folder.copy())) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           "a node has gone on from etcd's data in 'member', and its 'log' is missing. That data is outdated, so writes would be lost and revisions would repeat; to begin with it all the same, delete 'takeover' on all members. "
               + InitialCluster.STEPS_TO_RETURN);
     }
@@ -171,7 +174,7 @@ public final class Takeover {
       case TakeoverRules.Missing(var members) ->
           note("the members at " + members.stream().map(FormerPeers::addressOf).toList());
       case TakeoverRules.Wait(var forWhat) -> note(forWhat);
-      case TakeoverRules.Refuse(var reason) -> throw new BootstrapException(reason);
+      case TakeoverRules.Refuse(var reason) -> throw new TakeoverException(reason);
       case TakeoverRules.Convert() -> convert(others);
       case TakeoverRules.Fetch(var member, var copy) -> fetch(peers, member, copy);
       case TakeoverRules.Bar() -> bar();
@@ -188,7 +191,7 @@ public final class Takeover {
     try {
       publish(report.toBuilder().setCopy(conversion.run(sizes)));
     } catch (IOException e) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           "cannot convert etcd's data, which is unchanged: " + e.getMessage() + ". " + wayBack());
     }
   }
@@ -213,7 +216,7 @@ public final class Takeover {
     folder.bar();
     if (!folder.isUnchangedSince(database)
         || !EtcdLog.open(folder.wal(), folder.snap()).end().equals(end)) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           "etcd has run in this folder while Palisade waited; start Palisade again");
     }
     publish(report.toBuilder().setBarred(true));
@@ -255,12 +258,12 @@ public final class Takeover {
 
   private static void requireBothParts(EtcdFolder folder) throws IOException {
     if (!folder.hasDatabase()) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           "etcd's log is in %s, but %s is missing; correct data-dir, or move the log away to start without etcd's data"
               .formatted(folder.wal(), folder.database()));
     }
     if (EtcdLog.filesIn(folder.wal()).isEmpty()) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           "etcd's database is here, but %s has no log; give the wal-dir that etcd had. If the log is lost, restore %s into a new folder with 'etcdutl snapshot restore --skip-hash-check'. If etcd never served here, move 'member' away"
               .formatted(folder.wal(), folder.database()));
     }
@@ -290,7 +293,7 @@ public final class Takeover {
       }
       return new Membership(voters, List.of(), learners).withAddresses(addresses);
     } catch (IllegalArgumentException e) {
-      throw new BootstrapException(
+      throw new TakeoverException(
           "etcd's members cannot be taken over: "
               + e.getMessage()
               + "; start etcd again, and correct that with 'etcdctl member update'");

@@ -1,10 +1,9 @@
 /**
- * Turns the data folder of a stopped or restored member of etcd into that of a node, and keeps the
- * two stores from both going on.
+ * The agreement between the members of a stopped or restored etcd cluster on the data that their
+ * nodes begin with.
  *
- * <p>Imports the readers of etcd's files, the rules in {@code kv.etcd.takeover}, and {@code
- * bootstrap}. {@code TakeoverTest} shows it on folders that etcd wrote, and {@code TakeoverIT}
- * against etcd itself.
+ * <p>Imports {@code kv.migration} and {@code bootstrap}. {@code TakeoverTest} shows it on folders
+ * that etcd wrote, and {@code TakeoverIT} against etcd itself.
  */
 @NullMarked
 package dev.palisade.kv.server.takeover;

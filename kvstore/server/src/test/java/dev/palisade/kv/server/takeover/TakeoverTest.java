@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.palisade.kv.backup.file.BackupFile;
-import dev.palisade.kv.etcd.takeover.TakeoverRules;
-import dev.palisade.kv.etcddata.EtcdDatabase;
-import dev.palisade.kv.etcdlog.EtcdLog;
+import dev.palisade.kv.migration.database.EtcdDatabase;
+import dev.palisade.kv.migration.folder.Conversion;
+import dev.palisade.kv.migration.folder.EtcdFolder;
+import dev.palisade.kv.migration.log.EtcdLog;
+import dev.palisade.kv.migration.rules.TakeoverRules;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StoreSizes;
