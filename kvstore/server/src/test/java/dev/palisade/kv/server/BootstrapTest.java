@@ -10,6 +10,7 @@ import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.bootstrap.NodeFolder;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.etcd.EtcdRequests;
 import dev.palisade.kv.state.ForeignState;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;

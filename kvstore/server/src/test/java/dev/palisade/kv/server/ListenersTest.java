@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.etcd.EtcdServices;
 import dev.palisade.proto.etcd.ClusterGrpc;
 import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.kv.NodeGrpc;
@@ -195,6 +196,22 @@ class ListenersTest {
             () ->
                 NodeGrpc.newBlockingStub(channel(etcd)).status(StatusRequest.getDefaultInstance()))
         .hasMessageStartingWith("UNIMPLEMENTED");
+  }
+
+  @Test
+  void withoutTlsThePortListensToItsOwnMachineAlone() throws IOException {
+    Map<String, String> open =
+        Map.of(
+            "node-id", "1",
+            "cluster-id", "7",
+            "data", "/unused",
+            "members", "1=127.0.0.1:1,localhost:2",
+            "listen-etcd", "0.0.0.0:2379");
+    ServerConfig config = ServerConfig.load(open, Map.of(), Optional.empty());
+
+    assertThat(EtcdServices.urlOf(config)).isEqualTo("http://localhost:2379");
+    assertThatThrownBy(() -> Exposure.check(config))
+        .hasMessageStartingWith("refused to listen on 0.0.0.0:2379 without TLS");
   }
 
   @Test

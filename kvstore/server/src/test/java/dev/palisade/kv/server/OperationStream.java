@@ -21,15 +21,15 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /** One client's stream of operations, each with a future. */
-final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseable {
+public final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseable {
   private final Map<Long, CompletableFuture<Result>> waiting = new ConcurrentHashMap<>();
   private final StreamObserver<OperationBatch> requests;
 
-  OperationStream(Channel channel) {
+  public OperationStream(Channel channel) {
     requests = KvGrpc.newStub(channel).execute(this);
   }
 
-  Result run(Operation.Builder operation) throws Exception {
+  public Result run(Operation.Builder operation) throws Exception {
     CompletableFuture<Result> result = new CompletableFuture<>();
     long id = waiting.size() + 1L;
     waiting.put(id, result);
@@ -38,12 +38,12 @@ final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseabl
   }
 
   /** Like {@link #run}, as a client that finds the leader itself. */
-  Result runOrRedirect(Operation.Builder operation) throws Exception {
+  public Result runOrRedirect(Operation.Builder operation) throws Exception {
     return runAll(List.of(operation), OperationBatch.newBuilder().setRedirect(true)).getFirst();
   }
 
   /** Sends all in one batch; the results in the same order. */
-  List<Result> runAll(List<Operation.Builder> operations) throws Exception {
+  public List<Result> runAll(List<Operation.Builder> operations) throws Exception {
     return runAll(operations, OperationBatch.newBuilder());
   }
 
@@ -51,7 +51,7 @@ final class OperationStream implements StreamObserver<ResultBatch>, AutoCloseabl
    * Returns once each operation has succeeded once, in any order. A busy node sheds a part of a
    * long batch; only that part is sent again.
    */
-  void applyAll(List<Operation.Builder> operations) {
+  public void applyAll(List<Operation.Builder> operations) {
     List<Operation.Builder> left = new ArrayList<>(operations);
     Awaitility.await("room for all operations")
         .atMost(Duration.ofMinutes(2))

@@ -1,7 +1,11 @@
 package dev.palisade.kv.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.observe.Canary;
+import dev.palisade.kv.server.observe.ServerFigures;
+import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.service.NodeStorage;
 import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.Error;
@@ -13,6 +17,7 @@ import dev.palisade.raft.EntryId;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.replica.NoSnapshots;
@@ -53,7 +58,7 @@ public final class ServerCluster implements AutoCloseable {
   private final Map<NodeId, Integer> clientPorts = new TreeMap<>();
   private final Map<NodeId, ManagedChannel> channels = new TreeMap<>();
   private final Function<NodeId, Map<String, String>> settings;
-  final ConcurrentLinkedQueue<String> halts = new ConcurrentLinkedQueue<>();
+  public final ConcurrentLinkedQueue<String> halts = new ConcurrentLinkedQueue<>();
 
   public ServerCluster(Path directory, Map<String, String> settings) throws IOException {
     this(directory, settings, 0);
@@ -68,7 +73,7 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   /** This many nodes, each with settings of its own. */
-  ServerCluster(
+  public ServerCluster(
       Path directory, Function<NodeId, Map<String, String>> settings, int size, int absent)
       throws IOException {
     this.directory = directory;
@@ -114,11 +119,11 @@ public final class ServerCluster implements AutoCloseable {
         && servers.values().stream().allMatch(each -> leader.equals(each.node().status().leader()));
   }
 
-  static ServerCluster of(Path directory) throws IOException {
+  public static ServerCluster of(Path directory) throws IOException {
     return new ServerCluster(directory, Map.of());
   }
 
-  void startAll() throws IOException {
+  public void startAll() throws IOException {
     for (NodeId id : clientPorts.keySet()) {
       if (!servers.containsKey(id)) {
         start(id);
@@ -126,7 +131,7 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  void start(NodeId id) throws IOException {
+  public void start(NodeId id) throws IOException {
     Map<String, String> flags = new TreeMap<>(settings.apply(id));
     flags.putIfAbsent(ELECTION_TIMEOUT, id.equals(IMPATIENT) ? "600" : "5000");
     flags.putIfAbsent("disk-deadline-millis", "20000");
@@ -154,7 +159,7 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  void stop(NodeId id) throws IOException {
+  public void stop(NodeId id) throws IOException {
     PalisadeServer server = servers.remove(id);
     if (server != null) {
       server.close();
@@ -162,7 +167,7 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   /** Stops a node without a leadership transfer, so that it looks like a crash to the others. */
-  void crash(NodeId id) throws IOException {
+  public void crash(NodeId id) throws IOException {
     PalisadeServer server = servers.get(id);
     if (server != null) {
       server.node().close();
@@ -176,6 +181,30 @@ public final class ServerCluster implements AutoCloseable {
 
   public PalisadeServer server(NodeId id) {
     return Optional.ofNullable(servers.get(id)).orElseThrow();
+  }
+
+  public Edge edge(NodeId id) {
+    return server(id).edge();
+  }
+
+  public ClientLoop clients(NodeId id) {
+    return server(id).clients();
+  }
+
+  public Canary canary(NodeId id) {
+    return server(id).canary();
+  }
+
+  public ServerFigures figures(NodeId id) {
+    return server(id).figures();
+  }
+
+  public List<QueueUse> queues(NodeId id) {
+    return server(id).queues();
+  }
+
+  public List<String> methods(NodeId id) {
+    return server(id).methods();
   }
 
   public NodeId leader() {
@@ -199,7 +228,7 @@ public final class ServerCluster implements AutoCloseable {
     return FencesGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
-  SessionsGrpc.SessionsBlockingStub sessions(NodeId id) {
+  public SessionsGrpc.SessionsBlockingStub sessions(NodeId id) {
     return SessionsGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
@@ -207,7 +236,7 @@ public final class ServerCluster implements AutoCloseable {
     return NodeGrpc.newBlockingStub(channel(id)).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
-  ManagedChannel channel(NodeId id) {
+  public ManagedChannel channel(NodeId id) {
     return channels.computeIfAbsent(
         id,
         _ ->
@@ -217,7 +246,7 @@ public final class ServerCluster implements AutoCloseable {
                 .build());
   }
 
-  String endpoint(NodeId id) {
+  public String endpoint(NodeId id) {
     return "127.0.0.1:" + clientPorts.get(id);
   }
 
@@ -237,7 +266,7 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   /** The error that a refused unary call carries in its status. */
-  static Error errorOf(Throwable thrown) {
+  public static Error errorOf(Throwable thrown) {
     com.google.rpc.Status status = StatusProto.fromThrowable(thrown);
     if (status == null || status.getDetailsCount() == 0) {
       throw new AssertionError("no error details in " + thrown, thrown);

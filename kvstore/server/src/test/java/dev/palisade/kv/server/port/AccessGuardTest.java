@@ -7,7 +7,6 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.audit.AuditTrail;
-import dev.palisade.kv.server.RecordedCall;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.WatchesGrpc;
 import io.grpc.Context;

@@ -3,7 +3,6 @@ package dev.palisade.kv.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.access.Proof;
-import dev.palisade.kv.server.RecordedCall;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.PutResponse;

@@ -1,0 +1,250 @@
+package dev.palisade.kv.server.etcd;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static dev.palisade.kv.server.etcd.EtcdUsers.DENIED;
+import static dev.palisade.kv.server.etcd.EtcdUsers.NO_NAME;
+import static dev.palisade.kv.server.etcd.EtcdUsers.OK;
+import static dev.palisade.kv.server.etcd.EtcdUsers.as;
+import static dev.palisade.kv.server.etcd.EtcdUsers.auth;
+import static dev.palisade.kv.server.etcd.EtcdUsers.outcomeOf;
+import static dev.palisade.kv.server.etcd.EtcdUsers.permission;
+import static dev.palisade.proto.etcd.Permission.Type.READ;
+import static dev.palisade.proto.etcd.Permission.Type.READWRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.palisade.proto.etcd.AuthDisableRequest;
+import dev.palisade.proto.etcd.AuthEnableRequest;
+import dev.palisade.proto.etcd.AuthGrpc;
+import dev.palisade.proto.etcd.AuthRoleAddRequest;
+import dev.palisade.proto.etcd.AuthRoleDeleteRequest;
+import dev.palisade.proto.etcd.AuthRoleGetRequest;
+import dev.palisade.proto.etcd.AuthRoleGrantPermissionRequest;
+import dev.palisade.proto.etcd.AuthRoleListRequest;
+import dev.palisade.proto.etcd.AuthRoleRevokePermissionRequest;
+import dev.palisade.proto.etcd.AuthStatusRequest;
+import dev.palisade.proto.etcd.AuthUserAddRequest;
+import dev.palisade.proto.etcd.AuthUserChangePasswordRequest;
+import dev.palisade.proto.etcd.AuthUserDeleteRequest;
+import dev.palisade.proto.etcd.AuthUserGetRequest;
+import dev.palisade.proto.etcd.AuthUserListRequest;
+import dev.palisade.proto.etcd.AuthUserRevokeRoleRequest;
+import dev.palisade.proto.etcd.AuthenticateRequest;
+import dev.palisade.proto.etcd.Permission;
+import dev.palisade.proto.etcd.UserAddOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The calls that manage users and roles. {@code EtcdPasswordsTest} has those that hash. */
+class EtcdAuthTest {
+  private static final String INVALID_CHANGE =
+      "INVALID_ARGUMENT etcdserver: invalid auth management";
+
+  private final EtcdCluster cluster;
+  private final EtcdUsers users;
+
+  EtcdAuthTest(@TempDir Path directory) throws IOException {
+    cluster = EtcdCluster.ofOne(directory);
+    users = new EtcdUsers(cluster);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+    assertThat(cluster.nodes().halts).isEmpty();
+  }
+
+  private static String failed(String text) {
+    return "FAILED_PRECONDITION etcdserver: " + text;
+  }
+
+  private String enable() {
+    return outcomeOf(
+        () -> auth(cluster.channel()).authEnable(AuthEnableRequest.getDefaultInstance()));
+  }
+
+  private void enforce() {
+    users.add("root");
+    users.grantRole("root", "root");
+    assertThat(enable()).isEqualTo(OK);
+  }
+
+  private List<String> rolesOf(String user, String by) {
+    return auth(as(by, cluster.channel()))
+        .userGet(AuthUserGetRequest.newBuilder().setName(user).build())
+        .getRolesList();
+  }
+
+  private List<Permission> permissionsOf(String role, String by) {
+    return auth(as(by, cluster.channel()))
+        .roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
+        .getPermList();
+  }
+
+  private String addRole(String name) {
+    return outcomeOf(
+        () -> users.root().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build()));
+  }
+
+  private String deleteRole(String name) {
+    return outcomeOf(
+        () -> users.root().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name).build()));
+  }
+
+  private String deleteUser(String name) {
+    return outcomeOf(
+        () -> users.root().userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build()));
+  }
+
+  private String revokeRole(String user, String role) {
+    return outcomeOf(
+        () ->
+            users
+                .root()
+                .userRevokeRole(
+                    AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build()));
+  }
+
+  private String revokeKey(String role, String key) {
+    return outcomeOf(
+        () ->
+            users
+                .root()
+                .roleRevokePermission(
+                    AuthRoleRevokePermissionRequest.newBuilder()
+                        .setRole(role)
+                        .setKey(copyFromUtf8(key))
+                        .build()));
+  }
+
+  @Test
+  void anybodyTurnsRolesOnOnceRootCanUndoIt() {
+    AuthenticateRequest login = AuthenticateRequest.newBuilder().setName("root").build();
+    AuthStatusRequest status = AuthStatusRequest.getDefaultInstance();
+    assertThat(outcomeOf(() -> users.root().authenticate(login)))
+        .isEqualTo(failed("authentication is not enabled"));
+    assertThat(enable()).isEqualTo(failed("root user does not exist"));
+    users
+        .root()
+        .userAdd(
+            AuthUserAddRequest.newBuilder()
+                .setName("root")
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build());
+    assertThat(enable()).isEqualTo(failed("root user does not have root role"));
+    users.grantRole("root", "root");
+    assertThat(enable()).as("root has only a certificate").contains("you could not undo it");
+    users.giveToken("root");
+
+    assertThat(enable()).isEqualTo(OK);
+    assertThat(users.root().authStatus(status).getEnabled()).isTrue();
+    assertThat(enable()).isEqualTo(NO_NAME);
+    assertThat(deleteUser("root")).isEqualTo(INVALID_CHANGE);
+    assertThat(deleteRole("root")).isEqualTo(INVALID_CHANGE);
+    assertThat(revokeRole("root", "root")).isEqualTo(INVALID_CHANGE);
+
+    users.root().authDisable(AuthDisableRequest.getDefaultInstance());
+    assertThat(auth(cluster.channel()).authStatus(status).getEnabled()).isFalse();
+    assertThat(deleteRole("root")).isEqualTo(OK);
+    assertThat(rolesOf("root", "anybody")).isEmpty();
+    assertThat(addRole("root")).isEqualTo(OK);
+    assertThat(deleteUser("root")).isEqualTo(OK);
+  }
+
+  @Test
+  void usersAndRolesComeAndGoWithTheErrorsOfEtcd() {
+    enforce();
+    Permission one = permission(READ, "a", "");
+    users.add("ann", one);
+
+    assertThat(users.root().userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
+        .containsExactly("ann", "root");
+    assertThat(users.root().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList())
+        .containsExactly("ann", "root");
+    assertThat(permissionsOf("root", "root")).containsExactly(permission(READWRITE, "", "\0"));
+    assertThat(outcomeOf(() -> users.add("ann"))).isEqualTo(failed("user name already exists"));
+    assertThat(outcomeOf(() -> users.add(""))).isEqualTo(NO_NAME);
+    assertThat(outcomeOf(() -> users.add("a b"))).contains("invalid principal name");
+    assertThat(outcomeOf(() -> users.add("node/1"))).contains("belongs to a node");
+    assertThat(addRole("ann")).isEqualTo(failed("role name already exists"));
+    assertThat(addRole("")).isEqualTo("INVALID_ARGUMENT etcdserver: role name is empty");
+    assertThat(outcomeOf(() -> users.grantRole("bob", "ann")))
+        .isEqualTo(failed("user name not found"));
+    assertThat(outcomeOf(() -> users.grantRole("ann", "x")))
+        .isEqualTo(failed("role name not found"));
+    assertThat(outcomeOf(() -> users.grant("x", one))).isEqualTo(failed("role name not found"));
+    assertThat(outcomeOf(() -> users.grant("ann", permission(READ, "b", "a"))))
+        .isEqualTo(INVALID_CHANGE);
+    assertThat(revokeKey("ann", "b")).isEqualTo(failed("permission is not granted to the role"));
+    assertThat(revokeKey("ann", "a")).isEqualTo(OK);
+    assertThat(permissionsOf("ann", "root")).isEmpty();
+    assertThat(revokeRole("ann", "ann")).isEqualTo(OK);
+    assertThat(revokeRole("ann", "ann")).isEqualTo(failed("role is not granted to the user"));
+    users.grantRole("ann", "ann");
+    assertThat(deleteRole("ann")).isEqualTo(OK);
+    assertThat(deleteRole("ann")).isEqualTo(failed("role name not found"));
+    assertThat(rolesOf("ann", "root")).isEmpty();
+    assertThat(deleteUser("ann")).isEqualTo(OK);
+    assertThat(deleteUser("ann")).isEqualTo(failed("user name not found"));
+  }
+
+  @Test
+  void aUserReadsItselfAndItsRolesAndChangesNothing() {
+    enforce();
+    Permission own = permission(READWRITE, "ann/", "ann0");
+    users.add("ann", own);
+    AuthGrpc.AuthBlockingStub ann = auth(as("ann", cluster.channel()));
+
+    assertThat(rolesOf("ann", "ann")).containsExactly("ann");
+    assertThat(permissionsOf("ann", "ann")).containsExactly(own);
+    List<Runnable> forbidden =
+        List.of(
+            () -> rolesOf("root", "ann"),
+            () -> rolesOf("nobody", "ann"),
+            () -> permissionsOf("root", "ann"),
+            () -> ann.userList(AuthUserListRequest.getDefaultInstance()),
+            () -> ann.authDisable(AuthDisableRequest.getDefaultInstance()),
+            () ->
+                ann.roleGrantPermission(
+                    AuthRoleGrantPermissionRequest.newBuilder()
+                        .setName("ann")
+                        .setPerm(own)
+                        .build()),
+            () ->
+                ann.userChangePassword(
+                    AuthUserChangePasswordRequest.newBuilder()
+                        .setName("ann")
+                        .setPassword("p")
+                        .build()));
+    assertThat(forbidden.stream().map(EtcdUsers::outcomeOf)).containsOnly(DENIED);
+  }
+
+  @Test
+  void concurrentGrantsToOneRoleAllStay() throws Exception {
+    addRole("app");
+    List<Permission> all =
+        IntStream.range(10, 22).mapToObj(i -> permission(READ, "k" + i, "")).toList();
+
+    var stub = AuthGrpc.newFutureStub(cluster.channel());
+    for (Future<?> grant :
+        all.stream()
+            .map(
+                each ->
+                    stub.roleGrantPermission(
+                        AuthRoleGrantPermissionRequest.newBuilder()
+                            .setName("app")
+                            .setPerm(each)
+                            .build()))
+            .toList()) {
+      grant.get(1, TimeUnit.MINUTES);
+    }
+
+    assertThat(permissionsOf("app", "root")).isEqualTo(all);
+  }
+}

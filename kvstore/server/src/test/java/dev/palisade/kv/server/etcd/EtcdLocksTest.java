@@ -1,0 +1,325 @@
+package dev.palisade.kv.server.etcd;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.palisade.proto.etcd.CampaignRequest;
+import dev.palisade.proto.etcd.CampaignResponse;
+import dev.palisade.proto.etcd.CompactionRequest;
+import dev.palisade.proto.etcd.ElectionGrpc;
+import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.KeyValue;
+import dev.palisade.proto.etcd.LeaderKey;
+import dev.palisade.proto.etcd.LeaderRequest;
+import dev.palisade.proto.etcd.LeaderResponse;
+import dev.palisade.proto.etcd.LeaseGrantRequest;
+import dev.palisade.proto.etcd.LeaseGrpc;
+import dev.palisade.proto.etcd.LeaseRevokeRequest;
+import dev.palisade.proto.etcd.LockGrpc;
+import dev.palisade.proto.etcd.LockRequest;
+import dev.palisade.proto.etcd.LockResponse;
+import dev.palisade.proto.etcd.ProclaimRequest;
+import dev.palisade.proto.etcd.PutRequest;
+import dev.palisade.proto.etcd.RangeRequest;
+import dev.palisade.proto.etcd.ResignRequest;
+import dev.palisade.proto.etcd.UnlockRequest;
+import dev.palisade.raft.NodeId;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The services Lock and Election. The tests share a node, but no names and no leases. */
+@Execution(ExecutionMode.SAME_THREAD)
+class EtcdLocksTest {
+  private static EtcdCluster cluster;
+
+  private Channel channel = cluster.channel();
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    cluster = EtcdCluster.ofOne(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aLockGoesToTheOldestKeyWhoeverPutIt() throws Exception {
+    put("turn/own");
+    var second = lock("turn", grant(0x1f));
+    awaitKeys("turn", "turn/own", "turn/1f");
+    var third = lock("turn", grant(-0x1a));
+    awaitKeys("turn", "turn/own", "turn/1f", "turn/-1a");
+
+    long released = unlock("turn/own");
+    LockResponse held = second.next();
+    assertThat(held.getKey().toStringUtf8()).isEqualTo("turn/1f");
+    assertThat(held.getHeader().getRevision()).isEqualTo(released);
+    assertThat(lock("turn", 0x1f).next()).as("its holder asks again").isEqualTo(held);
+
+    long revoked = revoke(0x1f);
+    assertThat(third.next().getHeader().getRevision()).isEqualTo(revoked);
+  }
+
+  @Test
+  void aWaiterThatGoesLeavesTheQueueAndTheNextOneStillWaitsForTheHolder() throws Exception {
+    lock("gone", grant(0x21)).next();
+    var leaving = lock("gone", grant(0x22));
+    awaitKeys("gone", "gone/21", "gone/22");
+    var staying = lock("gone", grant(0x23));
+    awaitKeys("gone", "gone/21", "gone/22", "gone/23");
+
+    leaving.close();
+    awaitKeys("gone", "gone/21", "gone/23");
+    long released = unlock("gone/21");
+
+    assertThat(staying.next().getHeader().getRevision()).isEqualTo(released);
+  }
+
+  @Test
+  void aWaiterWhoseTokenHasEndedStillLeavesTheQueue() throws Exception {
+    lock("stale", grant(0x51)).next();
+    grant(0x52);
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("palisade-fence", Metadata.ASCII_STRING_MARSHALLER),
+        "shard=" + put("palisade/fences/shard"));
+    channel =
+        ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    var leaving = campaign("stale", 0x52, "b");
+    channel = cluster.channel();
+    awaitKeys("stale", "stale/51", "stale/52");
+    put("palisade/fences/shard");
+
+    leaving.close();
+
+    awaitKeys("stale", "stale/51");
+  }
+
+  @Test
+  void aCallGoesOnWaitingWhenALaterOneWithItsLeaseGivesUp() throws Exception {
+    lock("twice", grant(0x61)).next();
+    var staying = lock("twice", grant(0x62));
+    awaitKeys("twice", "twice/61", "twice/62");
+    long created = keysOf("twice").getLast().getCreateRevision();
+    var leaving = lock("twice", 0x62);
+    awaitLastKey("twice", key -> key.getVersion() == 2);
+
+    leaving.close();
+
+    awaitLastKey("twice", key -> key.getCreateRevision() > created);
+    unlock("twice/61");
+    assertThat(staying.next().getKey().toStringUtf8()).isEqualTo("twice/62");
+  }
+
+  /** A node that hung sees both unlocks at once: the first holder's, and that of its own client. */
+  @Test
+  void aCallDoesNotTakeTheLockAgainThatItsRepetitionHasUnlocked() throws Exception {
+    lock("over", grant(0x161)).next();
+    var first = lock("over", grant(0x162));
+    awaitKeys("over", "over/161", "over/162");
+    lock("over", 0x162);
+    awaitLastKey("over", key -> key.getVersion() == 2);
+
+    KVGrpc.newBlockingStub(channel)
+        .deleteRange(EtcdRequests.delete("over/").setRangeEnd(copyFromUtf8("over0")).build());
+
+    assertThat(show(first.end())).startsWith("UNAVAILABLE").endsWith("repeat the call");
+    assertThat(keysOf("over")).isEmpty();
+  }
+
+  @Test
+  void aCallerWhoseLeaseHasEndedNeverGetsTheLock() throws Exception {
+    lock("ended", grant(0x31)).next();
+    var waiting = lock("ended", grant(0x32));
+    awaitKeys("ended", "ended/31", "ended/32");
+
+    revoke(0x32);
+
+    assertThat(show(waiting.end())).isEqualTo("UNKNOWN mutex: session is expired");
+    assertThat(show(lock("ended", 0x32).end()))
+        .isEqualTo("UNKNOWN etcdserver: requested lease not found");
+  }
+
+  @Test
+  void aCallerWithoutALeaseGetsOne() throws Exception {
+    String key = lock("free", 0).next().getKey().toStringUtf8();
+
+    assertThat(keysOf("free"))
+        .singleElement()
+        .matches(pair -> pair.getLease() != 0)
+        .matches(pair -> key.equals("free/" + Long.toHexString(pair.getLease())));
+  }
+
+  @Test
+  void anObserverSeesEachValueOfEachLeader() throws Exception {
+    ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel);
+    LeaderRequest name = LeaderRequest.newBuilder().setName(copyFromUtf8("chief")).build();
+    assertThatThrownBy(() -> election.leader(name)).hasMessage("UNKNOWN: election: no leader");
+    try (EtcdAnswers<LeaderRequest, LeaderResponse> seen = new EtcdAnswers<>()) {
+      ElectionGrpc.newStub(channel).observe(name, seen);
+
+      LeaderKey first = campaign("chief", grant(0x41), "a").next().getLeader();
+      assertThat(seen.next().getKv().getCreateRevision()).isEqualTo(first.getRev());
+      var second = campaign("chief", grant(0x42), "b");
+      awaitKeys("chief", "chief/41", "chief/42");
+      election.proclaim(proclaim(first, "a2"));
+      assertThat(valueOf(seen.next())).isEqualTo("a2");
+      assertThat(campaign("chief", 0x41, "a3").next().getLeader()).isEqualTo(first);
+      assertThat(valueOf(seen.next())).isEqualTo("a3");
+
+      election.resign(ResignRequest.newBuilder().setLeader(first).build());
+
+      assertThat(second.next().getLeader().getKey().toStringUtf8()).isEqualTo("chief/42");
+      assertThat(valueOf(seen.next())).isEqualTo("b");
+      assertThat(valueOf(election.leader(name))).isEqualTo("b");
+      assertThatThrownBy(() -> election.proclaim(proclaim(first, "late")))
+          .hasMessage("UNKNOWN: election: not leader");
+    }
+  }
+
+  @Test
+  void aRequestWithoutItsKeyIsRefused() {
+    ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel);
+
+    assertThatThrownBy(() -> unlock("")).hasMessage("UNKNOWN: etcdserver: key is not provided");
+    assertThatThrownBy(() -> election.resign(ResignRequest.getDefaultInstance()))
+        .hasMessage("UNKNOWN: \"leader\" field must be provided");
+    assertThatThrownBy(() -> election.proclaim(proclaim(LeaderKey.getDefaultInstance(), "")))
+        .hasMessage("UNKNOWN: etcdserver: key is not provided");
+  }
+
+  @Test
+  @Tag("slow")
+  void aWaiterOutlastsACompactionAndATimeWithoutALeader(@TempDir Path directory) throws Exception {
+    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
+      NodeId serving = three.nodes().follower();
+      List<NodeId> others =
+          three.nodes().running().stream().filter(id -> !id.equals(serving)).toList();
+      channel = three.channel(serving);
+      lock("long", grant(1)).next();
+      var waiting = lock("long", grant(2));
+      awaitKeys("long", "long/1", "long/2");
+      put("other");
+      KVGrpc.newBlockingStub(channel)
+          .compact(CompactionRequest.newBuilder().setRevision(put("other")).build());
+      awaitWatches(three, serving, 2);
+
+      for (NodeId each : others) {
+        three.nodes().stop(each);
+      }
+      awaitWatches(three, serving, 0);
+      three.nodes().start(others.getFirst());
+      awaitWatches(three, serving, 2);
+      long released = unlock("long/1");
+
+      assertThat(waiting.next().getHeader().getRevision()).isEqualTo(released);
+    }
+  }
+
+  private static void awaitWatches(EtcdCluster cluster, NodeId id, long watches) {
+    Awaitility.await(watches + " watches")
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> cluster.nodes().figures(id).readings().edge().watching().open() == watches);
+  }
+
+  private EtcdAnswers<LockRequest, LockResponse> lock(String name, long lease) {
+    EtcdAnswers<LockRequest, LockResponse> answers = new EtcdAnswers<>();
+    LockGrpc.newStub(channel)
+        .lock(
+            LockRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease).build(), answers);
+    return answers;
+  }
+
+  private long unlock(String key) {
+    return LockGrpc.newBlockingStub(channel)
+        .unlock(UnlockRequest.newBuilder().setKey(copyFromUtf8(key)).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  private EtcdAnswers<CampaignRequest, CampaignResponse> campaign(
+      String name, long lease, String value) {
+    EtcdAnswers<CampaignRequest, CampaignResponse> answers = new EtcdAnswers<>();
+    CampaignRequest.Builder request =
+        CampaignRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease);
+    ElectionGrpc.newStub(channel).campaign(request.setValue(copyFromUtf8(value)).build(), answers);
+    return answers;
+  }
+
+  private static ProclaimRequest proclaim(LeaderKey leader, String value) {
+    return ProclaimRequest.newBuilder().setLeader(leader).setValue(copyFromUtf8(value)).build();
+  }
+
+  private long grant(long id) {
+    return LeaseGrpc.newBlockingStub(channel)
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(600).build())
+        .getID();
+  }
+
+  private long revoke(long id) {
+    return LeaseGrpc.newBlockingStub(channel)
+        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  private long put(String key) {
+    return KVGrpc.newBlockingStub(channel)
+        .put(PutRequest.newBuilder().setKey(copyFromUtf8(key)).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  private List<KeyValue> keysOf(String name) {
+    RangeRequest.Builder range =
+        RangeRequest.newBuilder()
+            .setKey(copyFromUtf8(name + "/"))
+            .setRangeEnd(copyFromUtf8(name + "0"))
+            .setSortTarget(RangeRequest.SortTarget.CREATE);
+    return KVGrpc.newBlockingStub(channel).range(range.build()).getKvsList();
+  }
+
+  private void awaitLastKey(String name, Predicate<KeyValue> condition) {
+    Awaitility.await("the last key of " + name)
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> keysOf(name).getLast(), condition);
+  }
+
+  private void awaitKeys(String name, String... keys) {
+    Awaitility.await("the queue of " + name)
+        .atMost(Duration.ofSeconds(60))
+        .pollInterval(Duration.ofMillis(10))
+        .untilAsserted(
+            () ->
+                assertThat(keysOf(name))
+                    .extracting(pair -> pair.getKey().toStringUtf8())
+                    .containsExactly(keys));
+  }
+
+  private static String valueOf(LeaderResponse answer) {
+    return answer.getKv().getValue().toStringUtf8();
+  }
+
+  private static String show(Status status) {
+    return status.getCode() + " " + status.getDescription();
+  }
+}

@@ -1,0 +1,398 @@
+package dev.palisade.kv.server.etcd;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.palisade.proto.etcd.Event;
+import dev.palisade.proto.etcd.KeyValue;
+import dev.palisade.proto.etcd.WatchCancelRequest;
+import dev.palisade.proto.etcd.WatchCreateRequest;
+import dev.palisade.proto.etcd.WatchCreateRequest.FilterType;
+import dev.palisade.proto.etcd.WatchGrpc;
+import dev.palisade.proto.etcd.WatchProgressRequest;
+import dev.palisade.proto.etcd.WatchRequest;
+import dev.palisade.proto.etcd.WatchResponse;
+import dev.palisade.proto.kv.CompactRequest;
+import dev.palisade.proto.kv.DeleteRequest;
+import dev.palisade.proto.kv.GrantRequest;
+import dev.palisade.proto.kv.KvGrpc;
+import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.raft.NodeId;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** What a client of etcd sees on a stream of watches. The tests share a node, but no keys. */
+@Execution(ExecutionMode.SAME_THREAD)
+class EtcdWatchesTest {
+  private static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.newBuilder()).build();
+
+  private static EtcdCluster cluster;
+
+  private final EtcdAnswers<WatchRequest, WatchResponse> stream =
+      open(WatchGrpc.newStub(cluster.channel()));
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    cluster = EtcdCluster.ofOne(directory);
+  }
+
+  @AfterEach
+  void leave() {
+    stream.close();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void creationsAreAnsweredInOrderAndOnlyThoseThatSucceedTakeAnId() throws Exception {
+    stream.send(create(key("ids")));
+    stream.send(create(key("ids").setWatchId(2)));
+    stream.send(create(key("b").setRangeEnd(copyFromUtf8("b"))));
+    stream.send(create(key("ids")));
+    stream.send(create(key("ids").setWatchId(2)));
+    stream.send(create(key("ids").setStartRevision(-1)));
+    stream.send(create(key("")));
+    stream.send(cancel(9));
+    stream.send(cancel(0));
+    stream.send(create(key("ids").setStartRevision(Long.MAX_VALUE)));
+
+    assertThat(show(9))
+        .containsExactly(
+            "0 created",
+            "2 created",
+            "-1 created canceled mvcc: watcher range is empty",
+            "1 created",
+            "-1 created canceled mvcc: duplicate watch ID provided on the WatchStream",
+            "-1 created canceled etcdserver: mvcc: required revision has been compacted",
+            "3 created",
+            "0 canceled",
+            "4 created");
+  }
+
+  @Test
+  void aWatchThatExceedsALimitIsRefusedAndTheStreamGoesOn() throws Exception {
+    stream.send(create(key("k".repeat(5_000))));
+    stream.send(create(key("limit")));
+
+    assertThat(show(stream.next())).startsWith("-1 created canceled palisade: ").contains("4096");
+    assertThat(show(stream.next())).isEqualTo("0 created");
+  }
+
+  @Test
+  void aMistakeEndsOnlyItsOwnRequest() throws Exception {
+    stream.send(create(key("bystander").setWatchId(7)));
+    assertThat(show(stream.next())).isEqualTo("7 created");
+
+    for (var mistake :
+        List.of(
+            key("other").setWatchId(7),
+            key("z").setRangeEnd(copyFromUtf8("a")),
+            key("a").setRangeEnd(copyFromUtf8("b".repeat(100_000))),
+            key("a").setStartRevision(Long.MIN_VALUE),
+            key("palisade/fences/job"))) {
+      stream.send(create(mistake));
+      assertThat(show(stream.next())).startsWith("-1 created canceled");
+    }
+    stream.send(cancel(-1));
+    stream.send(WatchRequest.getDefaultInstance());
+    stream.send(create(key("unknown filter").addFiltersValue(9)));
+    assertThat(show(stream.next())).isEqualTo("0 created");
+
+    put("bystander", "1");
+    assertThat(show(stream.next())).isEqualTo("7 bystander=1");
+  }
+
+  @Test
+  void aWatchFromNowGetsWhatFollowsTheRevisionOfItsHeader() throws Exception {
+    long before = put("now", "1");
+    stream.send(create(key("now").setPrevKv(true)));
+    assertThat(stream.next().getHeader().getRevision()).isEqualTo(before);
+
+    long second = put("now", "2");
+    WatchResponse answer = stream.next();
+    assertThat(show(answer)).isEqualTo("0 now=2 was 1");
+    assertThat(answer.getHeader().getRevision()).isEqualTo(second);
+
+    long deleted = deletePrefix("now");
+    Event deletion = stream.next().getEvents(0);
+    assertThat(deletion.getType()).isEqualTo(Event.EventType.DELETE);
+    assertThat(deletion.getKv())
+        .isEqualTo(
+            KeyValue.newBuilder().setKey(copyFromUtf8("now")).setModRevision(deleted).build());
+    assertThat(deletion.getPrevKv().getModRevision()).isEqualTo(second);
+  }
+
+  @Test
+  void theHistoryComesInOneAnswerAndFiltersApply() throws Exception {
+    long first = put("past/a", "1");
+    put("past/b", "2");
+    deletePrefix("past/");
+
+    stream.send(create(prefix("past/").setStartRevision(first).addFilters(FilterType.NOPUT)));
+    assertThat(show(2)).containsExactly("0 created", "0 -past/a -past/b");
+    stream.send(create(prefix("past/").setStartRevision(first).addFilters(FilterType.NODELETE)));
+    assertThat(show(2)).containsExactly("1 created", "1 past/a=1 past/b=2");
+  }
+
+  @Test
+  void aWatchMayStartAtTheCompactedRevisionButNotBefore() throws Exception {
+    put("old", "1");
+    long compacted = put("old", "2");
+    put("old", "3");
+    kv().compact(CompactRequest.newBuilder().setRevision(compacted - 1).build());
+
+    stream.send(create(key("old").setStartRevision(compacted - 1)));
+    assertThat(show(stream.next())).isEqualTo("0 created");
+    WatchResponse end = stream.next();
+    assertThat(show(end)).isEqualTo("0 canceled");
+    assertThat(end.getCompactRevision()).isEqualTo(compacted);
+
+    stream.send(cancel(0));
+    stream.send(create(key("old").setStartRevision(compacted).setPrevKv(true)));
+    assertThat(show(3)).containsExactly("0 canceled", "1 created", "1 old=2 old=3 was 2");
+  }
+
+  @Test
+  void progressFollowsTheEventsAndPassesRevisionsWithoutAny() throws Exception {
+    long first = put("progress", "1");
+    cluster
+        .nodes()
+        .fences(cluster.nodes().leader())
+        .grant(GrantRequest.newBuilder().setFence("job").build());
+
+    stream.send(PROGRESS);
+    assertThat(show(stream.next())).as("without a watch").isEqualTo("-1 at " + (first + 1));
+    stream.send(create(key("progress").setStartRevision(first)));
+    stream.send(PROGRESS);
+    assertThat(show(3)).containsExactly("0 created", "0 progress=1", "-1 at " + (first + 1));
+
+    stream.send(create(key("progress").setStartRevision(first + 100)));
+    stream.send(PROGRESS);
+    assertThat(show(2)).containsExactly("1 created", "0 at " + (first + 1));
+  }
+
+  @Test
+  void aHalfClosedStreamGoesOnUntilItHasNoWatch() throws Exception {
+    stream.send(create(key("half")));
+    stream.sendNoMore();
+    assertThat(show(stream.next())).isEqualTo("0 created");
+    put("half", "1");
+    assertThat(show(stream.next())).isEqualTo("0 half=1");
+
+    try (var empty = open(WatchGrpc.newStub(cluster.channel()))) {
+      empty.sendNoMore();
+      assertThat(empty.end()).isEqualTo(Status.OK);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void onlyAWatchThatAsksForItIsToldItsProgressAlsoWhenNothingChanges() throws Exception {
+    long newest = put("elsewhere", "1");
+    stream.send(create(key("quiet")));
+    stream.send(create(key("quiet").setProgressNotify(true)));
+
+    assertThat(show(4))
+        .containsExactly("0 created", "1 created", "1 at " + newest, "1 at " + newest);
+  }
+
+  @Test
+  @Tag("slow")
+  void aLongRevisionIsSplitOnlyOnRequestAndHasEveryPreviousValue() throws Exception {
+    for (int i = 0; i < 5; i++) {
+      put("long/" + i, "x".repeat(600_000));
+    }
+    long deleted = deletePrefix("long/");
+    WatchCreateRequest.Builder watch = prefix("long/").setStartRevision(deleted).setPrevKv(true);
+
+    stream.send(create(watch));
+    stream.next();
+    WatchResponse whole = stream.next();
+    stream.send(create(watch.setFragment(true)));
+    stream.next();
+    List<WatchResponse> parts = List.of(stream.next(), stream.next(), stream.next());
+
+    assertThat(whole.getFragment()).isFalse();
+    assertThat(whole.getEventsList())
+        .hasSize(5)
+        .allMatch(event -> event.getPrevKv().getValue().size() == 600_000);
+    assertThat(parts).extracting(WatchResponse::getFragment).containsExactly(true, true, false);
+    assertThat(parts).flatExtracting(WatchResponse::getEventsList).isEqualTo(whole.getEventsList());
+  }
+
+  @Test
+  void aRevisionBeyondTheMemoryOfAConnectionArrivesWholeOrInFragments() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      put("huge/" + i, "x".repeat(1_000_000));
+    }
+    stream.send(create(prefix("huge/").setPrevKv(true)));
+    stream.next();
+    long deleted = deletePrefix("huge/");
+
+    WatchResponse whole = stream.next();
+    assertThat(whole.getHeader().getRevision()).isEqualTo(deleted);
+    assertThat(whole.getEventsList())
+        .extracting(event -> event.getPrevKv().getValue().size())
+        .hasSize(20)
+        .containsOnly(1_000_000);
+
+    stream.send(
+        create(prefix("huge/").setPrevKv(true).setStartRevision(deleted).setFragment(true)));
+    stream.next();
+    for (int i = 0; i < 20; i++) {
+      WatchResponse fragment = stream.next();
+      assertThat(fragment.getEventsList().equals(List.of(whole.getEvents(i)))).isTrue();
+      assertThat(fragment.getFragment()).isEqualTo(i < 19);
+      if (i == 0) {
+        stream.send(cancel(0));
+      }
+    }
+    assertThat(show(stream.next())).isEqualTo("0 canceled");
+  }
+
+  @Test
+  @Tag("slow")
+  void aClientThatReadsLateGetsMoreThanItsConnectionMayHold() throws Exception {
+    int watches = 20;
+    for (int i = 0; i < watches; i++) {
+      stream.send(create(key("late").setPrevKv(true)));
+      stream.next();
+    }
+    for (int i = 0; i < 12; i++) {
+      put("late", "x".repeat(50_000));
+    }
+    stream.send(PROGRESS);
+
+    long[] versions = new long[watches];
+    for (var answer = stream.next(); answer.getWatchId() != -1; answer = stream.next()) {
+      for (Event event : answer.getEventsList()) {
+        int id = (int) answer.getWatchId();
+        assertThat(event.getPrevKv().getVersion()).isEqualTo(versions[id]);
+        assertThat(event.getKv().getVersion()).isEqualTo(++versions[id]);
+      }
+    }
+    assertThat(versions).containsOnly(12);
+  }
+
+  @Test
+  @Tag("slow")
+  void aNodeEndsAllStreamsWhenItStopsAndWithoutALeaderThoseThatNeedOne(@TempDir Path directory)
+      throws Exception {
+    Metadata needsLeader = new Metadata();
+    needsLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
+      List<NodeId> nodes = three.nodes().running();
+      WatchGrpc.WatchStub last = WatchGrpc.newStub(three.channel(nodes.get(2)));
+      var stopped = open(WatchGrpc.newStub(three.channel(nodes.get(0))));
+      var plain = open(last);
+      var strict =
+          open(last.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(needsLeader)));
+      for (var each : List.of(stopped, plain, strict)) {
+        each.send(create(key("a")));
+        assertThat(show(each.next())).isEqualTo("0 created");
+      }
+
+      three.nodes().stop(nodes.get(0));
+      three.nodes().stop(nodes.get(1));
+
+      assertThat(List.of(stopped.end(), strict.end()))
+          .allMatch(status -> status.getCode() == Status.Code.UNAVAILABLE)
+          .extracting(status -> "etcdserver: no leader".equals(status.getDescription()))
+          .containsExactly(false, true);
+      plain.send(create(key("b")));
+      assertThat(show(plain.next())).isEqualTo("1 created");
+    }
+  }
+
+  private static EtcdAnswers<WatchRequest, WatchResponse> open(WatchGrpc.WatchStub stub) {
+    EtcdAnswers<WatchRequest, WatchResponse> answers = new EtcdAnswers<>();
+    var _ = stub.watch(answers);
+    return answers;
+  }
+
+  private static KvGrpc.KvBlockingStub kv() {
+    return cluster.nodes().kv(cluster.nodes().leader()).withDeadlineAfter(1, TimeUnit.MINUTES);
+  }
+
+  private long put(String key, String value) {
+    return kv().put(
+            PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value)).build())
+        .getRevision();
+  }
+
+  private long deletePrefix(String prefix) {
+    return kv().delete(
+            DeleteRequest.newBuilder()
+                .setKey(copyFromUtf8(prefix))
+                .setRangeEnd(endOf(prefix))
+                .build())
+        .getRevision();
+  }
+
+  private static WatchCreateRequest.Builder key(String key) {
+    return WatchCreateRequest.newBuilder().setKey(copyFromUtf8(key));
+  }
+
+  private static WatchCreateRequest.Builder prefix(String prefix) {
+    return key(prefix).setRangeEnd(endOf(prefix));
+  }
+
+  private static ByteString endOf(String prefix) {
+    return copyFromUtf8(prefix + "~");
+  }
+
+  private static WatchRequest create(WatchCreateRequest.Builder request) {
+    return WatchRequest.newBuilder().setCreateRequest(request).build();
+  }
+
+  private static WatchRequest cancel(long id) {
+    return WatchRequest.newBuilder()
+        .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+        .build();
+  }
+
+  private List<String> show(int answers) throws InterruptedException {
+    List<String> shown = new ArrayList<>();
+    while (shown.size() < answers) {
+      shown.add(show(stream.next()));
+    }
+    return shown;
+  }
+
+  /** In short: {@code 0 created}, {@code 0 a=2 was 1 -b}, {@code -1 at 7}. */
+  private static String show(WatchResponse answer) {
+    List<String> words = new ArrayList<>();
+    words.add(answer.getCreated() ? "created" : "");
+    words.add(answer.getCanceled() ? "canceled" : "");
+    words.add(answer.getCancelReason());
+    for (Event event : answer.getEventsList()) {
+      String key = event.getKv().getKey().toStringUtf8();
+      boolean isPut = event.getType() == Event.EventType.PUT;
+      words.add(isPut ? key + "=" + event.getKv().getValue().toStringUtf8() : "-" + key);
+      words.add(event.hasPrevKv() ? "was " + event.getPrevKv().getValue().toStringUtf8() : "");
+    }
+    words.removeIf(String::isEmpty);
+    return answer.getWatchId()
+        + " "
+        + (words.isEmpty() ? "at " + answer.getHeader().getRevision() : String.join(" ", words));
+  }
+}
