@@ -1,12 +1,10 @@
 package dev.palisade.kv.console;
 
-import dev.palisade.kv.http.Exchange;
-import dev.palisade.kv.http.Pages;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Request;
+import dev.palisade.kv.http.Routes;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -14,8 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the console below {@code /console/}. Thread-safe. */
-public final class Console implements Pages, AutoCloseable {
+public final class Console implements AutoCloseable {
   private static final String ROOT = "/console/";
+  private static final Page REDIRECT = Page.text(303, "");
 
   private static final String CLOSED =
       "this cluster needs certificates: open the console with 'palisade console', or sign in";
@@ -52,116 +51,80 @@ public final class Console implements Pages, AutoCloseable {
     views = new Views(self, connect);
   }
 
-  @Override
-  public boolean answer(Exchange exchange) throws IOException {
-    String path = exchange.uri().getPath();
-    if (path.equals("/console") || (path.equals("/") && wantsPage(exchange))) {
-      String query = exchange.uri().getRawQuery();
-      redirect(exchange, ROOT + (query == null ? "" : "?" + query));
-      return true;
-    }
-    if (!path.startsWith(ROOT)) {
-      return false;
-    }
-    Optional<String> cookie = access.cookie(exchange);
+  /** Adds the pages to a port, whose thread for a request may wait for the cluster. */
+  public void addTo(Routes routes) {
+    routes.at("/console", Console::toRoot);
+    routes.when(request -> request.path().equals("/") && wantsPage(request), Console::toRoot);
+    routes.when(request -> request.path().startsWith(ROOT), this::answer);
+  }
+
+  private static boolean wantsPage(Request request) {
+    return String.valueOf(request.header("Accept")).contains("text/html");
+  }
+
+  private static Page toRoot(Request request) {
+    String query = request.uri().getRawQuery();
+    return REDIRECT.with("Location", ROOT + (query == null ? "" : "?" + query));
+  }
+
+  private Page answer(Request request) {
+    Optional<String> cookie = access.cookie(request);
     if (cookie.isPresent()) { // The key need not stay in the address.
-      exchange.set("Set-Cookie", cookie.get());
-      redirect(exchange, ROOT);
-      return true;
+      return REDIRECT.with("Set-Cookie", cookie.get()).with("Location", ROOT);
     }
-    Optional<String> refusal = access.refusal(exchange);
+    return page(request)
+        .with("X-Content-Type-Options", "nosniff")
+        .with("Referrer-Policy", "no-referrer");
+  }
+
+  private Page page(Request request) {
+    Optional<String> refusal = access.refusal(request);
     if (refusal.isPresent()) {
-      send(exchange, 403, "text/plain; charset=utf-8", utf8(refusal.get() + "\n"));
-      return true;
+      return Page.text(403, refusal.get() + "\n");
     }
-    answer(exchange, path.substring(ROOT.length()));
-    return true;
-  }
-
-  private static boolean wantsPage(Exchange exchange) {
-    return String.valueOf(exchange.header("Accept")).contains("text/html");
-  }
-
-  private void answer(Exchange exchange, String name) throws IOException {
+    String name = request.path().substring(ROOT.length());
     if (name.equals("feed") || name.startsWith("api/")) {
-      sendData(exchange, name);
-    } else {
-      ConsoleFiles.Content file = ConsoleFiles.find(name.isEmpty() ? "index.html" : name);
-      if (file == null) {
-        send(exchange, 404, "text/plain; charset=utf-8", utf8("no such page\n"));
-      } else {
-        exchange.set("Content-Security-Policy", POLICY);
-        send(exchange, 200, file.type(), file.bytes());
-      }
+      return data(request, name);
     }
+    Page file = ConsoleFiles.find(name.isEmpty() ? "index.html" : name);
+    return file == null
+        ? Page.text(404, "no such page\n")
+        : file.with("Content-Security-Policy", POLICY);
   }
 
   /** Shows each user what that user may see. */
-  private void sendData(Exchange exchange, String name) throws IOException {
-    String login = exchange.header("Authorization");
-    boolean isLetIn = access.isOpenTo(exchange);
+  private Page data(Request request, String name) {
+    String login = request.header("Authorization");
+    boolean isLetIn = access.isOpenTo(request);
     boolean mayAsk = login == null ? isLetIn : LOGIN.matcher(login).matches();
     if (name.equals("api/who")) {
       String who = mayAsk ? views.who(login == null ? "" : login, isLetIn) : Wire.closed(CLOSED);
-      send(exchange, 200, "application/json", utf8(who));
-      return;
+      return Page.json(200, who);
     }
     @Nullable View view =
         !mayAsk ? null : login == null ? views.ofNode() : views.of(login, isLetIn);
     if (view == null) {
-      send(exchange, 403, "text/plain; charset=utf-8", utf8(CLOSED + "\n"));
-    } else if (name.equals("feed")) {
-      sendFeed(exchange, view);
-    } else {
-      sendAnswer(exchange, view, name.substring("api/".length()));
+      return Page.text(403, CLOSED + "\n");
     }
+    return name.equals("feed")
+        ? Page.stream(browser -> view.write(browser, lastSeen(request), FEED_NANOS))
+        : Page.json(200, ask(view, name.substring("api/".length()), request));
   }
 
-  private static void sendFeed(Exchange exchange, View view) throws IOException {
-    restrict(exchange);
-    try (OutputStream body = exchange.stream()) {
-      view.write(body, lastSeen(exchange), FEED_NANOS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static long lastSeen(Exchange exchange) {
-    String id = exchange.header("Last-Event-ID");
+  private static long lastSeen(Request request) {
+    String id = request.header("Last-Event-ID");
     return id != null && id.matches("\\d{1,18}") ? Long.parseLong(id) : 0;
   }
 
   /** Errors are answers too: a browser would log another status as an error of the page. */
-  private static void sendAnswer(Exchange exchange, View view, String what) throws IOException {
-    String json;
+  private static String ask(View view, String what, Request request) {
     try {
-      json = view.answer(what, exchange.uri());
+      return view.answer(what, request.uri());
     } catch (StatusRuntimeException e) {
-      json = Wire.problem(Wire.why(e));
+      return Wire.problem(Wire.why(e));
     } catch (IllegalArgumentException e) {
-      json = Wire.problem(String.valueOf(e.getMessage()));
+      return Wire.problem(String.valueOf(e.getMessage()));
     }
-    send(exchange, 200, "application/json", utf8(json));
-  }
-
-  private static void redirect(Exchange exchange, String to) throws IOException {
-    exchange.set("Location", to);
-    exchange.send(303, "text/plain; charset=utf-8", new byte[0]);
-  }
-
-  private static void send(Exchange exchange, int status, String type, byte[] content)
-      throws IOException {
-    restrict(exchange);
-    exchange.send(status, type, content);
-  }
-
-  private static void restrict(Exchange exchange) {
-    exchange.set("X-Content-Type-Options", "nosniff");
-    exchange.set("Referrer-Policy", "no-referrer");
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

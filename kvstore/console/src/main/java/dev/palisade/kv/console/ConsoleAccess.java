@@ -1,6 +1,6 @@
 package dev.palisade.kv.console;
 
-import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Request;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,8 +25,8 @@ public record ConsoleAccess(Set<String> hosts, Optional<Predicate<String>> keys)
   private static final String COOKIE = "palisade-console-";
 
   /** Why this request gets no page at all; empty if it may be answered. */
-  Optional<String> refusal(Exchange exchange) {
-    String host = String.valueOf(exchange.header("Host"));
+  Optional<String> refusal(Request request) {
+    String host = String.valueOf(request.header("Host"));
     String name = host.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT);
     if (!ADDRESS.matcher(name).matches() && !hosts.contains(name)) {
       return Optional.of(
@@ -37,26 +37,26 @@ public record ConsoleAccess(Set<String> hosts, Optional<Predicate<String>> keys)
   }
 
   /** Whether somebody who has not signed in may see data. */
-  boolean isOpenTo(Exchange exchange) {
-    return keys.isEmpty() || keys.get().test(shown(exchange));
+  boolean isOpenTo(Request request) {
+    return keys.isEmpty() || keys.get().test(shown(request));
   }
 
   /** The header that keeps the key of this address, if it has a valid one. */
-  Optional<String> cookie(Exchange exchange) {
-    Matcher given = GIVEN.matcher(String.valueOf(exchange.uri().getRawQuery()));
+  Optional<String> cookie(Request request) {
+    Matcher given = GIVEN.matcher(String.valueOf(request.uri().getRawQuery()));
     return keys.isPresent() && given.find() && keys.get().test(given.group(1))
         ? Optional.of(
             "%s=%s; Path=/console/; HttpOnly; SameSite=Strict%s"
                 .formatted(
-                    cookieName(exchange),
+                    cookieName(request),
                     given.group(1),
-                    exchange.session() != null ? "; Secure" : ""))
+                    request.session() != null ? "; Secure" : ""))
         : Optional.empty();
   }
 
-  private static String shown(Exchange exchange) {
-    List<String> cookies = exchange.headers("Cookie");
-    String prefix = cookieName(exchange) + "=";
+  private static String shown(Request request) {
+    List<String> cookies = request.headers("Cookie").toList();
+    String prefix = cookieName(request) + "=";
     for (String each : String.join(";", cookies).split(";")) {
       if (each.strip().startsWith(prefix)) {
         return each.strip().substring(prefix.length());
@@ -66,7 +66,7 @@ public record ConsoleAccess(Set<String> hosts, Optional<Predicate<String>> keys)
   }
 
   /** Browsers do not separate cookies by port, and several nodes may share a machine. */
-  private static String cookieName(Exchange exchange) {
-    return COOKIE + exchange.localPort();
+  private static String cookieName(Request request) {
+    return COOKIE + request.localPort();
   }
 }

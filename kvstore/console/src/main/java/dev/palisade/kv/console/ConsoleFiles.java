@@ -1,7 +1,9 @@
 package dev.palisade.kv.console;
 
+import dev.palisade.kv.http.Page;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
@@ -13,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * own packages, with their licences.
  */
 final class ConsoleFiles {
-  /** A file with its type. */
-  record Content(String type, byte[] bytes) {}
 
   private static final Pattern OWN = Pattern.compile("[a-z]+\\.(?:html|css|js|svg)");
 
@@ -34,7 +34,7 @@ final class ConsoleFiles {
   private ConsoleFiles() {}
 
   /** The file with this name; null if there is none. */
-  static @Nullable Content find(String name) throws IOException {
+  static @Nullable Page find(String name) {
     String library = LIBRARIES.get(name);
     if (library == null && !OWN.matcher(name).matches()) {
       return null;
@@ -47,12 +47,14 @@ final class ConsoleFiles {
       String ending = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
       return file == null
           ? null
-          : new Content(TYPES.getOrDefault(ending, "text/plain"), file.readAllBytes());
+          : Page.of(200, TYPES.getOrDefault(ending, "text/plain"), file.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
   /** The package says its version, which is also in the paths of its files. */
-  private static String versionOf(String library) throws IOException {
+  private static String versionOf(String library) {
     String name = library.substring(0, library.indexOf('/'));
     Properties properties = new Properties();
     try (InputStream file =
@@ -61,6 +63,8 @@ final class ConsoleFiles {
       if (file != null) {
         properties.load(file);
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     return properties.getProperty("version", "");
   }

@@ -1,15 +1,16 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.http.Exchange;
-import dev.palisade.kv.http.Pages;
-import java.io.IOException;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Request;
+import dev.palisade.kv.http.Routes;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The HTTP port for operators: {@code /metrics}, {@code /livez}, {@code /readyz}, {@code
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class AdminPort implements AutoCloseable {
   /** Scrapes and deep checks at once; they take memory and time, while probes take neither. */
-  private static final int MOST_SCRAPES = 4;
+  static final int MOST_SCRAPES = 4;
 
   private static final long PATIENCE_SECONDS = 10;
 
@@ -35,7 +36,7 @@ public final class AdminPort implements AutoCloseable {
   private final HttpListener listener;
   private final Semaphore permits = new Semaphore(MOST_SCRAPES);
   private final Scrapes scrapes;
-  private final Pages more;
+
   private final Visitors visitors;
 
   /**
@@ -43,18 +44,30 @@ public final class AdminPort implements AutoCloseable {
    *
    * @param listener not started; this port closes it
    * @param scrapes has the node to show
-   * @param more asked first; decides itself who may see its pages
    */
-  public AdminPort(HttpListener listener, Scrapes scrapes, Pages more, Visitors visitors) {
+  public AdminPort(HttpListener listener, Scrapes scrapes, Visitors visitors) {
     this.listener = listener;
     this.scrapes = scrapes;
-    this.more = more;
+
     this.visitors = visitors;
   }
 
-  /** Begins to serve. */
-  public void start() {
-    listener.start(this::answer);
+  /**
+   * Begins to serve.
+   *
+   * @param more adds pages that come first, and that decide themselves who may see them
+   */
+  public void start(Consumer<Routes> more) {
+    Routes routes = new Routes(_ -> Page.text(404, "no such page; there are\n" + PAGES));
+    more.accept(routes);
+    routes.at("/", _ -> Page.text(200, PAGES));
+    routes.at("/livez", request -> checks(alive(), visitors.refusal(request).isEmpty()));
+    routes.at("/readyz", request -> checks(ready(), visitors.refusal(request).isEmpty()));
+    routes.at("/healthz/deep", request -> scrape(request, () -> checks(deep(), true)));
+    routes.at(
+        "/metrics",
+        request -> scrape(request, () -> scrapes.metrics().scrape(request.header("Accept"))));
+    listener.serve(routes);
   }
 
   /** Where it listens, host:port. */
@@ -69,51 +82,28 @@ public final class AdminPort implements AutoCloseable {
     listener.close();
   }
 
-  private void answer(Exchange exchange) throws IOException {
-    String method = exchange.method();
-    if (!method.equals("GET") && !method.equals("HEAD")) {
-      exchange.set("Allow", "GET, HEAD");
-      send(exchange, 405, "only GET and HEAD are allowed\n");
-      return;
+  private Page scrape(Request request, Supplier<Page> page) {
+    Optional<String> refusal = visitors.refusal(request);
+    if (refusal.isPresent()) {
+      return Page.text(403, refusal.get() + "\n");
     }
-    if (more.answer(exchange)) {
-      return;
+    if (!awaitPermit()) {
+      return Page.text(503, "too many ask for metrics and deep checks; try again later\n");
     }
-    Optional<String> refusal = visitors.refusal(exchange);
-    switch (exchange.uri().getPath()) {
-      case "/livez" -> sendChecks(exchange, alive(), refusal.isEmpty());
-      case "/readyz" -> sendChecks(exchange, ready(), refusal.isEmpty());
-      case "/" -> send(exchange, 200, PAGES);
-      case "/metrics", "/healthz/deep" -> {
-        if (refusal.isPresent()) {
-          send(exchange, 403, refusal.get() + "\n");
-        } else {
-          scrape(exchange);
-        }
-      }
-      default -> send(exchange, 404, "no such page; there are\n" + PAGES);
+    try {
+      return page.get();
+    } finally {
+      // The page takes memory until it is sent, which ends its connection.
+      request.connection().closeFuture().addListener(_ -> permits.release());
     }
   }
 
-  private void scrape(Exchange exchange) throws IOException {
+  private boolean awaitPermit() {
     try {
-      if (!permits.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-        send(exchange, 503, "too many ask for metrics and deep checks; try again later\n");
-        return;
-      }
+      return permits.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return; // The connection was closed.
-    }
-    try {
-      if (exchange.uri().getPath().equals("/metrics")) {
-        Metrics.Page page = scrapes.metrics().scrape(exchange.header("Accept"));
-        exchange.send(200, page.contentType(), page.content());
-      } else {
-        sendChecks(exchange, deep(), true);
-      }
-    } finally {
-      permits.release();
+      return false; // The connection was closed.
     }
   }
 
@@ -145,18 +135,13 @@ public final class AdminPort implements AutoCloseable {
    * Visitors who may not see everything learn which checks failed, but no details, because these
    * name other nodes.
    */
-  private static void sendChecks(Exchange exchange, List<HealthCheck> checks, boolean hasDetails)
-      throws IOException {
+  private static Page checks(List<HealthCheck> checks, boolean hasDetails) {
     StringBuilder text = new StringBuilder();
     for (HealthCheck check : checks) {
       text.append(check.passed() ? "[+] " : "[-] ");
       text.append(check.name()).append(hasDetails ? ": " + check.detail() : "").append('\n');
     }
     boolean passed = checks.stream().allMatch(HealthCheck::passed);
-    send(exchange, passed ? 200 : 503, text.append(passed ? "ok\n" : "failed\n").toString());
-  }
-
-  private static void send(Exchange exchange, int status, String text) throws IOException {
-    exchange.send(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+    return Page.text(passed ? 200 : 503, text.append(passed ? "ok\n" : "failed\n").toString());
   }
 }

@@ -1,50 +1,44 @@
 package dev.palisade.kv.admin;
 
 import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Http1Connection;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Reply;
+import dev.palisade.kv.http.Request;
+import dev.palisade.kv.http.Routes;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.runtime.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections for HTTP, with one request each, and answers each on a virtual thread.
- * Whatever clients hold open, a new connection is accepted: see {@link OpenConnections}.
- * Thread-safe.
+ * Accepts connections for HTTP, with one request each, and answers each on a virtual thread, which
+ * is interrupted when the connection closes. Whatever clients hold open, a new connection is
+ * accepted: see {@link OpenConnections}. Thread-safe.
  */
 public final class HttpListener implements AutoCloseable {
-  /** Answers requests. It is interrupted when the connection closes. Thread-safe. */
-  @FunctionalInterface
-  public interface Handler {
-    void answer(Exchange exchange) throws IOException;
-  }
 
   static final int MOST_REQUESTS = 48;
   static final int MOST_STREAMS = 16;
@@ -59,13 +53,16 @@ public final class HttpListener implements AutoCloseable {
 
   private static final long ANSWER_SECONDS = 30;
 
+  private static final Page WRONG_METHOD =
+      Page.text(405, "only GET and HEAD are allowed\n").with("Allow", "GET, HEAD");
+
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
           1, Thread.ofPlatform().daemon().name("admin").factory(), NioIoHandler.newFactory());
   private final OpenConnections requests = new OpenConnections(MOST_REQUESTS);
   private final OpenConnections streams = new OpenConnections(MOST_STREAMS);
   private final Channel listening;
-  private volatile Handler handler = _ -> {};
+  private volatile Routes routes = new Routes(_ -> Page.text(404, ""));
 
   /**
    * Binds it.
@@ -108,8 +105,9 @@ public final class HttpListener implements AutoCloseable {
     return List.of(requests.use("admin_requests"), streams.use("admin_streams"));
   }
 
-  public void start(Handler answering) {
-    handler = answering;
+  /** Serves these pages from now on. */
+  public void serve(Routes pages) {
+    routes = pages;
     listening.config().setAutoRead(true);
   }
 
@@ -123,7 +121,7 @@ public final class HttpListener implements AutoCloseable {
         .addLast(
             new HttpServerCodec(MOST_LINE_BYTES, MOST_HEADER_BYTES, MOST_BODY_BYTES),
             new HttpObjectAggregator(MOST_BODY_BYTES),
-            new FirstRequest(closeAfter(REQUEST_SECONDS, accepted)));
+            new Http1Connection(new FirstRequest(closeAfter(REQUEST_SECONDS, accepted))));
   }
 
   private static Future<?> closeAfter(long seconds, Channel late) {
@@ -133,7 +131,7 @@ public final class HttpListener implements AutoCloseable {
   }
 
   /** Gets the request of a connection; it ignores further ones. */
-  private final class FirstRequest extends SimpleChannelInboundHandler<FullHttpRequest> {
+  private final class FirstRequest implements Http1Connection.Port {
     private final Future<?> timer;
 
     FirstRequest(Future<?> timer) {
@@ -141,57 +139,48 @@ public final class HttpListener implements AutoCloseable {
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-      if (!timer.cancel(false)) {
-        return;
-      }
-      Channel channel = context.channel();
+    public Exchange open(Request sent, Reply reply) {
+      Channel channel = sent.connection();
+      timer.cancel(false);
       closeAfter(ANSWER_SECONDS, channel);
-      URI page = page(request);
-      if (page == null) {
-        channel
-            .writeAndFlush(
-                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST))
-            .addListener(ChannelFutureListener.CLOSE);
-        return;
+      Request request = sent.decoded();
+      if (request == null) {
+        refuseMalformed(reply);
+        return Exchange.ANSWERED;
       }
-      Exchange exchange = new Exchange(channel, request, page, () -> stream(channel));
-      Thread thread = Thread.ofVirtual().start(() -> answer(exchange, channel));
+      Thread thread = Thread.ofVirtual().start(() -> answer(request, reply));
       channel.closeFuture().addListener(_ -> thread.interrupt());
-    }
-
-    /** Null if the request is malformed. */
-    private static @Nullable URI page(HttpRequest request) {
-      try {
-        URI page = new URI(request.uri());
-        return request.decoderResult().isSuccess() && page.getPath() != null ? page : null;
-      } catch (URISyntaxException e) {
-        return null;
-      }
+      return Exchange.ANSWERED;
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.debug("a client of the admin port failed", cause);
-      context.close();
+    public void refuseMalformed(Reply reply) {
+      reply.begin(HttpResponseStatus.BAD_REQUEST, new DefaultHttpHeaders());
+      var unused = reply.end(Unpooled.EMPTY_BUFFER);
+    }
+
+    @Override
+    public boolean keepsAlive() {
+      return false;
     }
   }
 
-  private void answer(Exchange exchange, Channel channel) {
+  private void answer(Request request, Reply reply) {
+    Channel channel = request.connection();
     try {
-      handler.answer(exchange);
-    } catch (IOException e) {
+      Page page = request.isRead() ? routes.answer(request).get() : WRONG_METHOD;
+      if (page.events() != null) {
+        requests.remove(channel);
+        streams.add(channel);
+      }
+      new PageWriter(reply, channel.eventLoop()).send(page);
+    } catch (IOException | InterruptedException e) {
       LOG.debug("a client of the admin port left", e);
-    } catch (RuntimeException e) {
+    } catch (ExecutionException | RuntimeException e) {
       LOG.atWarn().setCause(e).log("cannot answer a request of the admin port: {}", e.toString());
     } finally {
       channel.close();
     }
-  }
-
-  private void stream(Channel channel) {
-    requests.remove(channel);
-    streams.add(channel);
   }
 
   /** Closes all connections, and waits until the port is free. */

@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.http.Page;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.QueueUse;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -13,6 +14,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -27,8 +29,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class Metrics implements AutoCloseable {
-  /** What a scrape gets. */
-  public record Page(String contentType, byte[] content) {}
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.admin");
 
@@ -68,11 +68,15 @@ public final class Metrics implements AutoCloseable {
    *
    * @param accept the header of the request; null for plain text
    */
-  public Page scrape(@Nullable String accept) throws IOException {
+  public Page scrape(@Nullable String accept) {
     ExpositionFormatWriter writer = formats.findWriter(accept == null ? "" : accept);
     ByteArrayOutputStream content = new ByteArrayOutputStream();
-    writer.write(content, families());
-    return new Page(writer.getContentType(), content.toByteArray());
+    try {
+      writer.write(content, families());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Page.of(200, writer.getContentType(), content.toByteArray());
   }
 
   MetricSnapshots families() {

@@ -1,9 +1,8 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.http.Page;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.QueueUse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -53,17 +52,9 @@ public final class Scrapes implements AutoCloseable {
   }
 
   /** For callers without a login, who get one thread together. It fails if too many wait. */
-  public CompletableFuture<Metrics.Page> inTurn(String accept) {
+  public CompletableFuture<Page> inTurn(@Nullable String accept) {
     try {
-      return CompletableFuture.supplyAsync(
-          () -> {
-            try {
-              return metrics().scrape(accept);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          },
-          thread);
+      return CompletableFuture.supplyAsync(() -> metrics().scrape(accept), thread);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }

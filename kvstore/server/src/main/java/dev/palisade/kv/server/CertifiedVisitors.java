@@ -3,7 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.Visitors;
-import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Request;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.kv.server.port.SubjectSpellings;
@@ -24,8 +24,8 @@ record CertifiedVisitors(
   }
 
   @Override
-  public Optional<String> refusal(Exchange exchange) {
-    SSLSession session = exchange.session();
+  public Optional<String> refusal(Request request) {
+    SSLSession session = request.session();
     if (session == null || security.clients() == SecurityConfig.Clients.NOTHING) {
       return Optional.empty();
     }

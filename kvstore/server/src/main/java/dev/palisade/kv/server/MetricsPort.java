@@ -3,9 +3,10 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.HttpListener;
 import dev.palisade.kv.admin.Scrapes;
-import dev.palisade.kv.etcd.gateway.Page;
 import dev.palisade.kv.etcd.gateway.Probes;
-import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Request;
+import dev.palisade.kv.http.Routes;
 import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.SecurityConfig;
@@ -13,13 +14,9 @@ import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.port.ShownCertificate;
 import dev.palisade.tls.Tls;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * listen-metrics}. It outlives the node that it shows. Thread-safe.
  */
 public final class MetricsPort implements AutoCloseable {
+  private static final String NOT_FOUND =
+      "no such page; this port serves /metrics, /health, /livez and /readyz\n";
+
   private final List<HttpListener> listeners = new ArrayList<>();
   private final @Nullable Tls tls;
   private final boolean needsCertificate;
   private final @Nullable Scrapes scrapes;
-  private volatile Probes probes = EtcdProbes.STARTING;
 
   MetricsPort(ServerConfig config, @Nullable Scrapes scrapes) throws IOException {
     this.scrapes = scrapes;
@@ -53,7 +52,7 @@ public final class MetricsPort implements AutoCloseable {
     if (tls != null) {
       tls.watchQuietly();
     }
-    listeners.forEach(listener -> listener.start(this::answer));
+    show(EtcdProbes.STARTING);
   }
 
   /** For the time before a node starts: it answers that the node is alive, and not ready. */
@@ -61,43 +60,21 @@ public final class MetricsPort implements AutoCloseable {
     return new MetricsPort(config, null);
   }
 
-  void show(Probes now) {
-    probes = now;
+  void show(Probes probes) {
+    Routes routes = new Routes(_ -> Page.text(404, NOT_FOUND));
+    routes.when(
+        request -> request.path().equals("/metrics") && lacksCertificate(request),
+        _ -> Page.text(403, "this page needs a client's certificate\n"));
+    routes.later("/metrics", request -> EtcdProbes.metrics(scrapes, request));
+    probes.addTo(routes);
+    listeners.forEach(listener -> listener.serve(routes));
   }
 
-  private void answer(Exchange exchange) throws IOException {
-    try {
-      Page page = pageFor(exchange);
-      exchange.send(
-          page.status().code(), page.headers().get(HttpHeaderNames.CONTENT_TYPE), page.body());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // The connection was closed.
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private Page pageFor(Exchange exchange) throws InterruptedException, ExecutionException {
-    if (!List.of("GET", "HEAD").contains(exchange.method())) {
-      exchange.set("Allow", "GET, HEAD");
-      return Page.text(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD are allowed\n");
-    }
-    if (!exchange.uri().getPath().equals("/metrics")) {
-      Page check = probes.page(exchange.uri().toString());
-      return check != null
-          ? check
-          : Page.text(
-              HttpResponseStatus.NOT_FOUND,
-              "no such page; this port serves /metrics, /health, /livez and /readyz\n");
-    }
-    SSLSession session = exchange.session();
-    if (needsCertificate
+  private boolean lacksCertificate(Request request) {
+    SSLSession session = request.session();
+    return needsCertificate
         && session != null
-        && ShownCertificate.of(session, false).equals(Proof.NOTHING)) {
-      return Page.text(HttpResponseStatus.FORBIDDEN, "this page needs a client's certificate\n");
-    }
-    return EtcdProbes.metrics(scrapes, Objects.requireNonNullElse(exchange.header("Accept"), ""))
-        .get();
+        && ShownCertificate.of(session, false).equals(Proof.NOTHING);
   }
 
   @Override

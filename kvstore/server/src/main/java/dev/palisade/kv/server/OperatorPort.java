@@ -71,7 +71,7 @@ final class OperatorPort implements AutoCloseable {
         listener == null
             ? null
             : new AdminPort(
-                listener, scrapes, console, new CertifiedVisitors(this::policy, config.security()));
+                listener, scrapes, new CertifiedVisitors(this::policy, config.security()));
     try {
       metrics = new MetricsPort(config, scrapes);
     } catch (IOException e) {
@@ -100,7 +100,7 @@ final class OperatorPort implements AutoCloseable {
     if (opened.tls != null) {
       opened.tls.watchQuietly();
     }
-    opened.port.start();
+    opened.port.start(opened.console::addTo);
     LOG.info(
         "serves the console, metrics and health checks at {}://{}",
         opened.tls == null ? "http" : "https",

@@ -2,7 +2,8 @@ package dev.palisade.kv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Routes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -46,8 +47,8 @@ class AdminPortTest {
     HttpListener listener =
         new HttpListener(InetSocketAddress.createUnresolved("127.0.0.1", 0), null);
     scrapes = new Scrapes(Enum::name, listener::queues);
-    port = new AdminPort(listener, scrapes, this::stream, _ -> Optional.empty());
-    port.start();
+    port = new AdminPort(listener, scrapes, _ -> Optional.empty());
+    port.start(this::addStreams);
     scrapes.show(node);
   }
 
@@ -234,6 +235,25 @@ class AdminPortTest {
   }
 
   @Test
+  void onlyTheFirstRequestOfAConnectionIsAnsweredHoweverManyFollow() throws Exception {
+    try (Socket socket =
+        connect("GET /livez HTTP/1.1\r\n\r\n" + "GET / HTTP/1.1\r\n\r\n".repeat(100))) {
+      socket.setSoTimeout(20_000);
+      assertThat(rest(socket))
+          .containsOnlyOnce("HTTP/1.1")
+          .contains("\r\nCache-Control: no-store\r\nConnection: close\r\n")
+          .endsWith("\nok\n");
+    }
+  }
+
+  @Test
+  void aScrapeThatIsAnsweredMakesRoomForTheNext() throws Exception {
+    for (int i = 0; i <= AdminPort.MOST_SCRAPES; i++) {
+      assertThat(get("/healthz/deep").statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void aMalformedRequestIsRefused() throws Exception {
     for (String bad :
         List.of(
@@ -247,28 +267,18 @@ class AdminPortTest {
     }
   }
 
-  private boolean stream(Exchange exchange) throws IOException {
-    switch (exchange.uri().getPath()) {
-      case "/stream" -> streamLater(exchange);
-      case "/flood" -> flood(exchange);
-      default -> {
-        return false;
-      }
-    }
-    return true;
+  private void addStreams(Routes routes) {
+    routes.at("/stream", _ -> Page.stream(this::streamLater));
+    routes.at("/flood", _ -> Page.stream(this::flood));
   }
 
-  private void streamLater(Exchange exchange) throws IOException {
-    try (OutputStream body = exchange.stream()) {
-      goOn.await();
-      body.write("data: last\n\n".getBytes(StandardCharsets.ISO_8859_1));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // The connection was closed.
-    }
+  private void streamLater(OutputStream body) throws IOException, InterruptedException {
+    goOn.await();
+    body.write("data: last\n\n".getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  private void flood(Exchange exchange) throws IOException {
-    try (OutputStream body = exchange.stream()) {
+  private void flood(OutputStream body) {
+    try {
       while (flooded.get() < FLOOD_BYTES) {
         body.write(new byte[1 << 10]);
         flooded.addAndGet(1 << 10);

@@ -110,7 +110,7 @@ class EtcdRulesTest {
   private static String series(String instance, SampleNode node) throws IOException {
     String text;
     try (Metrics metrics = new Metrics(() -> node, CodeNames::of)) {
-      text = new String(metrics.scrape(null).content(), StandardCharsets.UTF_8);
+      text = new String(metrics.scrape(null).body(), StandardCharsets.UTF_8);
     }
     StringBuilder series = new StringBuilder();
     Set<String> gauges = new HashSet<>();

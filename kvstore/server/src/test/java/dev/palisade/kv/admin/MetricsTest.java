@@ -2,6 +2,7 @@ package dev.palisade.kv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.http.Page;
 import dev.palisade.kv.server.CodeNames;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -69,11 +70,11 @@ class MetricsTest {
 
   @Test
   void histogramsHaveNativeBucketsForAPrometheusThatWantsThem() throws IOException {
-    Metrics.Page page =
+    Page page =
         metrics.scrape(
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;"
                 + "encoding=delimited");
-    assertThat(page.contentType()).startsWith("application/vnd.google.protobuf");
+    assertThat(page.type()).startsWith("application/vnd.google.protobuf");
     assertThat(metrics.families().stream().filter(HistogramSnapshot.class::isInstance))
         .isNotEmpty()
         .allSatisfy(
@@ -103,7 +104,7 @@ class MetricsTest {
   }
 
   private String text() throws IOException {
-    return new String(metrics.scrape(null).content(), StandardCharsets.UTF_8);
+    return new String(metrics.scrape(null).body(), StandardCharsets.UTF_8);
   }
 
   private String table() {

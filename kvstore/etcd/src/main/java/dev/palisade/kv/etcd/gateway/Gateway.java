@@ -2,6 +2,13 @@ package dev.palisade.kv.etcd.gateway;
 
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.call.EtcdErrors;
+import dev.palisade.kv.etcd.cluster.EtcdVersion;
+import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Http1Connection;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Reply;
+import dev.palisade.kv.http.Request;
+import dev.palisade.kv.http.Routes;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -11,7 +18,6 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +28,21 @@ import java.util.function.UnaryOperator;
 /** Answers requests of HTTP: calls of etcd's services in JSON, and the pages about the node. */
 public final class Gateway {
   private static final int MOST_HEADER_BYTES = 8 << 10;
+  private static final Status MALFORMED =
+      Status.INVALID_ARGUMENT.withDescription(
+          "palisade: this is neither gRPC nor valid HTTP with at most 8 KiB of headers");
+  private static final Status NOT_FOUND =
+      Status.NOT_FOUND.withDescription(
+          "palisade: no such path; this port serves /v3/, /version, /health, /livez and"
+              + " /readyz, and with etcd-pages=all also /metrics");
+  private static final String VERSION =
+      "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+          .formatted(EtcdVersion.OF_NODE, EtcdVersion.OF_CLUSTER);
 
   /** By the full name of the method. */
   private final Map<String, Route> routes = new HashMap<>();
 
-  private final Probes probes;
+  private final Routes pages = new Routes(_ -> JsonAnswers.errorPage(NOT_FOUND));
   private final int mostBodyBytes;
 
   /**
@@ -38,7 +54,8 @@ public final class Gateway {
       Probes probes,
       ClientLimits.Requests limits) {
     mostBodyBytes = RequestBody.mostBytes(limits);
-    this.probes = probes;
+    pages.at("/version", _ -> Page.json(200, VERSION));
+    probes.addTo(pages);
     for (ServerServiceDefinition service : services) {
       ServerServiceDefinition guarded = guards.apply(service);
       for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
@@ -53,7 +70,7 @@ public final class Gateway {
     return new ChannelHandler[] {
       new HttpRequestDecoder(new HttpDecoderConfig().setMaxHeaderSize(MOST_HEADER_BYTES)),
       new HttpResponseEncoder(),
-      new Http1Connection(this, visitor)
+      new Http1Connection(new Http1Port(this, visitor))
     };
   }
 
@@ -63,34 +80,27 @@ public final class Gateway {
   }
 
   /** Begins to answer a request. */
-  Exchange open(RequestHead request, Reply reply, Visitor visitor, EventExecutor thread) {
-    var metrics = probes.metrics();
-    if (metrics != null && request.path().equals("/metrics")) {
-      return request.isRead()
-          ? LatePage.of(
-              metrics
-                  .apply(Objects.requireNonNullElse(request.header("accept"), ""))
-                  .thenApply(page -> page.forMethodOf(request)),
-              reply,
-              visitor,
-              thread)
-          : answer(Page.wrongMethod("GET, HEAD"), reply);
-    }
-    String method = Routes.methodOf(request.path());
+  Exchange open(Request request, Reply reply, Visitor visitor) {
+    String method = MethodPaths.methodOf(request.path());
     Route route = method == null ? null : routes.get(method);
-    if (route == null || !request.method().equals("POST")) {
-      Page page = route == null ? pageFor(request) : Page.wrongMethod("POST");
-      return answer(page.forMethodOf(request), reply);
+    if (route == null) {
+      return !request.isRead() && pages.has(request)
+          ? refuse(JsonAnswers.wrongMethod("GET, HEAD"), request, reply)
+          : PageExchange.of(pages.answer(request), request, reply, visitor);
+    }
+    if (!request.method().equals("POST")) {
+      return refuse(JsonAnswers.wrongMethod("POST"), request, reply);
     }
     OptionalLong timeoutNanos;
     try {
       refuseBrowsers(request);
-      timeoutNanos = request.timeoutNanos();
+      timeoutNanos = CallHeaders.timeoutNanos(request);
     } catch (StatusRuntimeException refusal) {
-      return answer(Page.error(refusal.getStatus()), reply);
+      return refuse(JsonAnswers.errorPage(refusal.getStatus()), request, reply);
     }
-    JsonCall call = new JsonCall(route, visitor, reply, thread, mostBodyBytes);
-    call.start(request.metadata(), timeoutNanos);
+    JsonCall call =
+        new JsonCall(route, visitor, reply, request.connection().eventLoop(), mostBodyBytes);
+    call.start(CallHeaders.metadata(request), timeoutNanos);
     return call;
   }
 
@@ -99,7 +109,7 @@ public final class Gateway {
    * browser names the origin of every POST, and no page has this port as its own origin, unless its
    * name was made to resolve to this node.
    */
-  private static void refuseBrowsers(RequestHead request) {
+  private static void refuseBrowsers(Request request) {
     if (request.header("origin") != null) {
       throw EtcdErrors.own(
           Status.PERMISSION_DENIED,
@@ -107,19 +117,30 @@ public final class Gateway {
     }
   }
 
-  private Page pageFor(RequestHead request) {
-    Page page = request.path().equals("/version") ? Page.version() : probes.page(request.target());
-    if (page == null) {
-      return Page.error(
-          Status.NOT_FOUND.withDescription(
-              "palisade: no such path; this port serves /v3/, /version, /health, /livez and"
-                  + " /readyz, and with etcd-pages=all also /metrics"));
-    }
-    return request.isRead() ? page : Page.wrongMethod("GET, HEAD");
+  private static Exchange refuse(Page page, Request request, Reply reply) {
+    var unused = JsonAnswers.send(page, !request.method().equals("HEAD"), reply);
+    return Exchange.ANSWERED;
   }
 
-  private static Exchange answer(Page page, Reply reply) {
-    var unused = page.sendTo(reply);
-    return Exchange.ANSWERED;
+  private record Http1Port(Gateway gateway, Visitor visitor) implements Http1Connection.Port {
+    @Override
+    public Exchange open(Request request, Reply reply) {
+      return gateway.open(request, reply, visitor);
+    }
+
+    @Override
+    public void refuseMalformed(Reply reply) {
+      var unused = JsonAnswers.send(JsonAnswers.errorPage(MALFORMED), true, reply);
+    }
+
+    @Override
+    public boolean keepsAlive() {
+      return true;
+    }
+
+    @Override
+    public void holdEarly(long bytes) {
+      visitor.arriving().accept(bytes);
+    }
   }
 }

@@ -1,5 +1,8 @@
 package dev.palisade.kv.etcd.gateway;
 
+import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Reply;
+import dev.palisade.kv.http.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -87,15 +90,18 @@ final class Http2Streams extends Http2FrameListenerDecorator {
 
   private Exchange open(ChannelHandlerContext channel, int id, Http2Headers headers) {
     Http2Stream stream = grpc.connection().stream(id);
-    RequestHead head =
-        RequestHead.of(
-            String.valueOf(headers.method()), String.valueOf(headers.path()), headers.iterator());
+    Request head =
+        Request.of(
+            String.valueOf(headers.method()),
+            String.valueOf(headers.path()),
+            headers.iterator(),
+            channel.channel());
     StreamReply reply = new StreamReply(channel, id);
     if ("100-continue".equalsIgnoreCase(head.header("expect"))) {
       reply.writeHead(new DefaultHttp2Headers().status(HttpResponseStatus.CONTINUE.codeAsText()));
       channel.channel().flush();
     }
-    Exchange exchange = gateway.open(head, reply, visitor, channel.executor());
+    Exchange exchange = gateway.open(head, reply, visitor);
     stream.setProperty(exchanges, exchange);
     if (stream.state() == Http2Stream.State.CLOSED) {
       exchange.clientLeft();

@@ -1,13 +1,19 @@
 package dev.palisade.kv.etcd.gateway;
 
 import com.google.gson.JsonObject;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Reply;
 import io.grpc.Status;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Objects;
 
 /** Answers and errors as etcd's gateway writes them. Stateless. */
 final class JsonAnswers {
-  static final String TYPE = "application/json";
 
   private JsonAnswers() {}
 
@@ -18,8 +24,35 @@ final class JsonAnswers {
         : new JsonTranscoder(route.answerType(), length, "{\"result\":", "}\n");
   }
 
+  /** The headers of every answer. */
+  static HttpHeaders headersOf(String type) {
+    return new DefaultHttpHeaders()
+        .set(HttpHeaderNames.CONTENT_TYPE, type)
+        .set("x-content-type-options", "nosniff");
+  }
+
+  /**
+   * @param hasBody false for the answer to HEAD
+   */
+  static ChannelFuture send(Page page, boolean hasBody, Reply reply) {
+    HttpHeaders headers =
+        headersOf(page.type()).setInt(HttpHeaderNames.CONTENT_LENGTH, page.body().length);
+    page.headers().forEach(headers::set);
+    reply.begin(HttpResponseStatus.valueOf(page.status()), headers);
+    return reply.end(hasBody ? Unpooled.wrappedBuffer(page.body()) : Unpooled.EMPTY_BUFFER);
+  }
+
+  static Page errorPage(Status error) {
+    return Page.json(statusOf(error).code(), error(error));
+  }
+
+  static Page wrongMethod(String allowed) {
+    Status error = Status.UNIMPLEMENTED.withDescription("palisade: this path takes " + allowed);
+    return Page.json(405, error(error)).with("allow", allowed);
+  }
+
   /** Older clients read the text from {@code error}, and newer ones from {@code message}. */
-  static String error(Status status) {
+  private static String error(Status status) {
     JsonObject error = new JsonObject();
     error.addProperty("error", textOf(status));
     error.addProperty("message", textOf(status));

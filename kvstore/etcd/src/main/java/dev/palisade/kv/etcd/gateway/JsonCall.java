@@ -3,6 +3,9 @@ package dev.palisade.kv.etcd.gateway;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.palisade.kv.etcd.call.PieceSink;
+import dev.palisade.kv.http.Exchange;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Reply;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -251,14 +254,14 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
       stage = Stage.CLOSING;
       reply.begin(
           HttpResponseStatus.OK,
-          Page.headersOf(JsonAnswers.TYPE)
+          JsonAnswers.headersOf(Page.JSON)
               .setInt(HttpHeaderNames.CONTENT_LENGTH, json.readableBytes()));
       return count(json.readableBytes(), reply.end(json));
     }
     if (route.givesOneAnswer() && !hasBegunStream) {
-      Page page = Page.error(status.isOk() ? Status.INTERNAL : status);
+      Page page = JsonAnswers.errorPage(status.isOk() ? Status.INTERNAL : status);
       stage = Stage.CLOSING;
-      return count(page.body().length, page.sendTo(reply));
+      return count(page.body().length, JsonAnswers.send(page, true, reply));
     }
     stage = Stage.CLOSING;
     beginStream(JsonAnswers.statusOf(status));
@@ -269,7 +272,7 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
   private void beginStream(HttpResponseStatus status) {
     if (!hasBegunStream) {
       hasBegunStream = true;
-      reply.begin(status, Page.headersOf(JsonAnswers.TYPE));
+      reply.begin(status, JsonAnswers.headersOf(Page.JSON));
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.palisade.kv.etcd.gateway;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Request;
+import dev.palisade.kv.http.Routes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -14,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param isFull whether it refuses new data
  * @param live the checks whose failure a restart could mend
  * @param ready the checks whose failure should keep clients away
- * @param metrics makes that page on another thread, for this header Accept; null if it is not shown
+ * @param metrics makes that page on another thread; null if it is not shown
  */
 public record Probes(
     BooleanSupplier hasLeader,
     BooleanSupplier isFull,
     Supplier<List<Check>> live,
     Supplier<List<Check>> ready,
-    @Nullable Function<String, CompletableFuture<Page>> metrics) {
+    @Nullable Function<Request, CompletableFuture<Page>> metrics) {
   /**
    * One of etcd's checks.
    *
@@ -29,43 +31,45 @@ public record Probes(
    */
   public record Check(String name, List<String> causes) {}
 
-  /** The health check at this path and query; null if there is none. */
-  public @Nullable Page page(String target) {
-    RequestHead request = new RequestHead("GET", target, List.of());
-    String path = request.path();
-    if (path.equals("/health")) {
-      return health(request);
+  /** Adds the pages to a port. */
+  public void addTo(Routes routes) {
+    routes.at("/health", this::health);
+    addChecks("/livez", live, routes);
+    addChecks("/readyz", ready, routes);
+    if (metrics != null) {
+      routes.later("/metrics", metrics);
     }
-    if (path.startsWith("/livez")) {
-      return checks(request, "/livez", live.get());
-    }
-    return path.startsWith("/readyz") ? checks(request, "/readyz", ready.get()) : null;
   }
 
-  private Page health(RequestHead request) {
+  private Page health(Request request) {
     String reason = "";
     if (isFull.getAsBoolean() && !request.asks("exclude=NOSPACE")) {
       reason = "ALARM NOSPACE";
     } else if (!hasLeader.getAsBoolean() && !request.asks("serializable=true")) {
       reason = "RAFT NO LEADER";
     }
-    return Page.of(
-        reason.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-        JsonAnswers.TYPE,
+    return Page.json(
+        reason.isEmpty() ? 200 : 503,
         "{\"health\":\"%b\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason));
   }
 
-  private static @Nullable Page checks(RequestHead request, String root, List<Check> all) {
-    if (request.path().equals(root)) {
-      return verdict(
-          request, all.stream().filter(check -> !request.asks("exclude=" + check.name())).toList());
-    }
-    List<Check> one =
-        all.stream().filter(check -> request.path().equals(root + "/" + check.name())).toList();
-    return one.isEmpty() ? null : verdict(request, one);
+  /** Adds one page for all these checks, and one below it for each. */
+  private static void addChecks(String root, Supplier<List<Check>> all, Routes routes) {
+    routes.at(root, request -> verdict(request, notExcluded(request, all.get())));
+    routes.when(
+        request -> request.path().startsWith(root) && !named(request, root, all.get()).isEmpty(),
+        request -> verdict(request, named(request, root, all.get())));
   }
 
-  private static Page verdict(RequestHead request, List<Check> checks) {
+  private static List<Check> notExcluded(Request request, List<Check> all) {
+    return all.stream().filter(check -> !request.asks("exclude=" + check.name())).toList();
+  }
+
+  private static List<Check> named(Request request, String root, List<Check> all) {
+    return all.stream().filter(check -> request.path().equals(root + "/" + check.name())).toList();
+  }
+
+  private static Page verdict(Request request, List<Check> checks) {
     StringBuilder lines = new StringBuilder();
     for (Check check : checks) {
       lines.append(
@@ -74,7 +78,7 @@ public record Probes(
               : "[-]%s failed: %s\n".formatted(check.name(), check.causes()));
     }
     return checks.stream().allMatch(check -> check.causes().isEmpty())
-        ? Page.text(HttpResponseStatus.OK, request.names("verbose") ? lines + "ok\n" : "ok\n")
-        : Page.text(HttpResponseStatus.SERVICE_UNAVAILABLE, lines.toString());
+        ? Page.text(200, request.names("verbose") ? lines + "ok\n" : "ok\n")
+        : Page.text(503, lines.toString());
   }
 }

@@ -89,7 +89,7 @@ class GatewayTest {
             .filter(name -> !name.endsWith("/RangeStream"))
             .toList();
 
-    assertThat(Routes.methods().values()).hasSameElementsAs(methods);
+    assertThat(MethodPaths.methods().values()).hasSameElementsAs(methods);
   }
 
   @Test

@@ -6,12 +6,12 @@ import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.Scrapes;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.cluster.EtcdMaintenance;
-import dev.palisade.kv.etcd.gateway.Page;
 import dev.palisade.kv.etcd.gateway.Probes;
 import dev.palisade.kv.etcd.gateway.Probes.Check;
+import dev.palisade.kv.http.Page;
+import dev.palisade.kv.http.Request;
 import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.raft.replica.Replica;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -47,7 +47,7 @@ public record EtcdProbes(EtcdNode node, Replica<?> replica, ServerFigures figure
             withRole(
                 ready(),
                 replica.membership().isVoter(replica.self()) ? List.of() : List.of("voter")),
-        accept -> metrics(scrapes.get(), accept));
+        request -> metrics(scrapes.get(), request));
   }
 
   /**
@@ -55,17 +55,12 @@ public record EtcdProbes(EtcdNode node, Replica<?> replica, ServerFigures figure
    *
    * @param scrapes null while the node starts
    */
-  public static CompletableFuture<Page> metrics(@Nullable Scrapes scrapes, String accept) {
+  public static CompletableFuture<Page> metrics(@Nullable Scrapes scrapes, Request request) {
     Page refusal =
-        Page.text(
-            HttpResponseStatus.SERVICE_UNAVAILABLE,
-            "the node is starting, or too many ask for metrics; try again later\n");
+        Page.text(503, "the node is starting, or too many ask for metrics; try again later\n");
     return scrapes == null
         ? CompletableFuture.completedFuture(refusal)
-        : scrapes
-            .inTurn(accept)
-            .thenApply(made -> Page.of(HttpResponseStatus.OK, made.contentType(), made.content()))
-            .exceptionally(_ -> refusal);
+        : scrapes.inTurn(request.header("Accept")).exceptionally(_ -> refusal);
   }
 
   private boolean hasLeader() {

@@ -117,7 +117,7 @@ public final class DebugReport implements AutoCloseable {
     add("threads.txt", () -> utf8(ProcessText.threads()), files);
     add("log.txt", () -> utf8(log()), files);
     add("events.jsonl", () -> utf8(eventsAsJson()), files);
-    add("metrics.txt", () -> metrics().scrape(null).content(), files);
+    add("metrics.txt", () -> metrics().scrape(null).body(), files);
     add("status.txt", () -> utf8(status()), files);
     files.put("flight.jfr", recording());
     return files;

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC method behind each path of the gateway. */
-final class Routes {
+final class MethodPaths {
   /** A line with one word names a service. Other lines have a path and a method of that service. */
   private static final String TABLE =
       """
@@ -72,7 +72,7 @@ final class Routes {
 
   private static final Map<String, String> METHODS = methods();
 
-  private Routes() {}
+  private MethodPaths() {}
 
   /** The full name of the method; null if there is no such path. */
   static @Nullable String methodOf(String path) {

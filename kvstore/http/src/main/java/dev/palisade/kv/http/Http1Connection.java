@@ -1,12 +1,12 @@
-package dev.palisade.kv.etcd.gateway;
+package dev.palisade.kv.http;
 
-import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -30,15 +30,32 @@ import org.jspecify.annotations.Nullable;
  * Serves the requests of a connection of HTTP/1, one after the other. It never stops reading, so it
  * notices when the client of a waiting call leaves. Only for the thread of its connection.
  */
-final class Http1Connection extends ChannelDuplexHandler {
+public final class Http1Connection extends ChannelDuplexHandler {
+  /** What a port does with the requests of one connection. */
+  public interface Port {
+    /** Begins to answer a request. */
+    Exchange open(Request request, Reply reply);
+
+    /** Answers bytes that are no valid request. Then the connection ends. */
+    void refuseMalformed(Reply reply);
+
+    /**
+     * Whether a connection may serve further requests. If not, the port itself sets the headers
+     * that say where an answer ends.
+     */
+    boolean keepsAlive();
+
+    /** Gets each change of the bytes of further requests that wait for their turn. */
+    default void holdEarly(long bytes) {}
+  }
+
   /** Heads and pieces of requests that a client may send before it has the previous response. */
   private static final int MOST_EARLY_PARTS = 64;
 
   /** About the most memory that one of them takes. */
   private static final int PART_BYTES = 64 << 10;
 
-  private final Gateway gateway;
-  private final Visitor visitor;
+  private final Port port;
   private final ArrayDeque<HttpObject> early = new ArrayDeque<>();
 
   /** Null between two requests. */
@@ -46,9 +63,9 @@ final class Http1Connection extends ChannelDuplexHandler {
 
   private boolean isClosing;
 
-  Http1Connection(Gateway gateway, Visitor visitor) {
-    this.gateway = gateway;
-    this.visitor = visitor;
+  /** Belongs behind the decoder and the encoder, which have the limits of the port. */
+  public Http1Connection(Port port) {
+    this.port = port;
   }
 
   @Override
@@ -57,9 +74,11 @@ final class Http1Connection extends ChannelDuplexHandler {
       ReferenceCountUtil.release(message);
     } else if (early.isEmpty() && !isAnswering()) {
       take(channel, part);
+    } else if (isClosing) {
+      ReferenceCountUtil.release(part); // It would never get its turn.
     } else {
       early.add(part);
-      visitor.arriving().accept(PART_BYTES);
+      port.holdEarly(PART_BYTES);
       if (early.size() > MOST_EARLY_PARTS) {
         var unused = channel.close();
       }
@@ -104,22 +123,18 @@ final class Http1Connection extends ChannelDuplexHandler {
     Turn last = new Turn(channel, HttpVersion.HTTP_1_1);
     last.hasArrived = true;
     turn = last;
-    var unused =
-        Page.error(
-                Status.INVALID_ARGUMENT.withDescription(
-                    "palisade: this is neither gRPC nor valid HTTP with at most 8 KiB of headers"))
-            .sendTo(last);
+    port.refuseMalformed(last);
   }
 
   private void takeEarly(ChannelHandlerContext channel) {
     while (!early.isEmpty() && !isAnswering() && channel.channel().isActive()) {
       HttpObject part = early.remove();
-      visitor.arriving().accept(-PART_BYTES);
+      port.holdEarly(-PART_BYTES);
       take(channel, part);
     }
   }
 
-  /** The port writes only gRPC's commands to close, as when its certificates have changed. */
+  /** The etcd port writes only gRPC's commands to close, as when its certificates have changed. */
   @Override
   public void write(ChannelHandlerContext channel, Object command, ChannelPromise promise) {
     isClosing = true;
@@ -131,7 +146,7 @@ final class Http1Connection extends ChannelDuplexHandler {
 
   @Override
   public void channelInactive(ChannelHandlerContext channel) {
-    visitor.arriving().accept(-(long) PART_BYTES * early.size());
+    port.holdEarly(-(long) PART_BYTES * early.size());
     early.forEach(ReferenceCountUtil::release);
     early.clear();
     if (turn != null) {
@@ -143,7 +158,9 @@ final class Http1Connection extends ChannelDuplexHandler {
   /** A reset or a broken record of TLS is the client's affair; Netty logs everything else. */
   @Override
   public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
-    if (!(cause instanceof IOException || cause instanceof DecoderException)) {
+    if (!(cause instanceof IOException
+        || cause instanceof DecoderException
+        || cause instanceof PrematureChannelClosureException)) {
       channel.fireExceptionCaught(cause);
     }
     var unused = channel.close();
@@ -164,16 +181,19 @@ final class Http1Connection extends ChannelDuplexHandler {
     }
 
     void open(HttpRequest request) {
-      isClosing = !HttpUtil.isKeepAlive(request);
+      isClosing = !port.keepsAlive() || !HttpUtil.isKeepAlive(request);
       if (HttpUtil.is100ContinueExpected(request)) {
         var unused =
             channel.writeAndFlush(
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
       }
-      RequestHead head =
-          RequestHead.of(
-              request.method().name(), request.uri(), request.headers().iteratorCharSequence());
-      exchange = gateway.open(head, this, visitor, channel.executor());
+      Request head =
+          Request.of(
+              request.method().name(),
+              request.uri(),
+              request.headers().iteratorCharSequence(),
+              channel.channel());
+      exchange = port.open(head, this);
     }
 
     void take(HttpContent content) {
@@ -188,6 +208,13 @@ final class Http1Connection extends ChannelDuplexHandler {
     @Override
     public void begin(HttpResponseStatus status, HttpHeaders headers) {
       hasBegun = true;
+      if (port.keepsAlive()) {
+        addFraming(headers);
+      }
+      var unused = channel.write(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, headers));
+    }
+
+    private void addFraming(HttpHeaders headers) {
       boolean isOld = version.equals(HttpVersion.HTTP_1_0);
       if (!headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
         isClosing |= isOld; // It has no chunks: a stream ends with its connection.
@@ -200,7 +227,6 @@ final class Http1Connection extends ChannelDuplexHandler {
             HttpHeaderNames.CONNECTION,
             isClosing ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);
       }
-      var unused = channel.write(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, headers));
     }
 
     @Override

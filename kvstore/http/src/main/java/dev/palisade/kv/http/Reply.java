@@ -1,4 +1,4 @@
-package dev.palisade.kv.etcd.gateway;
+package dev.palisade.kv.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** The response to one request, in either version of HTTP. A future ends with its write. */
-interface Reply {
+public interface Reply {
   /** Comes first. Without a content length, the body is a stream. */
   void begin(HttpResponseStatus status, HttpHeaders headers);
 
