@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 
 /** Runs one node in the foreground until it is stopped. */
@@ -82,7 +84,22 @@ final class ServerCommand implements Callable<Integer> {
                   })
               .build());
     }
-    return new CommandLine(spec);
+    CommandLine line = new CommandLine(spec);
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, ServerCommand::byGroup);
+    return line;
+  }
+
+  private static String byGroup(CommandLine.Help help) {
+    CommandSpec spec = help.commandSpec();
+    List<OptionSpec> others = new ArrayList<>(spec.options());
+    StringBuilder text = new StringBuilder();
+    for (ConfigKey.Group group : ConfigKey.Group.values()) {
+      List<OptionSpec> settings =
+          group.keys().stream().map(key -> spec.findOption("--" + key.key())).toList();
+      others.removeAll(settings);
+      text.append("\n" + group.title() + ":\n").append(help.optionListExcludingGroups(settings));
+    }
+    return text + "\nOther options:\n" + help.optionListExcludingGroups(others);
   }
 
   private static String capitalized(String text) {

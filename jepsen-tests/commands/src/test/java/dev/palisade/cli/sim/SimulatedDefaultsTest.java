@@ -48,7 +48,7 @@ class SimulatedDefaultsTest {
     assertThat(simulated.get(Setting.BACKUP_BACKLOG_BYTES))
         .isEqualTo(Objects.requireNonNull(server.backup()).backlogBytes());
     assertThat(Settings.steady().detectors()).isEqualTo(server.failures().detectors());
-    assertThat(Settings.steady().snapshots()).isEqualTo(server.snapshots());
+    assertThat(Settings.steady().snapshots()).isEqualTo(server.storage().snapshots());
     assertThat(Reactions.DEFAULT.evictAfterNanos())
         .isEqualTo(server.failures().evictAfterSeconds() * 1_000_000_000L);
   }

@@ -35,7 +35,7 @@ public final class SettingsDecoder implements Decoder {
           "a refusal says what is wrong: " + refused);
       return false;
     }
-    Membership membership = config.initialMembership();
+    Membership membership = config.cluster().initialMembership();
     Decoder.check(config.own().id().equals(config.self()), "a node is one of the members");
     Decoder.check(
         MembershipCodec.decode(MembershipCodec.encode(membership)).equals(membership),

@@ -35,11 +35,16 @@ class ReferencePagesTest {
 
   @Test
   void everySettingIsListedAsTheServerKnowsIt() throws IOException {
-    StringBuilder table = new StringBuilder("| setting | default | meaning |\n|---|---|---|\n");
-    for (ConfigKey key : ConfigKey.values()) {
-      table.append("| `%s` | %s | %s |\n".formatted(key.key(), defaultOf(key), key.description()));
+    StringBuilder tables = new StringBuilder();
+    for (ConfigKey.Group group : ConfigKey.Group.values()) {
+      tables.append(
+          "\n## %s\n\n| setting | default | meaning |\n|---|---|---|\n".formatted(group.title()));
+      for (ConfigKey key : group.keys()) {
+        tables.append(
+            "| `%s` | %s | %s |\n".formatted(key.key(), defaultOf(key), key.description()));
+      }
     }
-    assertBlock("docs/reference/settings.md", "settings", table.toString());
+    assertBlock("docs/reference/settings.md", "settings", tables.toString().stripLeading());
   }
 
   @Test

@@ -52,7 +52,10 @@ final class TranslatedSettings {
   }
 
   /** etcd accepts the value, so a node that replaces it starts with the nearest one. */
-  void setWithin(ConfigKey key, long value, long least, long most, FlagValue from) {
+  void setWithin(ConfigKey key, long value, FlagValue from) {
+    // 0 would turn the setting off.
+    long least = Math.max(1, key.type().range().least());
+    long most = key.type().range().most();
     long nearest = Math.clamp(value, least, most);
     if (nearest != value) {
       warn(

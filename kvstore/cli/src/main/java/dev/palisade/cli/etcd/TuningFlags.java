@@ -1,13 +1,10 @@
 package dev.palisade.cli.etcd;
 
 import dev.palisade.kv.server.config.ConfigKey;
-import dev.palisade.kv.state.command.RequestLimits;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Translates timeouts, limits, history and logging. What is not given keeps Palisade's default. */
 record TuningFlags(GivenFlags given, TranslatedSettings settings) {
-  private static final long MOST_KEEP_SECONDS = Duration.ofDays(365).toSeconds();
 
   void translate() {
     timeouts();
@@ -29,43 +26,23 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
   }
 
   private void limits() {
-    positive("quota-backend-bytes")
-        .ifPresent(
-            quota ->
-                settings.setWithin(ConfigKey.MAX_STATE_BYTES, quota.number(), 1, 1L << 50, quota));
-    positive("max-request-bytes")
-        .ifPresent(
-            bytes ->
-                settings.setWithin(
-                    ConfigKey.MAX_REQUEST_BYTES,
-                    bytes.number(),
-                    RequestLimits.LEAST_BYTES,
-                    RequestLimits.CEILING.valueBytes(),
-                    bytes));
-    positive("max-txn-ops")
-        .ifPresent(
-            count ->
-                settings.setWithin(
-                    ConfigKey.MAX_TXN_OPS,
-                    count.number(),
-                    RequestLimits.ORIGINAL.operations(),
-                    RequestLimits.CEILING.operations(),
-                    count));
+    limit("quota-backend-bytes", ConfigKey.MAX_STATE_BYTES);
+    limit("max-request-bytes", ConfigKey.MAX_REQUEST_BYTES);
+    limit("max-txn-ops", ConfigKey.MAX_TXN_OPS);
     given
         .get("watch-progress-notify-interval")
         .filter(time -> time.duration().isPositive())
         .ifPresent(
             time ->
                 settings.setWithin(
-                    ConfigKey.WATCH_PROGRESS_MILLIS,
-                    time.duration().toMillis(),
-                    100,
-                    86_400_000,
-                    time));
+                    ConfigKey.WATCH_PROGRESS_MILLIS, time.duration().toMillis(), time));
   }
 
-  private Optional<FlagValue> positive(String name) {
-    return given.get(name).filter(value -> value.number() > 0);
+  private void limit(String flag, ConfigKey key) {
+    given
+        .get(flag)
+        .filter(value -> value.number() > 0)
+        .ifPresent(value -> settings.setWithin(key, value.number(), value));
   }
 
   private void history(FlagValue retention) {
@@ -86,7 +63,7 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
       settings.set(ConfigKey.KEEP_REVISIONS, 0, retention);
       return;
     }
-    settings.setWithin(ConfigKey.KEEP_SECONDS, time.toSeconds(), 1, MOST_KEEP_SECONDS, retention);
+    settings.setWithin(ConfigKey.KEEP_SECONDS, time.toSeconds(), retention);
     // A node that runs short of room keeps only this many, and lists in pages need some history.
     settings.setDefault(ConfigKey.KEEP_REVISIONS, Math.clamp(time.toSeconds() / 10, 1, 1_000));
   }

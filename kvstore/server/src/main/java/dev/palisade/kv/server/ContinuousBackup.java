@@ -170,7 +170,7 @@ final class ContinuousBackup implements AutoCloseable {
     Policy policy =
         new Policy(
             1_000 * settings.keepSeconds(),
-            SNAPSHOTS_OF_A_BASE * config.snapshots().logBytes(),
+            SNAPSHOTS_OF_A_BASE * config.storage().snapshots().logBytes(),
             Policy.INSPECT_MILLIS,
             1_000 * settings.checkSeconds());
     String name = "%x-%x-%x".formatted(config.clusterId(), identity, settings.target().hashCode());

@@ -230,7 +230,7 @@ public final class NodeSupervisor {
 
   private NodeFailedException refusal(IdHasRunException e) {
     String why =
-        config.identity() == null
+        config.cluster().identity() == null
             ? e.getMessage()
             : "this member started on an empty folder, but %s knows that it has run before. %s"
                 .formatted(e.witness(), InitialCluster.AFTER_REFUSAL);
@@ -281,7 +281,9 @@ public final class NodeSupervisor {
     Path log = config.data().resolve("log");
     Optional<Membership> logged =
         Files.isDirectory(log) ? LoggedMembership.latest(new ReadOnlyDisk(log)) : Optional.empty();
-    return logged.or(() -> LastMembership.in(stateFolder)).orElseGet(config::initialMembership);
+    return logged
+        .or(() -> LastMembership.in(stateFolder))
+        .orElseGet(config.cluster()::initialMembership);
   }
 
   private void prepareRepair(Damage damage) throws IOException {

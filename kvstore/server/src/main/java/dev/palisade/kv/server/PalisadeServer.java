@@ -140,7 +140,7 @@ public final class PalisadeServer implements AutoCloseable {
     backup = config.backup() == null ? null : new ContinuousBackup(config, config.backup());
     leadership =
         new Leadership(
-            config.initialMembership().addresses(),
+            config.cluster().initialMembership().addresses(),
             3 * config.timeouts().electionNanos(),
             time.monotonicNanos());
     EventCounts events = new EventCounts();
@@ -155,12 +155,12 @@ public final class PalisadeServer implements AutoCloseable {
             new RaftNode.Parts<>(
                 state,
                 nodeStorage.snapshots(),
-                config.snapshots(),
+                config.storage().snapshots(),
                 new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
                 this::halted));
     audit = config.security().audit().open(config.data()); // Not before: a start may fail.
-    passwords = new Passwords(this::policy, clients::run, config.bcryptCost());
-    node.answerNewcomers(config.charter(), () -> state.machine().membership());
+    passwords = new Passwords(this::policy, clients::run, config.etcd().bcryptCost());
+    node.answerNewcomers(config.cluster().charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     members = new MemberUpkeep(config, node);

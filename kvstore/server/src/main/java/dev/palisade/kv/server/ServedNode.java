@@ -54,6 +54,7 @@ record ServedNode(PalisadeServer server, RocksState rocks, ServerConfig config)
 
   private StateReadings.Disk disk() {
     DiskRoom room = DiskRoom.of(config.data());
-    return new StateReadings.Disk(room.sizeBytes(), room.availableBytes(), config.maxStateBytes());
+    return new StateReadings.Disk(
+        room.sizeBytes(), room.availableBytes(), config.storage().maxStateBytes());
   }
 }

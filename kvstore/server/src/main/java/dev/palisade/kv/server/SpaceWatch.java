@@ -150,7 +150,7 @@ final class SpaceWatch {
 
   private Usage state() {
     return new Usage(
-        "state's limit (max-state-bytes)", storage.diskBytes(), config.maxStateBytes());
+        "state's limit (max-state-bytes)", storage.diskBytes(), config.storage().maxStateBytes());
   }
 
   private void tell(Level now) {

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.config;
 
+import dev.palisade.kv.backup.targets.ArchiveTarget;
+import dev.palisade.kv.backup.targets.S3Address;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -18,4 +20,30 @@ public record BackupSettings(
     long keepSeconds,
     long backlogBytes,
     long checkSeconds,
-    long rehearseSeconds) {}
+    long rehearseSeconds) {
+
+  /** Null for no continuous backup. */
+  static @Nullable BackupSettings read(GivenSettings given) {
+    String target = given.get(ConfigKey.BACKUP_TO).value().strip();
+    if (ArchiveTarget.isAddress(target)) {
+      try {
+        S3Address.parse(target);
+      } catch (IllegalArgumentException e) {
+        throw given.wrong(ConfigKey.BACKUP_TO, "is invalid: " + e.getMessage());
+      }
+    } else if (!target.isEmpty() && !given.path(ConfigKey.BACKUP_TO).isAbsolute()) {
+      throw given.wrong(ConfigKey.BACKUP_TO, "is neither a full path nor a bucket");
+    }
+    BackupSettings settings =
+        new BackupSettings(
+            target,
+            given.get(ConfigKey.BACKUP_KEY_FILE).value().isBlank()
+                ? null
+                : given.path(ConfigKey.BACKUP_KEY_FILE),
+            given.number(ConfigKey.BACKUP_KEEP_SECONDS),
+            given.number(ConfigKey.BACKUP_BACKLOG_BYTES),
+            given.number(ConfigKey.BACKUP_CHECK_SECONDS),
+            given.number(ConfigKey.BACKUP_REHEARSE_SECONDS));
+    return target.isEmpty() ? null : settings;
+  }
+}

@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.config;
 
 import dev.palisade.kv.server.config.GivenSettings.Given;
+import dev.palisade.kv.server.config.SettingType.Text;
 import java.io.File;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -26,7 +27,7 @@ record GivenPaths(String home) {
 
   /** Whether the setting with this name is a folder. */
   static boolean isFolder(String name) {
-    return name.equals(ConfigKey.DATA.key()) || name.equals(ConfigKey.TLS.key());
+    return ConfigKey.named(name) instanceof ConfigKey key && key.type().values() == Text.FOLDER;
   }
 
   /**
@@ -38,9 +39,7 @@ record GivenPaths(String home) {
     if (key == ConfigKey.FENCE_COMMAND) {
       return command(given);
     }
-    if (key == ConfigKey.BACKUP_TO
-        || key == ConfigKey.BACKUP_KEY_FILE
-        || GivenSecurity.isFile(key)) {
+    if (key.type().values() == Text.FILE) {
       return new Given(expanded(given.value().strip()), given.source());
     }
     return isFolder(key.key()) ? new Given(folder(key, given), given.source()) : given;

@@ -9,7 +9,6 @@ import dev.palisade.tls.TlsRules.PeerIdentity;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -57,10 +56,6 @@ record GivenSecurity(GivenSettings settings) {
           "TLS_(RSA|ECDHE_RSA|ECDHE_ECDSA)_WITH_(RC4_128|3DES_EDE_CBC|AES_(128|256)_CBC)_SHA(256)?"
               + "|TLS_RSA_WITH_AES_(128_GCM_SHA256|256_GCM_SHA384)");
 
-  static boolean isFile(ConfigKey key) {
-    return CLIENTS.files().contains(key) || PEERS.files().contains(key);
-  }
-
   /** The suites of a list that no node uses. */
   static List<String> weakSuites(String list) {
     return split(list).stream().filter(WEAK_SUITE.asMatchPredicate()).toList();
@@ -70,7 +65,7 @@ record GivenSecurity(GivenSettings settings) {
     Optional<TlsFiles> forClients = files(CLIENTS);
     Optional<TlsFiles> forPeers = files(PEERS);
     Clients clients = clients();
-    PeerIdentity peers = peerIdentity();
+    PeerIdentity peers = settings.constant(ConfigKey.PEER_IDENTITY, PeerIdentity.class);
     if (clients == Clients.CERTIFICATE && lacksAuthorities(forClients)) {
       throw settings.wrong(
           ConfigKey.REQUIRE_CLIENT_CERTIFICATE, "needs cert-file and trusted-ca-file");
@@ -125,13 +120,13 @@ record GivenSecurity(GivenSettings settings) {
   private TlsFiles.@Nullable Pair pair(ConfigKey certificate, ConfigKey key) {
     requireWith(certificate, key);
     requireWith(key, certificate);
-    return text(key).isEmpty()
+    return settings.text(key).isEmpty()
         ? null
         : new TlsFiles.Pair(settings.path(certificate), settings.path(key));
   }
 
   private void requireWith(ConfigKey key, ConfigKey needed) {
-    if (!text(key).isEmpty() && text(needed).isEmpty()) {
+    if (!settings.text(key).isEmpty() && settings.text(needed).isEmpty()) {
       throw settings.wrong(key, "needs " + needed.key());
     }
   }
@@ -144,16 +139,8 @@ record GivenSecurity(GivenSettings settings) {
     return Clients.CERTIFICATE;
   }
 
-  private PeerIdentity peerIdentity() {
-    return Arrays.stream(PeerIdentity.values())
-        .filter(each -> each.name().equalsIgnoreCase(text(ConfigKey.PEER_IDENTITY)))
-        .findFirst()
-        .orElseThrow(
-            () -> settings.wrong(ConfigKey.PEER_IDENTITY, "is not one of uri, host, ca, none"));
-  }
-
   private List<String> allowed(ConfigKey key, boolean isCertificateRequired) {
-    List<String> names = split(text(key));
+    List<String> names = split(settings.text(key));
     if (!names.isEmpty() && !isCertificateRequired) {
       throw settings.wrong(key, "keeps nobody out, because no certificate is required");
     }
@@ -165,7 +152,7 @@ record GivenSecurity(GivenSettings settings) {
     if (!is13(ConfigKey.TLS_MIN_VERSION)) {
       return new Protocols(has13, suitesOf12(has13));
     }
-    if (!has13 || !text(ConfigKey.CIPHER_SUITES).isEmpty()) {
+    if (!has13 || !settings.text(ConfigKey.CIPHER_SUITES).isEmpty()) {
       throw settings.wrong(
           has13 ? ConfigKey.CIPHER_SUITES : ConfigKey.TLS_MAX_VERSION,
           "needs tls-min-version=TLS1.2");
@@ -174,17 +161,13 @@ record GivenSecurity(GivenSettings settings) {
   }
 
   private boolean is13(ConfigKey key) {
-    return switch (text(key).toUpperCase(Locale.ROOT)) {
-      case "TLS1.3", "" -> true;
-      case "TLS1.2" -> false;
-      default -> throw settings.wrong(key, "is neither TLS1.2 nor TLS1.3");
-    };
+    return settings.text(key).isEmpty() || settings.word(key).equals("TLS1.3");
   }
 
   /** As in Go, the list does not restrict TLS 1.3. */
   private List<String> suitesOf12(boolean has13) {
     List<String> named =
-        split(text(ConfigKey.CIPHER_SUITES)).stream()
+        split(settings.text(ConfigKey.CIPHER_SUITES)).stream()
             .map(name -> name.endsWith("_POLY1305") ? name + "_SHA256" : name)
             .toList();
     for (String name : named) {
@@ -212,10 +195,6 @@ record GivenSecurity(GivenSettings settings) {
   }
 
   private @Nullable Path path(ConfigKey key) {
-    return text(key).isEmpty() ? null : settings.path(key);
-  }
-
-  private String text(ConfigKey key) {
-    return settings.get(key).value().trim();
+    return settings.text(key).isEmpty() ? null : settings.path(key);
   }
 }

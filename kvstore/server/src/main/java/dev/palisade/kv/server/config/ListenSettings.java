@@ -6,7 +6,6 @@ import dev.palisade.raft.transport.Announcements;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -59,10 +58,11 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   }
 
   private @Nullable InetSocketAddress clients() {
-    return switch (text(ConfigKey.LISTEN_CLIENTS)) {
-      case "" -> own.isNamed() && !text(ConfigKey.LISTEN_ETCD).isEmpty() ? null : own.clients();
+    return switch (given.text(ConfigKey.LISTEN_CLIENTS)) {
+      case "" ->
+          own.isNamed() && !given.text(ConfigKey.LISTEN_ETCD).isEmpty() ? null : own.clients();
       case "etcd" -> {
-        if (text(ConfigKey.LISTEN_ETCD).isEmpty()) {
+        if (given.text(ConfigKey.LISTEN_ETCD).isEmpty()) {
           throw given.wrong(ConfigKey.LISTEN_CLIENTS, "needs listen-etcd");
         }
         yield null;
@@ -72,7 +72,7 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   }
 
   private @Nullable InetSocketAddress admin() {
-    return text(ConfigKey.ADMIN_LISTEN).isEmpty()
+    return given.text(ConfigKey.ADMIN_LISTEN).isEmpty()
         ? null
         : given.parsed(ConfigKey.ADMIN_LISTEN, ListenSettings::withAnyPort);
   }
@@ -87,15 +87,10 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
 
   private @Nullable Etcd etcd() {
     List<PortUrl> listen = listeners(ConfigKey.LISTEN_ETCD);
-    boolean hasAllPages =
-        switch (text(ConfigKey.ETCD_PAGES).toLowerCase(Locale.ROOT)) {
-          case "basic" -> false;
-          case "all" -> true;
-          default -> throw given.wrong(ConfigKey.ETCD_PAGES, "is neither basic nor all");
-        };
+    boolean hasAllPages = given.word(ConfigKey.ETCD_PAGES).equals("all");
     boolean awaitsFirstLeader = given.isTrue(ConfigKey.AWAIT_FIRST_LEADER);
     if (listen.isEmpty()) {
-      if (!text(ConfigKey.ADVERTISE_ETCD).isEmpty()) {
+      if (!given.text(ConfigKey.ADVERTISE_ETCD).isEmpty()) {
         throw given.wrong(ConfigKey.ADVERTISE_ETCD, "needs listen-etcd");
       }
       return null;
@@ -127,7 +122,7 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   }
 
   private <T> List<T> list(ConfigKey key, Function<String, T> parser) {
-    if (text(key).isEmpty()) {
+    if (given.text(key).isEmpty()) {
       return List.of();
     }
     List<T> all =
@@ -139,9 +134,5 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
       throw given.wrong(key, "has more than %d addresses".formatted(MOST_ADDRESSES));
     }
     return all;
-  }
-
-  private String text(ConfigKey key) {
-    return given.get(key).value().trim();
   }
 }

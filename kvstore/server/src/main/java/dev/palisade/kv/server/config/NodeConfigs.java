@@ -14,17 +14,19 @@ public final class NodeConfigs {
 
   public static NodeConfig of(ServerConfig config, PeerSecurity security) {
     Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
-    config.members().forEach(member -> peers.put(member.id(), member.peers()));
+    config.cluster().members().forEach(member -> peers.put(member.id(), member.peers()));
     return new NodeConfig(
         config.clusterId(),
         config.self(),
         peers,
         config.listen().peers(),
         security,
-        config.initialMembership(),
+        config.cluster().initialMembership(),
         new NodeConfig.Log(
-            config.data().resolve("log"), config.segmentBytes(), config.whenLogIsEmpty()),
-        config.compareEveryNanos(),
+            config.data().resolve("log"),
+            config.storage().segmentBytes(),
+            config.storage().whenLogIsEmpty()),
+        config.failures().compareEveryNanos(),
         config.edge().maxClockOffsetMillis(),
         config.timeouts(),
         Limits.DEFAULT,

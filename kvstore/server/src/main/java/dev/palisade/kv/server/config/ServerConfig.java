@@ -4,17 +4,13 @@ import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.kv.server.config.GivenSettings.Given;
+import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.server.memory.MemoryPlan;
 import dev.palisade.kv.server.memory.ProcessMemory;
 import dev.palisade.kv.trace.Collector;
-import dev.palisade.raft.MemberAddress;
-import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig.Timeouts;
-import dev.palisade.raft.log.WalOptions.WhenEmpty;
-import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Identity;
-import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -24,50 +20,32 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a server, checked. {@link ConfigKey} says what each is.
  *
- * @param members ascending by id, this node included
- * @param listen where this node listens; its addresses in {@code members} are where others reach it
- * @param joins whether this node is added to an existing cluster
- * @param compareEveryNanos the time between two comparisons of the members' states; {@link
- *     Long#MAX_VALUE} for never
- * @param maxStateBytes the size that the state may have on disk; 0 for no limit but the disk
+ * @param listen where this node listens; its addresses among the members are where others reach it
  * @param backup null for no continuous backup
  * @param shown all settings as lines {@code key=value}, without secrets
  * @param warnings about settings that are accepted, but may not say what their author means
- * @param identity what a bootstrap has found; null if the settings give ids and members
  */
 public record ServerConfig(
-    NodeId self,
-    long clusterId,
-    Path data,
-    List<MemberEndpoints> members,
+    ClusterSettings cluster,
+    StorageSettings storage,
     Listen listen,
     SecurityConfig security,
-    int bcryptCost,
-    boolean savesEtcdFiles,
-    boolean joins,
+    EtcdSettings etcd,
     Timeouts timeouts,
     FailureSettings failures,
     MemoryPlan memory,
     EdgeSettings edge,
-    long watchProgressMillis,
-    int segmentBytes,
-    WhenEmpty whenLogIsEmpty,
-    SnapshotOptions snapshots,
-    long compareEveryNanos,
-    Traces traces,
-    long maxStateBytes,
     @Nullable BackupSettings backup,
+    Traces traces,
     Logs logs,
     String shown,
-    List<String> warnings,
-    @Nullable Identity identity) {
+    List<String> warnings) {
 
   /**
    * The addresses of this machine on which a node listens.
@@ -113,6 +91,16 @@ public record ServerConfig(
    * @param hashesKeys whether keys and names appear as their SHA-256 only
    */
   public record Audit(AuditedAction.Kind most, boolean hashesKeys) {
+    static Audit read(GivenSettings given) {
+      AuditedAction.Kind most =
+          switch (given.word(ConfigKey.AUDIT)) {
+            case "all" -> AuditedAction.Kind.READ;
+            case "writes" -> AuditedAction.Kind.WRITE;
+            default -> AuditedAction.Kind.ADMINISTRATION;
+          };
+      return new Audit(most, given.isTrue(ConfigKey.AUDIT_HASH_KEYS));
+    }
+
     /** Opens the log of a node with this folder for data. */
     public AuditLog open(Path data) {
       return new AuditLog(data.resolve("audit"), most, hashesKeys);
@@ -126,7 +114,16 @@ public record ServerConfig(
    * @param percent how many calls to trace, of those whose client does not say whether it traces
    *     them
    */
-  public record Traces(@Nullable Collector collector, double percent) {}
+  public record Traces(@Nullable Collector collector, double percent) {
+    static Traces read(GivenSettings given) {
+      long percent = given.number(ConfigKey.TRACE_PERCENT);
+      if (given.get(ConfigKey.TRACE_TO).value().isBlank()) {
+        return new Traces(null, percent);
+      }
+      Collector collector = given.parsed(ConfigKey.TRACE_TO, Collector::at);
+      return new Traces(given.parsed(ConfigKey.TRACE_HEADERS, collector::with), percent);
+    }
+  }
 
   /** How to log. */
   public record Logs(Format format, String level) {
@@ -134,6 +131,11 @@ public record ServerConfig(
     public enum Format {
       TEXT,
       JSON
+    }
+
+    static Logs read(GivenSettings given) {
+      return new Logs(
+          given.constant(ConfigKey.LOG_FORMAT, Format.class), given.word(ConfigKey.LOG_LEVEL));
     }
   }
 
@@ -195,73 +197,110 @@ public record ServerConfig(
             given.put(keyOf(name, "flag --"), new Given(value, sourceOfFlag.apply(name))));
     List<String> warnings = warningsOf(given);
     given.replaceAll(GivenPaths.of(environment)::resolve);
-    return new GivenSettings(given).config(process, warnings);
-  }
-
-  /**
-   * The membership in force until the log has another one; a node that joins is not a member of it.
-   */
-  public Membership initialMembership() {
-    if (identity != null) {
-      return identity.initial();
-    }
-    List<NodeId> voters =
-        members.stream().map(MemberEndpoints::id).filter(id -> !joins || !id.equals(self)).toList();
-    Map<NodeId, MemberAddress> addresses = new TreeMap<>();
-    members.forEach(member -> addresses.put(member.id(), member.address()));
-    return Membership.ofVoters(voters).withAddresses(addresses);
+    return read(new GivenSettings(given), process, warnings);
   }
 
   /** These settings for a node whose bootstrap has ended. */
   public ServerConfig with(Identity found) {
     return new ServerConfig(
-        self,
-        clusterId,
-        data,
-        members,
+        new ClusterSettings(clusterId(), self(), cluster.members(), cluster.joins(), found),
+        storage,
         listen,
         security,
-        bcryptCost,
-        savesEtcdFiles,
-        joins,
+        etcd,
         timeouts,
         failures,
         memory,
         edge,
-        watchProgressMillis,
-        segmentBytes,
-        whenLogIsEmpty,
-        snapshots,
-        compareEveryNanos,
-        traces,
-        maxStateBytes,
         backup,
+        traces,
         logs,
         shown,
-        warnings,
-        found);
+        warnings);
   }
 
-  /** How the cluster began; null unless a bootstrap founded it. */
-  public @Nullable Charter charter() {
-    return identity == null ? null : identity.charter();
+  public NodeId self() {
+    return cluster.self();
   }
 
-  /** This node among the members. */
+  public long clusterId() {
+    return cluster.id();
+  }
+
   public MemberEndpoints own() {
-    return members.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
+    return cluster.own();
+  }
+
+  public Path data() {
+    return storage.data();
   }
 
   /** Whether the native API has TLS at this node's address among the members, and so at theirs. */
   public boolean isNativeApiEncrypted() {
-    Etcd etcd = listen.etcd();
+    Etcd port = listen.etcd();
     InetSocketAddress own = own().clients();
-    List<PortUrl> urls = etcd == null || listen.clients() != null ? List.of() : etcd.advertised();
+    List<PortUrl> urls = port == null || listen.clients() != null ? List.of() : port.advertised();
     return urls.stream()
         .filter(url -> url.address().getPort() == own.getPort())
         .min(Comparator.comparing(url -> !url.address().equals(own)))
         .map(PortUrl::hasTls)
         .orElse(security.clientTls().isPresent());
+  }
+
+  private static ServerConfig read(
+      GivenSettings given, ProcessMemory process, List<String> warnings) {
+    ClusterSettings cluster = ClusterSettings.read(given);
+    MemoryPlan memory = MemoryPlan.of(process, given.chosenBudgets());
+    SecurityConfig security = new GivenSecurity(given).config(Audit.read(given));
+    return new ServerConfig(
+        cluster,
+        StorageSettings.read(given),
+        new ListenSettings(given, cluster.own(), security.hasClientTls()).read(),
+        security,
+        EtcdSettings.read(given),
+        timeoutsOf(given),
+        FailureSettings.read(given),
+        memory,
+        edgeOf(given, memory),
+        BackupSettings.read(given),
+        Traces.read(given),
+        Logs.read(given),
+        ShownSettings.of(key -> given.inForce(key, memory)),
+        warnings);
+  }
+
+  private static Timeouts timeoutsOf(GivenSettings given) {
+    long election = given.number(ConfigKey.ELECTION_TIMEOUT_MILLIS);
+    long heartbeat = given.number(ConfigKey.HEARTBEAT_MILLIS);
+    given.requireWithin(ConfigKey.HEARTBEAT_MILLIS, heartbeat, 1, election - 1);
+    return new Timeouts(
+        election * 1_000_000,
+        heartbeat * 1_000_000,
+        given.number(ConfigKey.DISK_DEADLINE_MILLIS) * 1_000_000,
+        given.number(ConfigKey.PACE_MILLIS) * 1_000_000,
+        given.number(ConfigKey.MAX_ELECTION_TIMEOUT_MILLIS) * 1_000_000);
+  }
+
+  private static EdgeSettings edgeOf(GivenSettings given, MemoryPlan memory) {
+    return new EdgeSettings(
+        new EdgeSettings.Most(
+            memory.get(Budget.IN_FLIGHT_OPERATIONS), memory.get(Budget.IN_FLIGHT_BYTES)),
+        new EdgeSettings.Most(memory.get(Budget.WAITING_CALLS), memory.get(Budget.WAITING_BYTES)),
+        memory.get(Budget.ANSWER_BYTES),
+        given.number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS),
+        given.number(ConfigKey.KEEP_REVISIONS),
+        keepSecondsOf(given),
+        memory.clientLimits());
+  }
+
+  /**
+   * Kubernetes needs ten minutes of history, but whoever sets keep-revisions relies on its bound.
+   */
+  private static long keepSecondsOf(GivenSettings given) {
+    if (!given.get(ConfigKey.KEEP_SECONDS).value().isBlank()) {
+      return given.number(ConfigKey.KEEP_SECONDS);
+    }
+    return given.isDefault(ConfigKey.KEEP_REVISIONS) ? 600 : 0;
   }
 
   private static List<String> warningsOf(Map<ConfigKey, Given> given) {

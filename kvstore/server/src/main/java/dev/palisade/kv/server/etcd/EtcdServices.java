@@ -47,15 +47,15 @@ public record EtcdServices(
     EtcdMaintenance.Storage disk =
         new EtcdMaintenance.Storage(
             storage::diskBytes,
-            config.maxStateBytes(),
-            config.savesEtcdFiles()
+            config.storage().maxStateBytes(),
+            config.etcd().savesEtcdFiles()
                 ? caller -> snapshots.save(caller, EtcdFileStream::encode)
                 : caller -> snapshots.save(caller, new EtcdBackup(), false));
     List<BindableService> services =
         List.of(
             new EtcdKv(node),
             new EtcdLeases(node),
-            new EtcdWatches(node, config.watchProgressMillis()),
+            new EtcdWatches(node, config.etcd().watchProgressMillis()),
             new EtcdLocks(node),
             new EtcdElections(node),
             new EtcdAuth(node, roles, passwords),

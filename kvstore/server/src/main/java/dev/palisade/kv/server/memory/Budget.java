@@ -31,7 +31,7 @@ public enum Budget {
     this.growth = growth;
   }
 
-  long at(long moreMib) {
+  public long at(long moreMib) {
     return growth.applyAsLong(moreMib);
   }
 }

@@ -49,7 +49,7 @@ class ServerConfigTest {
     assertThat(config.timeouts().heartbeatNanos()).isEqualTo(30_000_000);
     assertThat(config.timeouts().electionNanos()).isEqualTo(400_000_000);
     assertThat(config.logs().level()).isEqualTo("warn");
-    assertThat(config.members()).hasSize(2);
+    assertThat(config.cluster().members()).hasSize(2);
     assertThat(config.own().clients().getPort()).isEqualTo(7001);
   }
 
@@ -74,6 +74,20 @@ class ServerConfigTest {
     assertRefused("members", "1=nowhere", "ID=PEER_HOST:PORT,CLIENT_HOST:PORT");
     assertRefused("members", MEMBERS + ";1=10.0.0.3:1,10.0.0.3:2", "names n1 twice");
     assertRefused("members", "1=10.0.0.1:70000,10.0.0.1:1", "port 70000");
+  }
+
+  /** It also fails for a setting that is declared, but that no record reads. */
+  @Test
+  void everySettingRefusesWhatItsDeclarationExcludes() {
+    for (ConfigKey key : ConfigKey.values()) {
+      if (key.type().values() instanceof SettingType.Range range) {
+        String allowed = range.least() + " to " + range.most();
+        assertRefused(key.key(), Long.toString(range.least() - 1), key.key(), allowed);
+        assertRefused(key.key(), Long.toString(range.most() + 1), key.key(), allowed);
+      } else if (key.type().values() instanceof SettingType.Words words) {
+        assertRefused(key.key(), "other", words.all().toArray(String[]::new));
+      }
+    }
   }
 
   @Test
@@ -127,7 +141,7 @@ class ServerConfigTest {
   private static void assertRefused(String key, String value, String... expected) {
     Map<String, String> flags = flags();
     flags.put(key, value);
-    assertThatThrownBy(() -> load(flags))
+    assertThatThrownBy(() -> load(flags), "%s=%s", key, value)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(expected);
   }

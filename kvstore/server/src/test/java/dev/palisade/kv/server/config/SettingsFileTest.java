@@ -125,7 +125,7 @@ class SettingsFileTest {
     String text =
         "node-id=1 # me\ncluster-id='7'\ndata=d\n"
             + "members=1 = a:1 , a:2 ; \\\n  2=b:1, b:2; # two\n";
-    assertThat(load(Map.of(), text.getBytes(StandardCharsets.UTF_8)).members())
+    assertThat(load(Map.of(), text.getBytes(StandardCharsets.UTF_8)).cluster().members())
         .isEqualTo(MemberEndpoints.parseAll("1=a:1,a:2;2=b:1,b:2"));
   }
 

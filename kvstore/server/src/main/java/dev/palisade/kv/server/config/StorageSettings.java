@@ -1,0 +1,34 @@
+package dev.palisade.kv.server.config;
+
+import dev.palisade.raft.log.WalOptions.WhenEmpty;
+import dev.palisade.raft.replica.snapshot.SnapshotOptions;
+import java.nio.file.Path;
+
+/**
+ * How a node keeps its log and its state.
+ *
+ * @param maxStateBytes the size that the state may have on disk; 0 for no limit but the disk
+ */
+public record StorageSettings(
+    Path data,
+    int segmentBytes,
+    WhenEmpty whenLogIsEmpty,
+    SnapshotOptions snapshots,
+    long maxStateBytes) {
+
+  static StorageSettings read(GivenSettings given) {
+    int segmentBytes = (int) given.number(ConfigKey.SEGMENT_BYTES);
+    if (segmentBytes % 4096 != 0) {
+      throw given.wrong(ConfigKey.SEGMENT_BYTES, "is not a multiple of 4096");
+    }
+    return new StorageSettings(
+        given.path(ConfigKey.DATA),
+        segmentBytes,
+        given.isTrue(ConfigKey.EXPECT_LOG) ? WhenEmpty.REFUSE : WhenEmpty.BEGIN,
+        new SnapshotOptions(
+            given.number(ConfigKey.SNAPSHOT_LOG_BYTES),
+            given.number(ConfigKey.SNAPSHOT_KEEP_LOG_BYTES),
+            SnapshotOptions.DEFAULT.chunkBytes()),
+        given.number(ConfigKey.MAX_STATE_BYTES));
+  }
+}
