@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 class DocsTest {
+  private static final String INDEX = "README.md";
+
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)(?:#[^)]*)?\\)");
   private static final Pattern ANCHOR = Pattern.compile("\\]\\(([\\w./-]+\\.md)?#([^)]*)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -37,6 +39,27 @@ class DocsTest {
   @Test
   void theReadmeNamesTheTwoCommandsToBeginWith() throws IOException {
     assertThat(read("README.md")).contains("\n./scripts/palisade demo ", "\n./mvnw verify ");
+  }
+
+  @Test
+  void theWorkflowRunsTheseTwoCommands() throws IOException {
+    assertThat(read(".github/workflows/build.yml"))
+        .contains("run: ./scripts/palisade demo\n", "run: ./mvnw verify\n");
+  }
+
+  @Test
+  void everyPageIsInTheIndexOfItsFolderAndEveryIndexInTheOneAbove() throws IOException {
+    Path manual = Repository.root().resolve("docs");
+    List<Path> pages = documents().stream().filter(page -> page.startsWith(manual)).toList();
+
+    assertThat(pages)
+        .map(page -> manual.relativize(page).getName(0).toString())
+        .containsOnly("start", "etcd", "build", "operate", "reference", "internals");
+    for (Path page : pages) {
+      Path entry = page.endsWith(INDEX) ? Objects.requireNonNull(page.getParent()) : page;
+      Path index = (manual.equals(entry.getParent()) ? manual : entry).resolveSibling(INDEX);
+      assertThat(filesLinkedBy(index)).as("links of " + index).contains(page.normalize());
+    }
   }
 
   @Test
@@ -132,11 +155,8 @@ class DocsTest {
   @ParameterizedTest
   @MethodSource("documents")
   void everyLinkAndPictureIsAFile(Path document) throws IOException {
-    Path folder = Objects.requireNonNull(document.getParent());
-    assertThat(
-            LINK.matcher(Files.readString(document)).results().map(link -> link.group(1)).toList())
-        .filteredOn(link -> !link.contains("://"))
-        .allSatisfy(link -> assertThat(folder.resolve(link)).as("in " + document).exists());
+    assertThat(filesLinkedBy(document))
+        .allSatisfy(file -> assertThat(file).as("in " + document).exists());
   }
 
   @ParameterizedTest
@@ -194,6 +214,15 @@ class DocsTest {
         Stream<Path> docs = Files.walk(Repository.root().resolve("docs"))) {
       return Stream.concat(top, docs).filter(path -> path.toString().endsWith(".md")).toList();
     }
+  }
+
+  private static List<Path> filesLinkedBy(Path document) throws IOException {
+    return LINK.matcher(Files.readString(document))
+        .results()
+        .map(link -> link.group(1))
+        .filter(link -> !link.contains("://"))
+        .map(link -> document.resolveSibling(link).normalize())
+        .toList();
   }
 
   /** The anchors that GitHub gives to the headings of a page. */
