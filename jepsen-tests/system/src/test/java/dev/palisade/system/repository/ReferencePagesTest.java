@@ -49,14 +49,8 @@ class ReferencePagesTest {
 
   @Test
   void everyCommandIsListedInAlphabeticalOrder() throws IOException {
-    CommandLine root = Run.allCommands();
     String list =
-        below(root)
-            .filter(command -> !onlyHoldsOthers(command))
-            .map(CommandLine::getCommandSpec)
-            .sorted(Comparator.comparing(command -> command.qualifiedName()))
-            .map(command -> "- `%s`: %s\n".formatted(synopsis(command), firstSentence(command)))
-            .collect(Collectors.joining());
+        below(Run.allCommands()).map(ReferencePagesTest::entry).collect(Collectors.joining());
     assertBlock("docs/reference/cli.md", "commands", list);
   }
 
@@ -109,12 +103,20 @@ class ReferencePagesTest {
     return parent.getSubcommands().values().stream()
         .distinct() // An alias is a second key of the same command.
         .filter(command -> !command.getCommandSpec().usageMessage().hidden())
-        .flatMap(command -> Stream.concat(Stream.of(command), below(command)));
+        .sorted(Comparator.comparing(CommandLine::getCommandName));
   }
 
-  /** Such a command is a {@link Runnable} that asks for a subcommand. */
-  private static boolean onlyHoldsOthers(CommandLine command) {
-    return !command.getSubcommands().isEmpty() && command.getCommand() instanceof Runnable;
+  private static String entry(CommandLine command) {
+    CommandSpec spec = command.getCommandSpec();
+    String subcommands =
+        below(command)
+            .map(each -> "`" + each.getCommandName() + "`")
+            .collect(Collectors.joining(", "));
+    return "- `%s`: %s%s\n"
+        .formatted(
+            synopsis(spec),
+            firstSentence(spec),
+            subcommands.isEmpty() ? "" : " Subcommands: " + subcommands + ".");
   }
 
   private static String synopsis(CommandSpec command) {
