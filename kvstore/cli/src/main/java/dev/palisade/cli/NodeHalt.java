@@ -1,7 +1,7 @@
 package dev.palisade.cli;
 
 import dev.palisade.cli.base.Reasons;
-import dev.palisade.raft.runtime.Halt;
+import dev.palisade.raft.jobs.Halt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -31,6 +31,7 @@ class ArchitectureTest {
   static final String DETECT = "dev.palisade.raft.detect";
   static final String REPLICA = "dev.palisade.raft.replica..";
   private static final String TRANSPORT = "dev.palisade.raft.transport";
+  private static final String JOBS = "dev.palisade.raft.jobs";
   private static final String RUNTIME = "dev.palisade.raft.runtime";
   private static final String PROCESSES = "dev.palisade.processes";
   private static final String TLS = "dev.palisade.tls";
@@ -78,6 +79,7 @@ class ArchitectureTest {
   @ArchTest static final ArchRule tlsImportsNothing = room(TLS);
   @ArchTest static final ArchRule processesImportNothing = room(PROCESSES);
   @ArchTest static final ArchRule certificatesAreIssuedWithTheNamesOfTls = room(TLS_ISSUE, TLS);
+  @ArchTest static final ArchRule jobsImportTheVocabulary = room(JOBS, RAFT);
   @ArchTest static final ArchRule coreImportsTheVocabulary = room(CORE, RAFT);
   @ArchTest static final ArchRule logImportsTheVocabulary = room(LOG, RAFT);
   @ArchTest static final ArchRule clockImportsTheVocabulary = room(CLOCK, RAFT);
@@ -103,7 +105,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule runtimeImportsTheTransport =
-      room(RUNTIME, RAFT, CORE, LOG, CLOCK, DETECT, REPLICA, TRANSPORT);
+      room(RUNTIME, RAFT, JOBS, CORE, LOG, CLOCK, DETECT, REPLICA, TRANSPORT);
 
   @ArchTest static final ArchRule accessImportsNothing = room(ACCESS);
 
@@ -133,6 +135,8 @@ class ArchitectureTest {
           "dev.palisade.kv.server",
           "takeover",
           "bootstrap",
+          "backup",
+          "disk",
           "etcd",
           "service",
           "observe",
@@ -259,6 +263,7 @@ class ArchitectureTest {
       room(
           SERVER,
           RAFT,
+          JOBS,
           CORE,
           LOG,
           CLOCK,
@@ -287,7 +292,9 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theAdminPortImportsFigures =
-      room(ADMIN, HTTP, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, EDGE, ROCKS, PROTO_KV);
+      room(
+          ADMIN, HTTP, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE, ROCKS,
+          PROTO_KV);
 
   @ArchTest static final ArchRule tracesAreOfStages = room(TRACE, RAFT, REPLICA, EDGE, PROTO_KV);
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);

@@ -2,7 +2,7 @@ package dev.palisade.kv.admin;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.raft.core.Status;
-import dev.palisade.raft.runtime.LoopFigures;
+import dev.palisade.raft.jobs.LoopFigures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

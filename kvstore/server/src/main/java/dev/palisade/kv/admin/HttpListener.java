@@ -7,7 +7,7 @@ import dev.palisade.kv.http.Reply;
 import dev.palisade.kv.http.Request;
 import dev.palisade.kv.http.Routes;
 import dev.palisade.raft.QueueUse;
-import dev.palisade.raft.runtime.EventLoops;
+import dev.palisade.raft.jobs.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

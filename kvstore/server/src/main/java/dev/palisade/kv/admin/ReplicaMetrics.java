@@ -2,8 +2,8 @@ package dev.palisade.kv.admin;
 
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.jobs.LoopFigures;
 import dev.palisade.raft.replica.ReplicaFigures;
-import dev.palisade.raft.runtime.LoopFigures;
 import java.util.stream.Stream;
 
 /** The metrics of the replica: elections, log, replication, queues and threads. */

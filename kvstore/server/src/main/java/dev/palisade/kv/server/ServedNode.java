@@ -7,6 +7,7 @@ import dev.palisade.kv.admin.ObservedNode;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.disk.DiskRoom;
 import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.QueueUse;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.palisade.kv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.raft.runtime.LoopFigures;
+import dev.palisade.raft.jobs.LoopFigures;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package dev.palisade.raft.runtime;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Health;
+import dev.palisade.raft.jobs.LoopFigures;
 import dev.palisade.raft.transport.PeerFigures;
 import java.util.List;
 import java.util.SortedMap;

@@ -2,6 +2,7 @@ package dev.palisade.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.jobs.EventLoops;
 import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -7,6 +7,7 @@ import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.detect.DetectorSettings;
+import dev.palisade.raft.jobs.Halt;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.replica.PendingProposal;

@@ -13,6 +13,7 @@ import dev.palisade.proto.kv.LogLine;
 import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Verdict;
+import dev.palisade.raft.jobs.LowPriority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import dev.palisade.kv.admin.HeadroomSeries;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.observe.EdgeFigures.Share;
-import dev.palisade.raft.runtime.LoopFigures;
+import dev.palisade.raft.jobs.LoopFigures;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;

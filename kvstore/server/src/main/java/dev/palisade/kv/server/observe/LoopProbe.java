@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.observe;
 
-import dev.palisade.raft.runtime.LoopFigures;
+import dev.palisade.raft.jobs.LoopFigures;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;

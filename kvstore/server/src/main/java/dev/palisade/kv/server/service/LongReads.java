@@ -2,13 +2,13 @@ package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.read.RangeReader;
-import dev.palisade.kv.server.observe.LowPriority;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.store.ScratchFullException;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.LowPriority;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;

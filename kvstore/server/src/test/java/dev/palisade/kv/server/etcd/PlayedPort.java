@@ -15,7 +15,7 @@ import dev.palisade.kv.server.port.ClientScheduler;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
-import dev.palisade.raft.runtime.EventLoops;
+import dev.palisade.raft.jobs.EventLoops;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.raft.runtime.SystemTime;
 import dev.palisade.tls.Tls;

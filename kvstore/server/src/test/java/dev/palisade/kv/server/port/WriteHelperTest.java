@@ -3,7 +3,7 @@ package dev.palisade.kv.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.admission.Connections;
-import dev.palisade.raft.runtime.EventLoops;
+import dev.palisade.raft.jobs.EventLoops;
 import dev.palisade.raft.runtime.SystemTime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.observe;
+package dev.palisade.raft.jobs;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;

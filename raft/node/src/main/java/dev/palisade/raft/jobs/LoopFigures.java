@@ -1,4 +1,4 @@
-package dev.palisade.raft.runtime;
+package dev.palisade.raft.jobs;
 
 /**
  * The figures of an actor's thread, for observers.

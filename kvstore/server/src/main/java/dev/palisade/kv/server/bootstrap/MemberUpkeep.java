@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.bootstrap;
 
 import dev.palisade.kv.etcd.cluster.MemberIds;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -16,14 +16,14 @@ import java.nio.ByteBuffer;
  * Announces this node to its peers, and while it leads, requests what {@link NamedMembers} plans.
  * Thread-safe.
  */
-final class MemberUpkeep {
-  static final long EVERY_MILLIS = 100;
+public final class MemberUpkeep {
+  public static final long EVERY_MILLIS = 100;
 
   private final long clusterId;
   private final MemberAddress own;
   private final RaftNode<?> node;
 
-  MemberUpkeep(ServerConfig config, RaftNode<?> node) {
+  public MemberUpkeep(ServerConfig config, RaftNode<?> node) {
     this.node = node;
     clusterId = config.clusterId();
     own = config.own().address();
@@ -31,7 +31,7 @@ final class MemberUpkeep {
   }
 
   /** A change that is refused is planned again. */
-  void look() {
+  public void look() {
     Replica<?> replica = node.replica();
     var change =
         NamedMembers.next(
@@ -45,7 +45,7 @@ final class MemberUpkeep {
    * The members in this state. A joint configuration that is committed always ends in its new
    * voters.
    */
-  Membership appliedIn(KvStateMachine state) {
+  public Membership appliedIn(KvStateMachine state) {
     byte[] payload = state.membership();
     return payload == null
         ? node.replica().membership()
@@ -53,14 +53,14 @@ final class MemberUpkeep {
   }
 
   /** Whether this state has the name and the client URLs of this node, if it has any. */
-  boolean isPublishedIn(KvStateMachine state) {
+  public boolean isPublishedIn(KvStateMachine state) {
     return own.profile() == null
         || (state.membership() != null
             && NamedMembers.isPublished(appliedIn(state), node.replica().self(), own));
   }
 
   /** The id under which etcd's clients see this node, also before and after it is a member. */
-  long memberId() {
+  public long memberId() {
     NodeId self = node.replica().self();
     MemberAddress address = node.replica().membership().addresses().getOrDefault(self, own);
     return MemberIds.of(clusterId, self, address.profile() != null);

@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.disk;
 
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.kv.state.store.StoreException;
@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * memtables and take snapshots at once. Instead, each does in its turn what would soon be due.
  * Turns go by the wall clock; a wrong one costs only speed. One caller at a time.
  */
-final class Chores {
-  static final long EVERY_MILLIS = 500;
+public final class Chores {
+  public static final long EVERY_MILLIS = 500;
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final long TURN_MILLIS = 3_000;
@@ -32,12 +32,12 @@ final class Chores {
   private long round;
   private long looks;
 
-  Chores(Replica<?> replica, StateStorage storage) {
+  public Chores(Replica<?> replica, StateStorage storage) {
     this.replica = replica;
     this.storage = storage;
   }
 
-  void look() {
+  public void look() {
     int rank = replica.membership().voters().indexOf(replica.self());
     long wallMillis = System.currentTimeMillis();
     long now = Math.floorDiv(wallMillis - rank * TURN_MILLIS, TURNS * TURN_MILLIS);

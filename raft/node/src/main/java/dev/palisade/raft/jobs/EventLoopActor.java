@@ -1,7 +1,7 @@
-package dev.palisade.raft.runtime;
+package dev.palisade.raft.jobs;
 
-import dev.palisade.raft.runtime.ActorThread.Deadline;
-import dev.palisade.raft.runtime.ActorThread.Turn;
+import dev.palisade.raft.jobs.ActorThread.Deadline;
+import dev.palisade.raft.jobs.ActorThread.Turn;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a passive actor on a network thread, so that a message is read, handled and answered without
  * waking another thread. Its turns must not block. If a turn fails, it halts the process.
  */
-final class EventLoopActor {
+public final class EventLoopActor {
   /** After this many turns, the thread reads its sockets before the actor continues. */
   private static final int MOST_TURNS_IN_A_ROW = 3;
 
@@ -44,20 +44,20 @@ final class EventLoopActor {
   private @Nullable Future<?> timer;
   private long timerNanos;
 
-  EventLoopActor(String name, EventExecutor loop, Halt halt) {
+  public EventLoopActor(String name, EventExecutor loop, Halt halt) {
     this.name = name;
     this.loop = loop;
     this.halt = halt;
   }
 
-  void start(Turn turn, Deadline deadline) {
+  public void start(Turn turn, Deadline deadline) {
     this.turn = turn;
     this.deadline = deadline;
     loop.execute(run);
   }
 
   /** Requests a turn, which never runs within this call. Any thread; a request is never lost. */
-  void signal() {
+  public void signal() {
     isSignalled = true;
     if (!isDue.get() && isDue.compareAndSet(false, true)) {
       try {
@@ -69,7 +69,7 @@ final class EventLoopActor {
   }
 
   /** Returns after the last turn. Call it before the loop ends. */
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     hasEnded = true;
     if (!loop.inEventLoop()) {
       var _ = loop.submit(() -> {}).await();
@@ -77,7 +77,7 @@ final class EventLoopActor {
   }
 
   /** What this actor does now, and how busy it was. Any thread. */
-  LoopFigures figures() {
+  public LoopFigures figures() {
     long began = runNanos.get();
     long running = began == IDLE ? 0 : Math.max(0, System.nanoTime() - began);
     return new LoopFigures(name, !hasEnded && !loop.isShuttingDown(), running, busyNanos.get());

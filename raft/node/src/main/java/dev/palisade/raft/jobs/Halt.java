@@ -1,4 +1,4 @@
-package dev.palisade.raft.runtime;
+package dev.palisade.raft.jobs;
 
 /** Ends the process when a replica can no longer be trusted. */
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package dev.palisade.raft.runtime;
+package dev.palisade.raft.jobs;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,17 +8,17 @@ import java.util.concurrent.locks.LockSupport;
  * The thread of a passive actor. It runs turns while there is something to do, then sleeps until it
  * gets a signal or the deadline passes. If a turn fails, it halts the process.
  */
-final class ActorThread {
+public final class ActorThread {
   /** One turn. */
   @FunctionalInterface
-  interface Turn {
+  public interface Turn {
     /** Whether there was anything to do. */
     boolean run() throws Exception;
   }
 
   /** When the next turn is due without a signal, in monotonic nanoseconds. */
   @FunctionalInterface
-  interface Deadline {
+  public interface Deadline {
     /** For actors that wait for signals only. */
     Deadline NEVER = () -> Long.MAX_VALUE;
 
@@ -38,12 +38,12 @@ final class ActorThread {
   private volatile boolean stopping;
   private volatile Thread thread = Thread.currentThread();
 
-  ActorThread(String name, Halt halt) {
+  public ActorThread(String name, Halt halt) {
     this.name = name;
     this.halt = halt;
   }
 
-  void start(Turn turn, Deadline deadline) {
+  public void start(Turn turn, Deadline deadline) {
     Thread started = Thread.ofPlatform().name(name).daemon().unstarted(() -> loop(turn, deadline));
     thread = started;
     started.start();
@@ -53,14 +53,14 @@ final class ActorThread {
    * Requests a turn. Any thread may call this. A request is never lost, and is cheap if a turn is
    * already due.
    */
-  void signal() {
+  public void signal() {
     if (!signalled.get() && signalled.compareAndSet(false, true)) {
       LockSupport.unpark(thread);
     }
   }
 
   /** Ends the thread after the current turn. */
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     stopping = true;
     LockSupport.unpark(thread);
     if (thread != Thread.currentThread()) {
@@ -69,7 +69,7 @@ final class ActorThread {
   }
 
   /** What this thread does now, and how busy it was. Any thread. */
-  LoopFigures figures() {
+  public LoopFigures figures() {
     long began = turnNanos.get();
     long turn = began == IDLE ? 0 : Math.max(0, System.nanoTime() - began);
     return new LoopFigures(name, thread.isAlive(), turn, busyNanos.get());

@@ -1,10 +1,9 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.port;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.forward.Peers;
-import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.proto.forward.ForwardFrame;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Shares;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * clients, so that they do not delay heartbeats. A frame that is unreadable, or for which there is
  * no room, is dropped; the edge makes up for lost frames. Thread-safe.
  */
-final class PeerCalls implements Peers {
+public final class PeerCalls implements Peers {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   /**
@@ -41,14 +40,14 @@ final class PeerCalls implements Peers {
   /**
    * @param thread the one that serves clients
    */
-  PeerCalls(CallLinks links, Executor thread, ClientLoop clients) {
+  public PeerCalls(CallLinks links, Executor thread, ClientLoop clients) {
     this.links = links;
     this.thread = thread;
     this.clients = clients;
   }
 
   /** From now on, the frames of other nodes go to this edge. */
-  void serve(Edge edge) {
+  public void serve(Edge edge) {
     links.listen(
         new CallLinks.Listener() {
           @Override

@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.observe;
 
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.server.config.NodeTls;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a node from being ready while it cannot serve with its certificate, and warns if only some
  * callers would refuse it. One caller at a time.
  */
-final class CertificateWatch {
+public final class CertificateWatch {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   private final NodeTls tls;
@@ -24,13 +24,13 @@ final class CertificateWatch {
   private final Consumer<HealthCheck> checked;
   private @Nullable HealthCheck logged;
 
-  CertificateWatch(NodeTls tls, BooleanSupplier hasPeers, Consumer<HealthCheck> checked) {
+  public CertificateWatch(NodeTls tls, BooleanSupplier hasPeers, Consumer<HealthCheck> checked) {
     this.tls = tls;
     this.hasPeers = hasPeers;
     this.checked = checked;
   }
 
-  void look() {
+  public void look() {
     Instant now = Instant.now();
     Optional<String> blocking = first(each -> each.blockingProblem(now, hasPeers.getAsBoolean()));
     Optional<String> problem = blocking.or(() -> first(each -> each.problem(now)));

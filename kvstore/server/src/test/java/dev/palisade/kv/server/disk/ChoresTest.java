@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

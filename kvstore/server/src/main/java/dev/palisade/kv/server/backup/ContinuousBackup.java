@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.backup;
 
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.ship.Keeper;
@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs each actor of the backup on a thread of its own, and says how it fares. Thread-safe. */
-final class ContinuousBackup implements AutoCloseable {
+public final class ContinuousBackup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.backup");
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final Duration LAST_TURN = Duration.ofSeconds(5);
@@ -74,7 +74,7 @@ final class ContinuousBackup implements AutoCloseable {
   private volatile boolean isClosing;
 
   /** Checks the key and that there are credentials, but does not use the target yet. */
-  ContinuousBackup(ServerConfig config, BackupSettings settings) throws IOException {
+  public ContinuousBackup(ServerConfig config, BackupSettings settings) throws IOException {
     this.config = config;
     this.settings = settings;
     key = settings.keyFile() == null ? null : readKey(settings.keyFile());
@@ -94,7 +94,7 @@ final class ContinuousBackup implements AutoCloseable {
   /**
    * @param hasRoom whether the disk can hold a backlog
    */
-  void start(
+  public void start(
       Replica<?> replica,
       NodeStorage storage,
       Supplier<KvStateMachine> state,
@@ -235,7 +235,7 @@ final class ContinuousBackup implements AutoCloseable {
     return state.getProblem().isEmpty() && state.getWarningsCount() == 0;
   }
 
-  BackupState state() {
+  public BackupState state() {
     Actors now = actors;
     BackupState.Builder state = BackupState.newBuilder();
     if (now == null) {

@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.backup;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.rehearsal.Reference;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the {@link Rehearser} to this node. One thread runs its turns. */
-final class Rehearsals implements RehearsingNode {
+public final class Rehearsals implements RehearsingNode {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.backup");
   private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -53,7 +53,7 @@ final class Rehearsals implements RehearsingNode {
   }
 
   /** Removes what a killed node has left, also if it no longer rehearses. */
-  static void removeScratch(Path data) {
+  public static void removeScratch(Path data) {
     try {
       DurableFiles.delete(scratch(data));
     } catch (IOException | UncheckedIOException e) {

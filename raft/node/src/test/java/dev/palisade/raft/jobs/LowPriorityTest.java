@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.observe;
+package dev.palisade.raft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

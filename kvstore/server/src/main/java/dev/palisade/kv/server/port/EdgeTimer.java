@@ -1,9 +1,8 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.node.Leadership;
-import dev.palisade.kv.server.port.ClientPort;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A thread that runs periodic work of the edge. */
-final class EdgeTimer implements AutoCloseable {
+public final class EdgeTimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final long CONNECTIONS_ROUND_MILLIS = 5_000;
   private static final long JOIN_SECONDS = 10;
@@ -30,7 +29,7 @@ final class EdgeTimer implements AutoCloseable {
    * @param name of the thread
    * @param broken gets the name and a failure, after which this node must stop
    */
-  EdgeTimer(String name, BiConsumer<String, Throwable> broken) {
+  public EdgeTimer(String name, BiConsumer<String, Throwable> broken) {
     this.broken = e -> broken.accept(name, e);
     thread =
         Executors.newSingleThreadScheduledExecutor(
@@ -38,11 +37,11 @@ final class EdgeTimer implements AutoCloseable {
   }
 
   /** Runs delayed tasks of others. */
-  ScheduledExecutorService thread() {
+  public ScheduledExecutorService thread() {
     return thread;
   }
 
-  void start(Edge edge, Connections connections, Leadership leadership, ClientPort port) {
+  public void start(Edge edge, Connections connections, Leadership leadership, ClientPort port) {
     Runnable tick =
         () -> {
           edge.tick();
@@ -79,7 +78,7 @@ final class EdgeTimer implements AutoCloseable {
   }
 
   /** Runs this work again and again; a failure stops the node. */
-  void every(long millis, Runnable work) {
+  public void every(long millis, Runnable work) {
     after(
         () -> {
           guarded(work);

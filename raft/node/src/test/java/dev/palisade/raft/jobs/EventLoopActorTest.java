@@ -1,8 +1,8 @@
-package dev.palisade.raft.runtime;
+package dev.palisade.raft.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.raft.runtime.ActorThread.Deadline;
+import dev.palisade.raft.jobs.ActorThread.Deadline;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;

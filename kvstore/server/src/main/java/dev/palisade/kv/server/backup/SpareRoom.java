@@ -1,9 +1,10 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.backup;
 
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
 import dev.palisade.kv.backup.restore.ScratchRestore;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.server.disk.DiskRoom;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;

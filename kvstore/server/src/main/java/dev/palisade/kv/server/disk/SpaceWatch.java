@@ -1,4 +1,4 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.disk;
 
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.admission.Space;
@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * none hands leadership over, since another node may have more. A node with too little frees the
  * space of what was deleted. One caller at a time.
  */
-final class SpaceWatch {
-  static final long EVERY_MILLIS = 500;
+public final class SpaceWatch {
+  public static final long EVERY_MILLIS = 500;
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
@@ -59,7 +59,7 @@ final class SpaceWatch {
 
   private volatile boolean awaitsSnapshot;
 
-  SpaceWatch(
+  public SpaceWatch(
       ServerConfig config,
       StateStorage storage,
       Supplier<KvStateMachine> machine,
@@ -73,7 +73,7 @@ final class SpaceWatch {
     this.replica = node.replica();
   }
 
-  void look() {
+  public void look() {
     Usage disk = disk();
     Usage state = state();
     if (disk.limitBytes() > 0) {

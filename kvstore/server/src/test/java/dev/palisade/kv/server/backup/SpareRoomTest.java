@@ -1,8 +1,9 @@
-package dev.palisade.kv.server;
+package dev.palisade.kv.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.server.disk.DiskRoom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

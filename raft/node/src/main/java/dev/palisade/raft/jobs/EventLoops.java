@@ -1,4 +1,4 @@
-package dev.palisade.raft.runtime;
+package dev.palisade.raft.jobs;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
