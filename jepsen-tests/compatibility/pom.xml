@@ -156,14 +156,6 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Two classes at a time: the build ends with this module. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <!-- Tests of real processes start them from the command's build folder, as its own tests do. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

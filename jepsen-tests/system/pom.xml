@@ -118,8 +118,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Two classes at a time: each also waits for elections, time-outs and disks. -->
-          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <palisade.home>${palisade.built}</palisade.home>
           </systemPropertyVariables>

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.client.Bytes;
@@ -26,7 +25,7 @@ import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.keys.StoredKeys;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,15 +157,14 @@ class ContinuousBackupIT {
             .isEqualTo(moment.content);
       }
     }
-    try (TemporaryCluster fresh = TemporaryCluster.create(1)) {
+    try (ProcessCluster fresh = ProcessCluster.create(1)) {
       String time = HlcText.show(newest & ~0xffffL) + "+" + (newest & 0xffff);
-      Clusters.restore(
+      fresh.restore(
           new Run.Place(folder, System.getenv(), new byte[0], 0),
-          fresh.cluster(),
           target,
           "--key-file=" + key,
           "--at-time=" + time);
-      try (PalisadeClient client = Clusters.client(Clusters.start(fresh))) {
+      try (PalisadeClient client = fresh.start().client()) {
         acknowledged.values().removeIf(nanos -> nanos > safeNanos);
         assertThat(acknowledged).isNotEmpty();
         client
@@ -179,16 +177,16 @@ class ContinuousBackupIT {
 
   /** Kills all nodes after the faults, and returns the time that those give. */
   private long liveAndDie(String target, Path key, Faults faults) throws Exception {
-    try (TemporaryCluster old = TemporaryCluster.create(3);
+    try (ProcessCluster old = ProcessCluster.create(3);
         ExecutorService threads = Executors.newSingleThreadExecutor();
-        PalisadeClient client = Clusters.client(old.cluster())) {
+        PalisadeClient client = old.client()) {
       old.configure(
           "backup-to=" + target,
           "backup-key-file=" + key,
           "segment-bytes=1048576",
           "snapshot-log-bytes=1048576",
           "snapshot-keep-log-bytes=0");
-      LocalCluster cluster = Clusters.start(old);
+      LocalCluster cluster = old.start().cluster();
       awaitBackup(client, cluster);
       Future<?> load = threads.submit(() -> load(client));
       try {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.NodeStatus;
@@ -15,7 +14,7 @@ import dev.palisade.kv.backup.archive.Base;
 import dev.palisade.kv.backup.archive.LogPiece;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,12 +63,12 @@ class DamagedBucketIT {
 
   private void trial(String setting, Damage... kinds) throws Exception {
     try (SeaweedServer s3 = SeaweedServer.start(Files.createDirectory(folder.resolve("s3")));
-        TemporaryCluster temporary = TemporaryCluster.create(3);
-        PalisadeClient client = Clusters.client(temporary.cluster());
+        ProcessCluster temporary = ProcessCluster.create(3);
+        PalisadeClient client = temporary.client();
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         ArchiveTarget target = ArchiveTarget.open(addressOf(s3), System.getenv())) {
       temporary.configure("backup-to=" + addressOf(s3), "backup-check-seconds=0", setting);
-      LocalCluster cluster = Clusters.start(temporary);
+      LocalCluster cluster = temporary.start().cluster();
       var _ = load.scheduleWithFixedDelay(() -> putSome(client), 0, 200, TimeUnit.MILLISECONDS);
       await()
           .until(
@@ -98,7 +97,7 @@ class DamagedBucketIT {
         System.out.printf(
             "%s %s: repaired after %.1f s%n", kind, object, (System.nanoTime() - began) / 1e9);
         Run.Place place = new Run.Place(folder, System.getenv(), new byte[0], 0);
-        assertThat(Run.ok(Clusters.run(place, cluster, "snapshot", "rehearse", addressOf(s3))))
+        assertThat(Run.ok(temporary.run(place, "snapshot", "rehearse", addressOf(s3))))
             .contains("equals the cluster's");
       }
     }

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PutResult;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,9 +26,9 @@ class ForeignPastIT {
 
   @BeforeAll
   static void archive() throws Exception {
-    try (TemporaryCluster old = TemporaryCluster.create(1)) {
+    try (ProcessCluster old = ProcessCluster.create(1)) {
       old.configure("backup-to=" + Files.createDirectory(folder.resolve("archive")));
-      try (PalisadeClient client = Clusters.client(Clusters.start(old))) {
+      try (PalisadeClient client = old.start().client()) {
         putAndAwaitBackup(client, old.cluster(), "first");
         beforeFork = client.put("app/mode", "shared").revision();
         afterFork = putAndAwaitBackup(client, old.cluster(), "foreign");
@@ -54,8 +53,8 @@ class ForeignPastIT {
 
   @Test
   void aStrangerTakesTheKeysOnlyOnRequest() throws Exception {
-    try (TemporaryCluster stranger = TemporaryCluster.create(1);
-        PalisadeClient client = Clusters.client(Clusters.start(stranger))) {
+    try (ProcessCluster stranger = ProcessCluster.create(1);
+        PalisadeClient client = stranger.start().client()) {
       client.put("app/mode", "own");
 
       assertThat(rewind(stranger, beforeFork).err())
@@ -77,9 +76,9 @@ class ForeignPastIT {
 
   @Test
   void aRestoredClusterHasThePastOfItsAncestorAlsoAfterTheFork() throws Exception {
-    try (TemporaryCluster child = TemporaryCluster.create(1)) {
-      Clusters.restore(Run.in(folder), child.cluster(), "archive", "--at-revision=" + beforeFork);
-      try (PalisadeClient client = Clusters.client(Clusters.start(child))) {
+    try (ProcessCluster child = ProcessCluster.create(1)) {
+      child.restore(Run.in(folder), "archive", "--at-revision=" + beforeFork);
+      try (PalisadeClient client = child.start().client()) {
         client.put("app/mode", "own");
         ok(rewind(child, afterFork));
         assertThat(mode(child)).isEqualTo("foreign");
@@ -94,14 +93,9 @@ class ForeignPastIT {
 
   @Test
   void aCopyWithTheSameIdentityRefusesTheMomentsAfterItDiverged() throws Exception {
-    try (TemporaryCluster copy = TemporaryCluster.create(1)) {
-      Clusters.restore(
-          Run.in(folder),
-          copy.cluster(),
-          "archive",
-          "--at-revision=" + beforeFork,
-          "--keep-revisions");
-      try (PalisadeClient client = Clusters.client(Clusters.start(copy))) {
+    try (ProcessCluster copy = ProcessCluster.create(1)) {
+      copy.restore(Run.in(folder), "archive", "--at-revision=" + beforeFork, "--keep-revisions");
+      try (PalisadeClient client = copy.start().client()) {
         assertThat(rewind(copy, afterFork).err()).contains("has not reached revision");
 
         client.put("app/mode", "own");
@@ -117,16 +111,16 @@ class ForeignPastIT {
     }
   }
 
-  private static Run rewind(TemporaryCluster cluster, long revision) {
+  private static Run rewind(ProcessCluster cluster, long revision) {
     return run(
         cluster, "rewind", "app/", "--archive=archive", "--at-revision=" + revision, "--yes");
   }
 
-  private static String mode(TemporaryCluster cluster) {
+  private static String mode(ProcessCluster cluster) {
     return ok(run(cluster, "get", "app/mode"));
   }
 
-  private static Run run(TemporaryCluster cluster, String... words) {
-    return Clusters.run(Run.in(folder), cluster.cluster(), words);
+  private static Run run(ProcessCluster cluster, String... words) {
+    return cluster.run(Run.in(folder), words);
   }
 }

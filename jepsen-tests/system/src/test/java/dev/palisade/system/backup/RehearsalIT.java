@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.cli.Repository;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
@@ -18,7 +17,7 @@ import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.SnapshotManifest;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,15 +42,15 @@ class RehearsalIT {
   @Test
   void aFlippedByteIsFoundAndRepairedAndTheResultOutlivesAKill() throws Exception {
     Path target = Files.createDirectory(folder.resolve("target"));
-    try (TemporaryCluster temporary = TemporaryCluster.create(3);
-        PalisadeClient client = Clusters.client(temporary.cluster())) {
+    try (ProcessCluster temporary = ProcessCluster.create(3);
+        PalisadeClient client = temporary.client()) {
       temporary.configure(
           "backup-to=" + target,
           "backup-check-seconds=0",
           "backup-rehearse-seconds=2",
           "canary-seconds=0",
           "compare-states-seconds=0");
-      LocalCluster cluster = Clusters.start(temporary);
+      LocalCluster cluster = temporary.start().cluster();
       awaitSuccess(client, cluster);
       awaitSuccess(client, cluster); // The first write may be in the snapshot, and in no piece.
       Path home = target.resolve(DurableFiles.names(target).getFirst());
@@ -80,22 +79,22 @@ class RehearsalIT {
                   assertThat(logs(cluster))
                       .containsPattern("its rows say .* sends a new snapshot"));
       awaitSuccess(client, cluster);
-      assertThat(Run.ok(run(cluster, "snapshot", "rehearse", "target")))
+      assertThat(Run.ok(run(temporary, "snapshot", "rehearse", "target")))
           .contains("equals the cluster's");
-      assertThat(run(cluster, "health").out()).contains("repairs: ", "rehearsal: last succeeded");
-      anotherClustersArchiveIsRefused(cluster);
+      assertThat(run(temporary, "health").out()).contains("repairs: ", "rehearsal: last succeeded");
+      anotherClustersArchiveIsRefused(temporary);
 
       long rehearsed = awaitSuccess(client, cluster);
       cluster.killAll();
       Path left = Files.createDirectories(cluster.folder().resolve("node-1/data/rehearsal.tmp/1"));
       temporary.configure("backup-to=" + target);
-      Clusters.start(temporary);
+      temporary.start();
       awaitRehearsed(rehearsed, client, cluster);
       assertThat(left).doesNotExist();
     }
   }
 
-  private void anotherClustersArchiveIsRefused(LocalCluster cluster) throws IOException {
+  private void anotherClustersArchiveIsRefused(ProcessCluster cluster) throws IOException {
     Files.writeString(folder.resolve("key"), "ab".repeat(32));
     Path other = Repository.root().resolve("kvstore/cli/src/test/resources/archive-1");
     Run refused =
@@ -159,8 +158,8 @@ class RehearsalIT {
     return all.toString();
   }
 
-  private Run run(LocalCluster cluster, String... words) {
-    return Clusters.run(Run.in(folder), cluster, words);
+  private Run run(ProcessCluster cluster, String... words) {
+    return cluster.run(Run.in(folder), words);
   }
 
   private static ConditionFactory await() {

@@ -9,7 +9,6 @@ import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.Lifetime;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
@@ -21,6 +20,7 @@ import dev.palisade.client.TakenSnapshot;
 import dev.palisade.client.WriteOptions;
 import dev.palisade.kv.state.store.RevisionJump;
 import dev.palisade.system.Pace;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class SnapshotIT {
   @Test
   @Tag("slow")
   void aNodeFarBehindIsCaughtUpByASnapshotWhileClientsGoOn() throws Exception {
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       LocalCluster cluster = started(throwAway.cluster());
       List<String> endpoints = cluster.file().clientEndpoints();
@@ -106,7 +106,7 @@ class SnapshotIT {
     Run.Place place = Run.in(folder);
     String live;
     FenceToken oldToken;
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       LocalCluster cluster = started(throwAway.cluster());
       List<String> endpoints = cluster.file().clientEndpoints();
@@ -228,7 +228,7 @@ class SnapshotIT {
   void oneNodesDataBeginsANewClusterOfOne() throws Exception {
     Run.Place place = Run.in(folder);
     FenceToken oldToken;
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
+    try (ProcessCluster throwAway = ProcessCluster.create(3)) {
       LocalCluster cluster = started(throwAway.cluster());
       try (PalisadeClient client =
           PalisadeClient.builder()

@@ -6,11 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +26,10 @@ class DamagedLeaderIT {
 
   @Test
   void createIfAbsentDoesNotReplaceTheKeyAndTheNodeIsRepaired() throws Exception {
-    try (TemporaryCluster temporary = TemporaryCluster.create(3)) {
+    try (ProcessCluster temporary = ProcessCluster.create(3)) {
       // Nothing but the transaction may find the damage, or depose the damaged leader.
-      Clusters.keepLeader(temporary, "canary-seconds=0", "compare-states-seconds=0");
-      LocalCluster cluster = temporary.cluster();
-      LocalClusterStart.startAll(cluster);
+      temporary.keepLeader("canary-seconds=0", "compare-states-seconds=0");
+      LocalCluster cluster = temporary.start().cluster();
       List<String> endpoints = cluster.file().clientEndpoints();
       try (PalisadeClient client =
           PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build()) {

@@ -9,11 +9,11 @@ import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.cli.local.ServerProgram;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.ReadOptions;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class EmptyFolderIT {
     }
   }
 
-  private final TemporaryCluster temporary = TemporaryCluster.create(3);
+  private final ProcessCluster temporary = ProcessCluster.create(3);
   private final LocalCluster cluster = temporary.cluster();
   private final List<String> endpoints = cluster.file().clientEndpoints();
   private final List<Process> processes = new ArrayList<>();

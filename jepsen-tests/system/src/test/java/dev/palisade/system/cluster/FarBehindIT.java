@@ -9,13 +9,12 @@ import dev.palisade.cli.bench.Load;
 import dev.palisade.cli.bench.LoadResult;
 import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,14 +87,14 @@ class FarBehindIT {
 
   @Test
   void aNodeThatTheLogDoesNotReachIsCaughtUpByASnapshotUnderLoad() throws Exception {
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
         ExecutorService threads = Executors.newSingleThreadExecutor()) {
       LocalCluster cluster = started(throwAway.cluster());
       List<String> endpoints = cluster.file().clientEndpoints();
       int leader = LocalClusterStart.awaitLeader(cluster, START);
       int away = leader % 3 + 1;
       cluster.kill(away);
-      try (PalisadeClient client = Clusters.client(throwAway.cluster())) {
+      try (PalisadeClient client = throwAway.client()) {
         fill(client);
         letTheLogGo(endpoints, away);
         Measured before = new Measured();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.FenceToken;
 import dev.palisade.client.FencedException;
@@ -18,7 +17,7 @@ import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Guard;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.PutRequest;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -40,10 +39,9 @@ class FencesAcrossFaultsIT {
   @Test
   @Tag("slow")
   void deadTokensStayDeadAfterALeaderIsKilledAndAfterAllAreRestarted() throws Exception {
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
-        PalisadeClient client = Clusters.client(throwAway.cluster())) {
-      LocalCluster cluster = throwAway.cluster();
-      LocalClusterStart.startAll(cluster);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
+        PalisadeClient client = throwAway.client()) {
+      LocalCluster cluster = throwAway.start().cluster();
       int leader = LocalClusterStart.awaitLeader(cluster, START);
       FenceToken stale = client.fences().grant("f", "worker-a");
       FenceToken live = client.fences().grant("f", "worker-b");

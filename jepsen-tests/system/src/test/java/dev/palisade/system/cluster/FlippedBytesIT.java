@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.NodeStatus;
@@ -13,6 +12,7 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.ReadOptions;
 import dev.palisade.system.Pace;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -120,7 +120,7 @@ class FlippedBytesIT {
   }
 
   private void inACluster(Trial trial, String foundText) throws Exception {
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       LocalCluster cluster = started(throwAway.cluster());
       List<String> endpoints = cluster.file().clientEndpoints();

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.palisade.cli.QueueingSubscriber;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.Changes;
 import dev.palisade.client.ClientClosedException;
@@ -24,6 +22,7 @@ import dev.palisade.client.Watch;
 import dev.palisade.client.WatchIterator;
 import dev.palisade.client.WatchOptions;
 import dev.palisade.client.WriteOptions;
+import dev.palisade.system.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,32 +35,30 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The publishers of the Java client, against a real node. */
+/** The publishers of the Java client, against real nodes. */
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ResourceLock(ProcessCluster.SHARED)
 class JavaClientIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final TemporaryCluster temporary = TemporaryCluster.create(1);
+  private final ProcessCluster nodes = ProcessCluster.shared();
   private final PalisadeClient client;
 
   JavaClientIT() throws Exception {
-    LocalClusterStart.startAll(temporary.cluster());
-    LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+
     client = settings().build();
   }
 
   private PalisadeClientBuilder settings() {
-    return PalisadeClient.builder()
-        .endpoints(temporary.cluster().file().clientEndpoints())
-        .timeout(PATIENCE);
+    return PalisadeClient.builder().endpoints(nodes.endpoints()).timeout(PATIENCE);
   }
 
   @AfterAll
   void end() {
     client.close();
-    temporary.close();
   }
 
   @Test

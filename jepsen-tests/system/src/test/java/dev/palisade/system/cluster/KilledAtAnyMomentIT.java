@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.system.Pace;
+import dev.palisade.system.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,11 +53,9 @@ class KilledAtAnyMomentIT {
             + "; again with the command that CONTRIBUTING.md names, and -Dpalisade.seed="
             + seed);
     Random random = new Random(seed);
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
-      LocalCluster cluster = throwAway.cluster();
-      LocalClusterStart.startAll(cluster);
-      LocalClusterStart.awaitLeader(cluster, START);
+      LocalCluster cluster = throwAway.start().cluster();
       List<PalisadeClient> clients = new ArrayList<>();
       List<Future<Counters>> books = new ArrayList<>();
       try {

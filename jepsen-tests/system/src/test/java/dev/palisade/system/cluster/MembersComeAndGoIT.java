@@ -15,8 +15,8 @@ import dev.palisade.client.FencedException;
 import dev.palisade.client.KeyValue;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
-import dev.palisade.system.Clusters;
 import dev.palisade.system.Pace;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class MembersComeAndGoIT {
     up(3);
     LocalCluster cluster = cluster();
     try (ExecutorService threads = Executors.newSingleThreadExecutor();
-        PalisadeClient client = Clusters.client(cluster)) {
+        PalisadeClient client = ProcessCluster.clientOf(cluster)) {
       FenceToken stale = client.fences().grant("job", "first holder");
       FenceToken live = client.fences().grant("job", "second holder");
       Future<?> load = threads.submit(() -> writeUntilStopped(client, live));
@@ -110,7 +110,7 @@ class MembersComeAndGoIT {
     up(5);
     LocalCluster cluster = cluster();
     try (ExecutorService threads = Executors.newSingleThreadExecutor();
-        PalisadeClient client = Clusters.client(cluster)) {
+        PalisadeClient client = ProcessCluster.clientOf(cluster)) {
       FenceToken live = client.fences().grant("job", "holder");
       Future<?> load = threads.submit(() -> writeUntilStopped(client, live));
       awaitWrites(load);
@@ -237,7 +237,8 @@ class MembersComeAndGoIT {
   }
 
   private Run palisade(String... args) {
-    return Clusters.run(
-        Run.in(folder).with("PALISADE_DIR", folder().toString()), List.of(args), "--timeout=60s");
+    return Run.in(folder)
+        .with("PALISADE_DIR", folder().toString())
+        .palisade(List.of(args), "--timeout=60s");
   }
 }

@@ -8,8 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.proto.etcd.Compare;
@@ -28,7 +26,7 @@ import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.raft.FeatureLevel;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -51,12 +49,12 @@ import org.junit.jupiter.api.Timeout;
 class ThroughAFollowerIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-  @AutoClose private static TemporaryCluster temporary;
+  @AutoClose private static ProcessCluster nodes;
 
-  private final LocalCluster cluster = temporary.cluster();
-  private final int leader = LocalClusterStart.awaitLeader(cluster, PATIENCE);
+  private final LocalCluster cluster = nodes.cluster();
+  private final int leader = nodes.awaitLeader();
   private final ClusterFile.Node follower = cluster.file().node(leader % 3 + 1);
-  private final PalisadeClient client = Clusters.client(cluster);
+  private final PalisadeClient client = nodes.client();
   private final ManagedChannel nativePort = channelTo(follower.clientEndpoint());
   private final ManagedChannel etcdPort = channelTo(follower.etcdEndpoint().orElseThrow());
   private final KVGrpc.KVBlockingStub etcd =
@@ -66,12 +64,10 @@ class ThroughAFollowerIT {
 
   @BeforeAll
   static void start() throws Exception {
-    temporary = TemporaryCluster.create(3);
     // The follower stays one, and still believes in its leader while that is paused.
-    temporary.configure(
-        "election-timeout-millis=3000", "disk-deadline-millis=60000", "evacuate-leader=false");
-    try (PalisadeClient observer = Clusters.client(Clusters.start(temporary))) {
-      for (String node : temporary.cluster().file().clientEndpoints()) {
+    nodes = ProcessCluster.create(3).keepLeader();
+    try (PalisadeClient observer = nodes.start().client()) {
+      for (String node : nodes.endpoints()) {
         await("the newest feature level at " + node)
             .atMost(PATIENCE)
             .until(() -> observer.status(node).featureLevel() == FeatureLevel.newest());

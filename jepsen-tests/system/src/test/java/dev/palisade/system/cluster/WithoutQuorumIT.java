@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.system.ProcessCluster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -18,16 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class WithoutQuorumIT {
-  private static final Duration START = Duration.ofSeconds(60);
 
   @TempDir private Path folder = Path.of("");
 
   @Test
   void oneOfThreeNodesRefusesWritesAndLinearizableReadsButAnswersStaleOnes() throws Exception {
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3)) {
-      LocalClusterStart.startAll(throwAway.cluster());
-      int leader = LocalClusterStart.awaitLeader(throwAway.cluster(), START);
-      String endpoints = String.join(",", throwAway.cluster().file().clientEndpoints());
+    try (ProcessCluster throwAway = ProcessCluster.create(3)) {
+      throwAway.start();
+      int leader = throwAway.awaitLeader();
+      String endpoints = String.join(",", throwAway.endpoints());
       Run.Place place = Run.in(folder).with("PALISADE_ENDPOINTS", endpoints);
       assertThat(place.palisade("put", "a", "1").exitCode()).isEqualTo(ExitCode.OK);
       int survivor = leader; // The hardest case: it leads until it notices.
@@ -48,8 +45,7 @@ class WithoutQuorumIT {
       Run status = place.palisade("status", "--timeout=1s");
       assertThat(status.exitCode()).isEqualTo(ExitCode.UNHEALTHY);
 
-      LocalClusterStart.startAll(throwAway.cluster());
-      LocalClusterStart.awaitLeader(throwAway.cluster(), START);
+      throwAway.start();
       assertThat(place.palisade("put", "b", "1").exitCode()).isEqualTo(ExitCode.OK);
     }
   }

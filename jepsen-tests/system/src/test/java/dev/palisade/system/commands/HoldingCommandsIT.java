@@ -5,50 +5,35 @@ import static org.awaitility.Awaitility.await;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.LeaseState;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Leases, locks and elections against one cluster; each test uses names of its own. */
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ResourceLock(ProcessCluster.SHARED)
 class HoldingCommandsIT {
   @TempDir private Path folder = Path.of("");
-  private final TemporaryCluster throwAway;
+  private final ProcessCluster nodes;
   private final String endpoints;
 
   HoldingCommandsIT() throws Exception {
-    throwAway = TemporaryCluster.create(3);
-    endpoints = String.join(",", throwAway.cluster().file().clientEndpoints());
-  }
-
-  @BeforeAll
-  void start() throws Exception {
-    Clusters.keepLeader(throwAway);
-    LocalClusterStart.startAll(throwAway.cluster());
-    // Three JVMs start at once, which takes long on a busy machine.
-    LocalClusterStart.awaitLeader(throwAway.cluster(), Duration.ofMinutes(4));
-  }
-
-  @AfterAll
-  void end() {
-    throwAway.close();
+    nodes = ProcessCluster.shared();
+    endpoints = String.join(",", nodes.endpoints());
   }
 
   @Test
@@ -75,7 +60,7 @@ class HoldingCommandsIT {
 
   @Test
   void anIdOfEtcdctlNeverNamesAnotherLease() {
-    try (PalisadeClient client = Clusters.client(throwAway.cluster())) {
+    try (PalisadeClient client = nodes.client()) {
       for (long id : new long[] {10, 0x10, 0x6a, 1234567890123456L, 0x1234567890123456L}) {
         client.leases().grantUnrenewed(id, Duration.ofHours(1));
       }
@@ -123,7 +108,7 @@ class HoldingCommandsIT {
 
   @Test
   void aSharedLockAdmitsReadersAndKeepsAWriterOut() throws IOException {
-    try (PalisadeClient client = Clusters.client(throwAway.cluster());
+    try (PalisadeClient client = nodes.client();
         LockHandle reader = client.locks().acquire("l3", AcquireOptions.standard().shared())) {
       ok("lock", "l3", "--shared", "--no-wait", "--", "sh", "-c", "echo $PALISADE_TOKEN > token");
       assertThat(Long.parseLong(text("token"))).isGreaterThan(reader.token().token());

@@ -4,22 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
 import dev.palisade.client.WriteOptions;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * The commands for keys, transactions and fences against one cluster; each test uses keys of its
@@ -27,28 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ResourceLock(ProcessCluster.SHARED)
 class KeyCommandsIT {
   private static final String TIME = "[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z(\\+[0-9]+)?";
 
   @TempDir private Path folder = Path.of("");
-  private final TemporaryCluster throwAway;
+  private final ProcessCluster nodes;
   private final String endpoints;
 
   KeyCommandsIT() throws Exception {
-    throwAway = TemporaryCluster.create(3);
-    endpoints = String.join(",", throwAway.cluster().file().clientEndpoints());
-  }
-
-  @BeforeAll
-  void start() throws Exception {
-    Clusters.keepLeader(throwAway);
-    LocalClusterStart.startAll(throwAway.cluster());
-    LocalClusterStart.awaitLeader(throwAway.cluster(), Duration.ofSeconds(60));
-  }
-
-  @AfterAll
-  void end() {
-    throwAway.close();
+    nodes = ProcessCluster.shared();
+    endpoints = String.join(",", nodes.endpoints());
   }
 
   @Test
@@ -356,7 +342,7 @@ class KeyCommandsIT {
     ok("fence", "protect", "held/", "--lock-key", "mutex");
 
     Run refused = run("put", "held/1", "x");
-    try (PalisadeClient client = Clusters.client(throwAway.cluster())) {
+    try (PalisadeClient client = nodes.client()) {
       long lease = client.leases().grantUnrenewed(-7, Duration.ofMinutes(1));
       Txn lock = client.txn().thenPut("mutex/7", "", WriteOptions.none().attachedTo(lease));
       long created = lock.commit().revision();

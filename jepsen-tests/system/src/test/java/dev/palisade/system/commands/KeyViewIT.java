@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.palisade.cli.Run;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.ReadOptions;
+import dev.palisade.system.ProcessCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,27 +23,23 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** {@code palisade top key} on a real node, and the commands that it prints in a real shell. */
 @Timeout(300)
-@Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(Lifecycle.PER_CLASS)
 class KeyViewIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir private Path folder = Path.of("");
-  private TemporaryCluster temporary;
+  private ProcessCluster temporary;
   private PalisadeClient client;
   private String endpoint;
 
   @BeforeAll
   void start() throws Exception {
-    temporary = TemporaryCluster.create(1);
-    LocalClusterStart.startAll(temporary.cluster());
-    LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
-    endpoint = temporary.cluster().file().clientEndpoints().getFirst();
+    temporary = ProcessCluster.create(1);
+    temporary.start();
+    endpoint = temporary.endpoints().getFirst();
     client = PalisadeClient.builder().endpoints(endpoint).timeout(PATIENCE).build();
   }
 

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
@@ -21,7 +19,7 @@ import dev.palisade.harness.net.Programs;
 import dev.palisade.kv.state.command.RequestLimits;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import dev.palisade.system.differential.RealEtcd;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -48,14 +46,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class TransferIT {
   @TempDir static Path folder;
-  private static TemporaryCluster temporary;
+  private static ProcessCluster temporary;
   private static PalisadeClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    temporary = TemporaryCluster.create(1);
+    temporary = ProcessCluster.create(1);
     temporary.configure("backup-to=" + Files.createDirectory(folder.resolve("archive")));
-    client = Clusters.client(Clusters.start(temporary));
+    client = temporary.start().client();
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> run("health").out().contains("backup: restorable up to"));
@@ -115,10 +113,10 @@ class TransferIT {
         Run.in(folder)
             .typing(lines("d/", 300) + "{\"key\":\"d/lock\",\"value\":\"\",\"lease\":\"5\"}");
 
-    assertThat(ok(Clusters.run(pipe, temporary.cluster(), "import")))
+    assertThat(ok(temporary.run(pipe, "import")))
         .contains("wrote 299 keys", "1 exist", "1 had a lease");
     assertThat(content("d/")).hasSize(300).containsEntry(Bytes.of("d/7"), Bytes.of("mine"));
-    ok(Clusters.run(pipe, temporary.cluster(), "import", "--overwrite"));
+    ok(temporary.run(pipe, "import", "--overwrite"));
     assertThat(content("d/")).containsEntry(Bytes.of("d/7"), Bytes.of("v"));
   }
 
@@ -303,7 +301,7 @@ class TransferIT {
   void keysOfEtcdKeepTheirRevisionsAndLeases() throws Exception {
     assumeTrue(Programs.find("etcdctl").isPresent(), "etcdctl is not installed");
     try (RealEtcd etcd = new RealEtcd(folder);
-        TemporaryCluster moved = TemporaryCluster.create(1)) {
+        ProcessCluster moved = ProcessCluster.create(1)) {
       String old = etcd.address();
       String lease = etcdctl(old, "lease", "grant", "600").split(" ", -1)[1];
       etcdctl(old, "put", "g/leased", "1", "--lease=" + lease);
@@ -318,8 +316,8 @@ class TransferIT {
 
       assertThat(ok(run("snapshot", "from-etcd", "etcd.backup", "--etcd=" + old)))
           .contains("revision 6, 2 keys, 1 leases");
-      Clusters.restore(Run.in(folder), moved.cluster(), "etcd.backup", "--keep-revisions");
-      String now = Clusters.start(moved).file().node(1).etcdEndpoint().orElseThrow();
+      moved.restore(Run.in(folder), "etcd.backup", "--keep-revisions");
+      String now = moved.start().cluster().file().node(1).etcdEndpoint().orElseThrow();
       assertThat(etcdctl(now, "get", "--prefix", "g/", "-w", "json"))
           .endsWith(before.substring(before.indexOf("\"kvs\"")));
       etcdctl(now, "lease", "revoke", lease);
@@ -333,7 +331,7 @@ class TransferIT {
           .hasMessageContaining("compacted");
       assertThat(firstChange(now, "g/leased", 7)).contains("prev_kv");
 
-      ok(Clusters.run(Run.in(folder).typing(before), temporary.cluster(), "import"));
+      ok(temporary.run(Run.in(folder).typing(before), "import"));
       assertThat(content("g/")).isEqualTo(Map.of(Bytes.of("g/twice"), Bytes.EMPTY));
     }
   }
@@ -341,7 +339,7 @@ class TransferIT {
   @Test
   void aUserThatMayOnlyReadMovesTheKeysIntoAClosedStore() throws Exception {
     try (RealEtcd etcd = new RealEtcd(folder, "--bcrypt-cost=4");
-        TemporaryCluster moved = TemporaryCluster.create(1)) {
+        ProcessCluster moved = ProcessCluster.create(1)) {
       for (String words :
           List.of(
               "put k v",
@@ -365,8 +363,8 @@ class TransferIT {
       assertThat(ok(move)).contains("revision 2, 1 keys");
       assertThat(move.err()).contains("users and roles stay behind");
 
-      Clusters.restore(Run.in(folder), moved.cluster(), "read.backup", "--keep-revisions");
-      LocalClusterStart.startAll(moved.cluster());
+      moved.restore(Run.in(folder), "read.backup", "--keep-revisions");
+      moved.start();
       String now = moved.cluster().file().node(1).etcdEndpoint().orElseThrow();
       assertThat(etcdctl(now, "--user=reader:two", "get", "k")).endsWith("k\nv\n");
       assertThatThrownBy(() -> etcdctl(now, "get", "k")).hasMessageContaining("user name is empty");
@@ -416,7 +414,7 @@ class TransferIT {
   }
 
   private static Run pipe(String input, String... words) {
-    return Clusters.run(Run.in(folder).typing(input), temporary.cluster(), words);
+    return temporary.run(Run.in(folder).typing(input), words);
   }
 
   private static String lines(String prefix, int count) {
@@ -434,6 +432,6 @@ class TransferIT {
   }
 
   private static Run run(String... words) {
-    return Clusters.run(Run.in(folder), temporary.cluster(), words);
+    return temporary.run(Run.in(folder), words);
   }
 }

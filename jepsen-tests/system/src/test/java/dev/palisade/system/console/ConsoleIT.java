@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
@@ -17,7 +15,7 @@ import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WatchIterator;
 import dev.palisade.client.WriteOptions;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,12 +38,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The console in a headless browser; skipped where none is installed. */
 @Timeout(300)
-@Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(Lifecycle.PER_CLASS)
 @EnabledIf(value = "hasBrowser", disabledReason = "no Chromium on the path")
 class ConsoleIT {
@@ -57,7 +52,7 @@ class ConsoleIT {
       "[...document.querySelectorAll('.health, .health h1, .health h1 + p, .health .finding')]"
           + ".map(each => each.dataset.level ?? each.textContent).join('. ')";
 
-  private TemporaryCluster temporary;
+  private ProcessCluster temporary;
   private Browser browser;
   private PalisadeClient client;
 
@@ -71,14 +66,13 @@ class ConsoleIT {
   @BeforeAll
   void open(@TempDir(cleanup = CleanupMode.NEVER) Path profile) throws Exception {
     Optional<Path> program = Browser.program();
-    temporary = TemporaryCluster.create(3);
-    Clusters.keepLeader(temporary);
-    LocalClusterStart.startAll(temporary.cluster());
-    LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
-    List<String> endpoints = temporary.cluster().file().clientEndpoints();
+    temporary = ProcessCluster.create(3);
+    temporary.keepLeader();
+    temporary.start();
+    List<String> endpoints = temporary.endpoints();
     client = PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build();
     browser = Browser.start(program.orElseThrow(), profile);
-    firstLeader = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+    firstLeader = temporary.awaitLeader();
     browser.open(ConsoleAddress.find(client, endpoints));
     browser.awaitNoFault();
   }
@@ -110,20 +104,19 @@ class ConsoleIT {
   @Test
   void theStripShowsWhoLeadsAfterTheLeaderWasKilled() throws Exception {
     browser.evaluate("location.hash = 'overview'");
-    int leader = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+    int leader = temporary.awaitLeader();
     int killed = firstLeader;
     if (leader != killed) {
-      String endpoint = temporary.cluster().file().clientEndpoints().get(leader - 1);
+      String endpoint = temporary.endpoints().get(leader - 1);
       client.nodes().transferLeadership(endpoint, killed);
     }
     browser.await("#terms", "node %d leads term".formatted(killed));
     temporary.cluster().kill(killed);
     browser.await("h1", "Node %d does not answer".formatted(killed));
-    int next = LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+    int next = temporary.awaitLeader();
     browser.await("#terms", "node %d leads term".formatted(next));
     browser.await("#terms", "node %d led term".formatted(killed));
-    JsonObject health =
-        awaitSameVerdict(temporary.cluster().file().clientEndpoints().get(next - 1));
+    JsonObject health = awaitSameVerdict(temporary.endpoints().get(next - 1));
     assertThat(health.getAsJsonArray("nodes")).as("only the node that was named").hasSize(1);
 
     temporary.cluster().start(killed);
@@ -132,7 +125,7 @@ class ConsoleIT {
 
   @Test
   void theVerdictIsThatOfTheCommandWhicheverNodesItIsGiven() throws Exception {
-    List<String> endpoints = temporary.cluster().file().clientEndpoints();
+    List<String> endpoints = temporary.endpoints();
     String all = String.join(",", endpoints);
     awaitSameVerdict(all);
     endpoints.forEach(this::awaitSameVerdict);
@@ -281,7 +274,7 @@ class ConsoleIT {
   @Tag("slow")
   void theSilenceOfANodeCountsFromItsFailure() throws Exception {
     browser.evaluate("location.hash = 'overview'");
-    List<String> endpoints = temporary.cluster().file().clientEndpoints();
+    List<String> endpoints = temporary.endpoints();
     String shown = browser.evaluate("location.host").getAsString();
     int killed =
         client.status(endpoints.getFirst()).adminEndpoint().orElseThrow().equals(shown) ? 2 : 1;

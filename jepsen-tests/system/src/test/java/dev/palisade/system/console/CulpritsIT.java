@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AcquireOptions;
 import dev.palisade.client.FencedException;
 import dev.palisade.client.LockHandle;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import dev.palisade.system.deploy.ControlPlane;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +30,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -44,7 +40,6 @@ import tools.jackson.databind.json.JsonMapper;
  * -Dpalisade.screenshots=FOLDER} keeps the pages.
  */
 @Timeout(400)
-@Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CulpritsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(100);
@@ -58,12 +53,11 @@ class CulpritsIT {
 
   @BeforeAll
   void open(@TempDir(cleanup = CleanupMode.NEVER) Path folder) throws Exception {
-    TemporaryCluster store = keep(TemporaryCluster.create(3));
-    Clusters.keepLeader(store);
-    LocalClusterStart.startAll(store.cluster());
-    LocalClusterStart.awaitLeader(store.cluster(), PATIENCE);
-    endpoints = store.cluster().file().clientEndpoints();
-    etcdEndpoints = store.cluster().file().etcdEndpoints();
+    ProcessCluster store = keep(ProcessCluster.create(3));
+    store.keepLeader();
+    store.start();
+    endpoints = store.endpoints();
+    etcdEndpoints = store.etcdEndpoints();
     client = keep(PalisadeClient.builder().endpoints(endpoints).timeout(PATIENCE).build());
     EtcdUser shop = keep(user("shop"));
     await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> shop.fill("catalog", 1, 10, 0));

@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.Palisade;
 import dev.palisade.cli.base.CommandEnvironment;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.ConsoleAddress;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
 import dev.palisade.proto.kv.PrefixesResponse;
+import dev.palisade.system.ProcessCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -34,26 +33,23 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The tree of prefixes on one real node, in the terminal and in a browser. */
 @Timeout(900)
-@Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PrefixesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-  private TemporaryCluster temporary;
+  private ProcessCluster temporary;
   private PalisadeClient client;
   private String endpoint;
 
   @BeforeAll
   void open() throws Exception {
-    temporary = TemporaryCluster.create(1);
+    temporary = ProcessCluster.create(1);
     start();
-    endpoint = temporary.cluster().file().clientEndpoints().getFirst();
+    endpoint = temporary.endpoints().getFirst();
     client = PalisadeClient.builder().endpoints(endpoint).timeout(PATIENCE).build();
   }
 
@@ -144,8 +140,7 @@ class PrefixesIT {
   }
 
   private void start() throws Exception {
-    LocalClusterStart.startAll(temporary.cluster());
-    LocalClusterStart.awaitLeader(temporary.cluster(), PATIENCE);
+    temporary.start();
   }
 
   private void fill(int keys, IntFunction<String> key, int valueBytes) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
@@ -24,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The services of compose.yaml, and the commands in its first lines, without Docker. */
 @Tag("slow")
 @Timeout(600)
+@ResourceLock("the network of the containers")
 class ComposeIT {
   private final List<Process> processes = new ArrayList<>();
 

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The manifests and the steps of docs/operate/kubernetes.md, against a real control plane. */
 @Tag("slow")
 @Timeout(1800)
+@ResourceLock("the network of the containers")
 class KubernetesIT {
   private static final String NAMESPACE = "store";
   private static final List<String> HOSTS = List.of("palisade-0", "palisade-1", "palisade-2");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A cluster of kubeadm moves from etcd to Palisade and back, below an API server that keeps
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(1_800)
+@Isolated("it bounds a pause in seconds")
 class KubernetesJourneyIT {
   private static final int OBJECTS = Integer.getInteger("palisade.objects", 20_000);
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";

@@ -4,8 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
+import dev.palisade.system.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,10 +30,9 @@ class KubernetesOnPalisadeIT {
   @Test
   void objectsAreStoredListedAndWatchedAcrossAChangeOfLeader() throws Exception {
     ControlPlane api = ControlPlane.withoutEtcd(folder);
-    try (TemporaryCluster store = TemporaryCluster.create(3)) {
-      LocalClusterStart.startAll(store.cluster());
-      LocalClusterStart.awaitLeader(store.cluster(), PATIENCE);
-      List<String> endpoints = store.cluster().file().etcdEndpoints();
+    try (ProcessCluster store = ProcessCluster.create(3)) {
+      store.start();
+      List<String> endpoints = store.etcdEndpoints();
       api.startTheApiServer(endpoints.stream().map("http://"::concat).collect(joining(",")));
       await().atMost(PATIENCE).until(() -> create(api, "a", 1) == 201);
       String afterA = api.get(MAPS + "/a").at("/metadata/resourceVersion").asString();
@@ -45,7 +43,7 @@ class KubernetesOnPalisadeIT {
       assertThat(namesInPagesOfTwo(api)).containsExactly("a", "b", "c");
       assertConsistentListsComeFromTheCache(api);
 
-      store.cluster().kill(LocalClusterStart.awaitLeader(store.cluster(), PATIENCE));
+      store.cluster().kill(store.awaitLeader());
       await().atMost(PATIENCE).until(() -> List.of(201, 409).contains(create(api, "d", 1)));
       api.change("DELETE", MAPS + "/b", "");
 

@@ -13,10 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A store with passwords, started by variables alone, moves to Palisade and back below Patroni. */
 @Tag("slow")
 @Timeout(1_200)
+@ResourceLock("the network of the containers")
 class PatroniJourneyIT {
   private static final String MEMBER =
       """

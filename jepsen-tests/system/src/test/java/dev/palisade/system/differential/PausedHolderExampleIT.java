@@ -3,14 +3,12 @@ package dev.palisade.system.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.harness.net.Programs;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,18 +48,17 @@ class PausedHolderExampleIT {
 
   @Test
   void theLatePutIsRefusedUnderAProtectedPrefix() throws Exception {
-    try (TemporaryCluster store = TemporaryCluster.create(1)) {
-      LocalClusterStart.startAll(store.cluster());
-      LocalClusterStart.awaitLeader(store.cluster(), Duration.ofSeconds(120));
+    try (ProcessCluster store = ProcessCluster.create(1)) {
+      store.start();
       try (PalisadeClient client =
           PalisadeClient.builder()
-              .endpoints(store.cluster().file().clientEndpoints())
+              .endpoints(store.endpoints())
               .timeout(Endpoint.PATIENCE)
               .build()) {
         client.fences().protectByLock("report/", "/locks/report");
       }
 
-      assertThat(example(store.cluster().file().etcdEndpoints().getFirst()))
+      assertThat(example(store.etcdEndpoints().getFirst()))
           .endsWith(
               "B holds the lock and writes: ok",
               "A wakes up and puts: refused",

@@ -1,62 +1,54 @@
 package dev.palisade.system.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.harness.net.Programs;
-import dev.palisade.proto.etcd.RangeRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** A single node of the installed etcd. Several nodes of version 3.4 may disagree. */
 public final class RealEtcd implements AutoCloseable {
-  private final Process process;
-  private final String address;
+  private final Member member;
 
   /** Starts it, or skips the test if etcd is not installed. */
   public RealEtcd(Path parent, String... flags) throws IOException {
-    assumeTrue(isInstalled(), "etcd is not installed");
-    Path folder = Files.createTempDirectory(parent, "etcd");
-    List<Integer> ports = FreePorts.choose(2, new Random());
-    address = "127.0.0.1:" + ports.getFirst();
-    String peers = "http://127.0.0.1:" + ports.getLast();
-    ProcessBuilder etcd =
-        new ProcessBuilder(
-            "etcd",
-            "--data-dir=" + folder.resolve("data"),
-            "--unsafe-no-fsync",
-            "--listen-client-urls=http://" + address,
-            "--advertise-client-urls=http://" + address,
-            "--listen-peer-urls=" + peers,
-            "--initial-advertise-peer-urls=" + peers,
-            "--initial-cluster=default=" + peers);
-    etcd.command().addAll(List.of(flags));
-    etcd.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
-    process = etcd.redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
-    RangeRequest read = RangeRequest.newBuilder().setKey(Requests.ZERO).build();
-    try (Endpoint endpoint = new JsonEndpoint(address)) {
-      await()
-          .atMost(Duration.ofSeconds(90))
-          .until(
-              () -> endpoint.call(read),
-              answer ->
-                  answer instanceof Answer.Response
-                      || answer.toString().contains("user name is empty"));
-    } catch (RuntimeException notReady) {
+    this(memberIn(parent), flags);
+  }
+
+  private RealEtcd(Member member, String... flags) throws IOException {
+    this.member = member;
+    member.startEtcd(
+        Stream.concat(Stream.of("--unsafe-no-fsync"), Stream.of(flags)).toArray(String[]::new));
+    try {
+      member.awaitServing();
+    } catch (RuntimeException | AssertionError notReady) {
       close();
       throw notReady;
     }
   }
 
+  /** Starts it from a snapshot, which etcd's own tool restores. */
+  public static RealEtcd restored(Path parent, Path snapshot) throws Exception {
+    Member member = memberIn(parent);
+    member.restore(snapshot, List.of(member));
+    return new RealEtcd(member);
+  }
+
+  private static Member memberIn(Path parent) throws IOException {
+    assumeTrue(isInstalled(), "etcd is not installed");
+    List<Integer> ports = FreePorts.choose(2, new Random());
+    return new Member(Files.createTempDirectory(parent, "etcd"), ports.getFirst(), ports.getLast());
+  }
+
   public String address() {
-    return address;
+    return member.address();
   }
 
   /** The output of etcdctl, which must succeed. */
@@ -74,7 +66,7 @@ public final class RealEtcd implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    member.close();
   }
 
   static boolean isInstalled() {

@@ -2,13 +2,10 @@ package dev.palisade.system.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.harness.net.Programs;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +33,7 @@ class SameAsEtcdIT {
   private static final int MOST_SHOWN = 12;
 
   private RealEtcd etcd;
-  private TemporaryCluster palisade;
+  private ProcessCluster palisade;
   private String[] addresses;
 
   static boolean hasEtcd() {
@@ -52,10 +49,10 @@ class SameAsEtcdIT {
       return;
     }
     etcd = new RealEtcd(folder);
-    palisade = TemporaryCluster.create(3);
-    Clusters.keepLeader(palisade);
-    LocalClusterStart.startAll(palisade.cluster());
-    int leader = LocalClusterStart.awaitLeader(palisade.cluster(), Duration.ofSeconds(120));
+    palisade = ProcessCluster.create(3);
+    palisade.keepLeader();
+    palisade.start();
+    int leader = palisade.awaitLeader();
     String follower = palisade.cluster().file().node(leader % 3 + 1).etcdEndpoint().orElseThrow();
     addresses = new String[] {etcd.address(), follower};
   }

@@ -6,9 +6,9 @@ import com.google.gson.JsonParser;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.Lifetime;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.kv.backup.file.BackupFile;
+import dev.palisade.system.ProcessCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -31,7 +31,7 @@ class EtcdPortIT {
   void aClusterOfAnEarlierReleaseGetsThePortAndItsSnapshotIsABackup(@TempDir Path folder)
       throws Exception {
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
-    try (TemporaryCluster throwAway = TemporaryCluster.create(1)) {
+    try (ProcessCluster throwAway = ProcessCluster.create(1)) {
       LocalCluster cluster = withoutEtcdPorts(throwAway.cluster().folder());
       try {
         LocalClusterStart.startAll(cluster);

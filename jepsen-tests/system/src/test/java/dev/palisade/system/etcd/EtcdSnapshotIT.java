@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.cli.Run;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.UnguardedException;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import dev.palisade.system.differential.RandomPast;
 import dev.palisade.system.differential.RealEtcd;
 import java.nio.file.Files;
@@ -36,7 +34,7 @@ class EtcdSnapshotIT {
                 etcd.address(),
                 Long.getLong("palisade.firstSeed", 1),
                 Integer.getInteger("palisade.requests", 1_000));
-        TemporaryCluster moved = TemporaryCluster.create(1)) {
+        ProcessCluster moved = ProcessCluster.create(1)) {
       etcdctl(etcd.address(), "snapshot", "save", folder.resolve("etcd.db").toString());
       assertThat(ok(run("snapshot", "verify", "--deep", "etcd.db")))
           .contains("etcd's format")
@@ -45,10 +43,7 @@ class EtcdSnapshotIT {
       // Only their age keeps the revisions, which have no times.
       moved.configure("keep-revisions=1", "keep-seconds=600");
       past.assertSameAt(start(moved, "etcd.db"));
-      assertThat(
-              Clusters.run(
-                      Run.in(folder), moved.cluster(), "get", "a", "--at-time=2020-01-01T00:00:00Z")
-                  .err())
+      assertThat(moved.run(Run.in(folder), "get", "a", "--at-time=2020-01-01T00:00:00Z").err())
           .contains("keeps no times");
     }
   }
@@ -57,7 +52,7 @@ class EtcdSnapshotIT {
   @Tag("slow")
   void theMoveOfAProtectedStoreNeedsALoginAndKeepsItProtected() throws Exception {
     try (RealEtcd etcd = new RealEtcd(folder, "--bcrypt-cost=4");
-        TemporaryCluster moved = TemporaryCluster.create(1)) {
+        ProcessCluster moved = ProcessCluster.create(1)) {
       for (String words :
           List.of(
               "put a 1",
@@ -78,8 +73,8 @@ class EtcdSnapshotIT {
       Files.writeString(folder.resolve("login"), "root:secret");
       assertThat(ok(run(move))).contains("users: 2", "authentication is enabled");
 
-      Clusters.restore(Run.in(folder), moved.cluster(), "backup", "--keep-revisions");
-      LocalClusterStart.startAll(moved.cluster());
+      moved.restore(Run.in(folder), "backup", "--keep-revisions");
+      moved.start();
       String now = moved.cluster().file().node(1).etcdEndpoint().orElseThrow();
       Awaitility.await()
           .atMost(Duration.ofSeconds(120))
@@ -94,12 +89,12 @@ class EtcdSnapshotIT {
   @Test
   @Tag("slow")
   void dataThatWasInPalisadeNeverGoesOnAtItsRevision() throws Exception {
-    try (TemporaryCluster first = TemporaryCluster.create(1);
-        TemporaryCluster second = TemporaryCluster.create(1)) {
+    try (ProcessCluster first = ProcessCluster.create(1);
+        ProcessCluster second = ProcessCluster.create(1)) {
       first.configure("etcd-snapshot-format=etcd");
-      String address = Clusters.start(first).file().node(1).etcdEndpoint().orElseThrow();
+      String address = first.start().cluster().file().node(1).etcdEndpoint().orElseThrow();
       long later;
-      try (PalisadeClient client = Clusters.client(first.cluster())) {
+      try (PalisadeClient client = first.client()) {
         client.fences().grant("job", "one");
         client.fences().protect("job/", "job");
         etcdctl(address, "snapshot", "save", folder.resolve("ours.db").toString());
@@ -112,7 +107,7 @@ class EtcdSnapshotIT {
             .hasMessageContaining("could issue its tokens again");
       }
       String restored = start(second, "ours.db");
-      try (PalisadeClient client = Clusters.client(second.cluster())) {
+      try (PalisadeClient client = second.client()) {
         assertThatThrownBy(() -> client.put("job/state", "1"))
             .isInstanceOf(UnguardedException.class);
         assertThat(client.fences().grant("job", "three").token()).isGreaterThan(later);
@@ -130,9 +125,9 @@ class EtcdSnapshotIT {
     assertThat(run("snapshot", "verify", "data").err()).contains("is a data folder of etcd");
   }
 
-  private String start(TemporaryCluster cluster, String... source) throws Exception {
-    Clusters.restore(Run.in(folder), cluster.cluster(), source);
-    return Clusters.start(cluster).file().node(1).etcdEndpoint().orElseThrow();
+  private String start(ProcessCluster cluster, String... source) throws Exception {
+    cluster.restore(Run.in(folder), source);
+    return cluster.start().cluster().file().node(1).etcdEndpoint().orElseThrow();
   }
 
   private Run run(String... words) {

@@ -12,14 +12,12 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
-import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.Txn;
 import dev.palisade.harness.net.Programs;
 import dev.palisade.kv.migration.database.EtcdDatabase;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import dev.palisade.system.differential.RealEtcd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +46,8 @@ class ToEtcdIT {
 
   @Test
   void keysHistoryLeasesAndFencesMakeATripToEtcdAndBack() throws Exception {
-    try (TemporaryCluster first = TemporaryCluster.create(1);
-        TemporaryCluster second = TemporaryCluster.create(1)) {
+    try (ProcessCluster first = ProcessCluster.create(1);
+        ProcessCluster second = ProcessCluster.create(1)) {
       String ours = start(first);
       fill(first.cluster());
       etcdctl(ours, "compact", "100");
@@ -97,7 +95,7 @@ class ToEtcdIT {
         etcdctl(theirs, "snapshot", "save", folder.resolve("again.db").toString());
       }
       tool("status", "again.db");
-      Clusters.restore(Run.in(folder), second.cluster(), "again.db");
+      second.restore(Run.in(folder), "again.db");
       String back = start(second);
       assertThat(etcdctl(back, "get", "p/k")).contains("in etcd");
       assertThatThrownBy(() -> etcdctl(back, "put", "p/k", "v")).hasMessageContaining("unguarded");
@@ -112,7 +110,7 @@ class ToEtcdIT {
 
   @Test
   void usersGoAlongAndOnlyARunningEtcdTakesThemOver() throws Exception {
-    try (TemporaryCluster cluster = TemporaryCluster.create(1)) {
+    try (ProcessCluster cluster = ProcessCluster.create(1)) {
       cluster.configure("bcrypt-cost=4", "etcd-snapshot-format=etcd");
       String ours = start(cluster);
       // bcrypt cannot hash so long a password, so it stays behind.
@@ -179,7 +177,7 @@ class ToEtcdIT {
   /** Enough for a tree of three levels. */
   private static void fill(LocalCluster cluster) {
     Random random = new Random(1);
-    try (PalisadeClient client = Clusters.client(cluster)) {
+    try (PalisadeClient client = ProcessCluster.clientOf(cluster)) {
       client.put("large", "v".repeat(900_000));
       for (int i = 0; i < 120; i++) {
         Txn txn = client.txn();
@@ -234,14 +232,7 @@ class ToEtcdIT {
   }
 
   private RealEtcd restoreInEtcd(String file) throws Exception {
-    String peer = "http://127.0.0.1:" + FreePorts.choose(1, new Random()).getFirst();
-    tool(
-        "restore",
-        file,
-        "--data-dir=restored",
-        "--initial-cluster=default=" + peer,
-        "--initial-advertise-peer-urls=" + peer);
-    return new RealEtcd(folder, "--data-dir=" + folder.resolve("restored"));
+    return RealEtcd.restored(folder, folder.resolve(file));
   }
 
   private String tool(String... words) throws Exception {
@@ -255,11 +246,11 @@ class ToEtcdIT {
     return output;
   }
 
-  private static String start(TemporaryCluster cluster) throws Exception {
-    return Clusters.start(cluster).file().node(1).etcdEndpoint().orElseThrow();
+  private static String start(ProcessCluster cluster) throws Exception {
+    return cluster.start().cluster().file().node(1).etcdEndpoint().orElseThrow();
   }
 
-  private Run run(TemporaryCluster cluster, String... words) {
-    return Clusters.run(Run.in(folder), cluster.cluster(), words);
+  private Run run(ProcessCluster cluster, String... words) {
+    return cluster.run(Run.in(folder), words);
   }
 }

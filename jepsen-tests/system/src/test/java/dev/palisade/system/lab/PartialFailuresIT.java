@@ -11,11 +11,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes name partial failures. How soon depends on the machine, and is not asserted. */
 @Timeout(300)
+@Isolated("a node withholds some verdicts while it waits for processors")
 class PartialFailuresIT {
   @TempDir private Path folder = Path.of("");
 

@@ -10,8 +10,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
-import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.rig.ProcessUse;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.KeyValue;
@@ -20,6 +18,7 @@ import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.TxnRequest;
+import dev.palisade.system.ProcessCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.SplittableRandom;
@@ -54,10 +52,8 @@ class AnswerLargerThanTheNodeIT {
 
   @Test
   void everyByteArrivesAndTheNodeStaysWithinItsSize() throws Exception {
-    try (TemporaryCluster temporary = TemporaryCluster.create(1)) {
-      LocalCluster cluster = temporary.cluster();
-      LocalClusterStart.startAll(cluster);
-      LocalClusterStart.awaitLeader(cluster, Duration.ofSeconds(120));
+    try (ProcessCluster temporary = ProcessCluster.create(1)) {
+      LocalCluster cluster = temporary.start().cluster();
       URI node = URI.create("http://" + cluster.file().etcdEndpoints().getFirst());
       ManagedChannel channel =
           NettyChannelBuilder.forAddress(node.getHost(), node.getPort()).usePlaintext().build();

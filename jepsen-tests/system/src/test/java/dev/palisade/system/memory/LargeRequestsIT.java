@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
@@ -27,7 +26,7 @@ import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.WatchGrpc;
 import dev.palisade.proto.etcd.WatchRequest;
 import dev.palisade.raft.FeatureLevel;
-import dev.palisade.system.Clusters;
+import dev.palisade.system.ProcessCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -69,9 +68,9 @@ class LargeRequestsIT {
 
   private final ByteString first = largeValue(1);
   private final ByteString second = largeValue(2);
-  private final TemporaryCluster temporary = TemporaryCluster.create(3);
+  private final ProcessCluster temporary = ProcessCluster.create(3);
   private final LocalCluster cluster = temporary.cluster();
-  private final PalisadeClient client = Clusters.client(cluster);
+  private final PalisadeClient client = temporary.client();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Path folder;
 
@@ -109,11 +108,11 @@ class LargeRequestsIT {
 
   private void start() throws Exception {
     String archive = "backup-to=" + Files.createDirectory(folder.resolve("archive"));
-    Clusters.keepLeader(temporary, archive, "max-request-bytes=10485760", "max-txn-ops=4096");
+    temporary.keepLeader(archive, "max-request-bytes=10485760", "max-txn-ops=4096");
     cluster.start(RAISED);
     eventually(() -> client.status(endpoint(RAISED)));
-    Clusters.keepLeader(temporary, archive, "segment-bytes=1048576");
-    Clusters.start(temporary);
+    temporary.keepLeader(archive, "segment-bytes=1048576");
+    temporary.start();
     lead(PLAIN);
     eventually(
         () ->
@@ -236,9 +235,9 @@ class LargeRequestsIT {
   private void restoreABackup() throws Exception {
     ok(run("snapshot", "save", "saved"));
     cluster.killAll();
-    try (TemporaryCluster restored = TemporaryCluster.create(1)) {
-      Clusters.restore(Run.in(folder), restored.cluster(), "saved");
-      try (PalisadeClient other = Clusters.client(Clusters.start(restored))) {
+    try (ProcessCluster restored = ProcessCluster.create(1)) {
+      restored.restore(Run.in(folder), "saved");
+      try (PalisadeClient other = restored.start().client()) {
         assertSame(other.get("large").kv().orElseThrow().value(), first);
       }
     }
@@ -339,6 +338,6 @@ class LargeRequestsIT {
   }
 
   private Run run(String... words) {
-    return Clusters.run(Run.in(folder), cluster, words);
+    return temporary.run(Run.in(folder), words);
   }
 }

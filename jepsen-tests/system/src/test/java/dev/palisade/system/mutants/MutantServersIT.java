@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     matches = ".+",
     disabledReason = "takes ten minutes; run scripts/chaos-mutants")
 @Timeout(1_800)
+@Isolated("it chooses the program of all nodes that this process starts")
 class MutantServersIT {
   /** {@code true}, or names of trials, separated by commas. */
   static final String PROPERTY = "palisade.mutants";

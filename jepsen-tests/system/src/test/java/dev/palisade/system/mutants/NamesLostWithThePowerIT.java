@@ -27,12 +27,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A node writes, takes snapshots, and loses power: it loses every file name whose directory it has
  * not synced. A node that syncs its directories still has everything that it acknowledged.
  */
 @Timeout(180)
+@Isolated("it chooses the program of all nodes that this process starts")
 class NamesLostWithThePowerIT {
   private static final int KEYS = 60;
   private static final String VALUE = "v".repeat(5_000);

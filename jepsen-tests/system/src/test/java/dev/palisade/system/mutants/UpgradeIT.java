@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AccessDeniedException;
 import dev.palisade.client.KeyRange;
@@ -16,6 +15,7 @@ import dev.palisade.client.Role;
 import dev.palisade.client.Roles;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.sim.mutant.Mutant;
+import dev.palisade.system.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Real processes of an older program are replaced one after the other, while clients keep working
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
     disabledReason =
         "every build upgrades simulated clusters; run this with -Dpalisade.upgrade=processes")
 @Timeout(400)
+@Isolated("it chooses the program of all nodes that this process starts")
 class UpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int NEWEST = FeatureLevel.newest();
@@ -74,7 +76,7 @@ class UpgradeIT {
   void theLevelRisesWithTheLastNodeAndTheOlderProgramRefusesThen() throws Exception {
     Path older = MutantHome.of(OLDER, folder.resolve("older"));
     System.setProperty(MutantHome.PROPERTY, older.toString());
-    try (TemporaryCluster throwAway = TemporaryCluster.create(3);
+    try (ProcessCluster throwAway = ProcessCluster.create(3);
         ExecutorService threads = Executors.newFixedThreadPool(1)) {
       LocalCluster cluster = throwAway.cluster();
       Files.writeString(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.cli.Run;
 import dev.palisade.cli.local.LocalCluster;
-import dev.palisade.cli.local.TemporaryCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.AccessDeniedException;
 import dev.palisade.client.Bytes;
@@ -13,6 +12,7 @@ import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.PalisadeClientBuilder;
 import dev.palisade.client.PalisadeException;
 import dev.palisade.client.ReadOptions;
+import dev.palisade.system.ProcessCluster;
 import dev.palisade.tls.Tls;
 import dev.palisade.tls.TlsFolder;
 import io.grpc.ConnectivityState;
@@ -41,7 +41,7 @@ class LoginWithoutCertificateIT {
 
   @Test
   void aTokenIsEnoughWhileRolesAreEnforced() throws Exception {
-    try (TemporaryCluster temporary = TemporaryCluster.create(1)) {
+    try (ProcessCluster temporary = ProcessCluster.create(1)) {
       LocalCluster cluster = start(temporary);
       String endpoint = cluster.file().clientEndpoints().getFirst();
       administer(cluster, "auth", "add", "admin", "--roles=root");
@@ -70,7 +70,7 @@ class LoginWithoutCertificateIT {
     }
   }
 
-  private LocalCluster start(TemporaryCluster temporary) throws Exception {
+  private LocalCluster start(ProcessCluster temporary) throws Exception {
     LocalCluster cluster = temporary.cluster();
     temporary.configure("require-client-certificate=false");
     cluster.secure();
