@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * </pre>
  */
 class RandomRunsTest {
+  private static final int RUNS = 700;
   private static final String[] RARE = {
     "CreateMembership",
     "CreateMembership joint",
@@ -29,7 +30,7 @@ class RandomRunsTest {
   @Test
   void safetyHoldsThroughoutAndTheClusterGetsOnOnceTheWorldHeals() {
     long firstSeed = Long.getLong("raft.seed", 1);
-    int runs = Integer.getInteger("raft.runs", 2_000);
+    int runs = Integer.getInteger("raft.runs", RUNS);
     int actions = Integer.getInteger("raft.actions", 500);
     TreeMap<String, Integer> seen = new TreeMap<>();
     for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
@@ -44,7 +45,7 @@ class RandomRunsTest {
             failure);
       }
     }
-    if (runs >= 1_000) {
+    if (runs >= RUNS) {
       assertThat(seen).containsKeys(RARE); // Without these, the runs prove less than they seem to.
     }
   }

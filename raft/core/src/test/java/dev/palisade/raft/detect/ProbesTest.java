@@ -47,15 +47,16 @@ class ProbesTest {
   }
 
   @Test
-  void ofSixtyFourMembersItsGroupNamesADeadOneAtOnceAndTheOthersByGossip() {
-    Ring ring = new Ring(64).run(6);
+  void ofManyMembersItsGroupNamesADeadOneAtOnceAndTheOthersByGossip() {
+    int size = Boolean.getBoolean("tests.full") ? 64 : 3 * Groups.MOST_MEMBERS;
+    Ring ring = new Ring(size).run(6);
     NodeId last = ring.members.getLast();
     assertThat(ring.members).allMatch(node -> ring.verdicts(node.value()).isEmpty());
     assertThat(ring.of(N1).health().hears(last)).isTrue();
 
     ring.paused.add(last);
 
-    assertThat(ring.run(3).verdicts(63)).map(Verdict::node).containsExactly(last);
+    assertThat(ring.run(3).verdicts(size - 1)).map(Verdict::node).containsExactly(last);
     assertThat(ring.run(50).verdicts(1)).map(Verdict::node).containsExactly(last);
     assertThat(ring.of(N1).health().hears(last)).isFalse();
     ring.paused.clear();

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
  * sent the missing entries. It always notices if a record that a mark confirms is missing or wrong.
  */
 class ByteFlipTest {
+  private static final int SEEDS = Boolean.getBoolean("tests.full") ? 300 : 100;
+
   private final FaultDisk disk = new FaultDisk();
   private final LogModel model = new LogModel();
   private LogRun run;
@@ -87,7 +89,7 @@ class ByteFlipTest {
 
   @Test
   void damageInSeveralPlacesIsGoneOverAtOnceAndOneAfterTheOther() throws IOException {
-    for (int seed = 1; seed <= 300; seed++) {
+    for (int seed = 1; seed <= SEEDS; seed++) {
       FaultDisk random = new FaultDisk();
       LogModel written = new LogModel();
       LogRun steps = LogRun.open(random, written, seed);
@@ -125,7 +127,8 @@ class ByteFlipTest {
       throws IOException {
     int mended = 0;
     for (String name : disk.list()) {
-      for (int offset = 0; offset < disk.content(name).length; offset++) {
+      int bytes = disk.content(name).length;
+      for (int offset = 0; offset < bytes; offset++) {
         int flip = flips[offset % flips.length];
         mended += flipOne(disk, model, name, offset, flip) ? 1 : 0;
       }

@@ -40,9 +40,13 @@ class CrashPointsTest {
       FaultDisk disk = new FaultDisk();
       disk.losePowerAt(at);
       runUntilPowerIsLost(disk, model, seed);
+      List<FaultDisk> seen = new ArrayList<>();
       for (Loss loss : losses(disk, seed)) {
         try {
-          recoverAndGoOn(disk.afterPowerLoss(loss), model, seed);
+          FaultDisk left = disk.afterPowerLoss(loss);
+          if (isNew(left, seen)) {
+            recoverAndGoOn(left, model, seed);
+          }
         } catch (AssertionError | IOException | RuntimeException e) {
           throw repeatable(seed, at, loss.toString(), e);
         }
@@ -134,11 +138,21 @@ class CrashPointsTest {
     return losses;
   }
 
+  /** Many losses leave the same files, and a recovery depends on nothing else. */
+  private static boolean isNew(FaultDisk left, List<FaultDisk> seen) {
+    if (seen.stream().anyMatch(left::hasSameFiles)) {
+      return false;
+    }
+    seen.add(left.afterProcessEnd()); // A copy, because the recovery writes.
+    return true;
+  }
+
   private static void recoverAndGoOn(FaultDisk disk, LogModel found, long seed) throws IOException {
     FaultDisk once = disk.afterProcessEnd();
     LogModel model = found.copy();
     LogRun run = LogRun.open(once, model, seed + 1);
     int recoveryOperations = once.operations();
+    List<FaultDisk> seen = new ArrayList<>();
 
     for (int at = 1; at <= recoveryOperations; at++) {
       FaultDisk twice = disk.afterProcessEnd();
@@ -150,7 +164,10 @@ class CrashPointsTest {
         // As ordered.
       }
       for (Loss loss : List.of(Loss.everything(), Loss.nothing(), Loss.random(seed + at))) {
-        LogRun.open(twice.afterPowerLoss(loss), found.copy(), seed);
+        FaultDisk left = twice.afterPowerLoss(loss);
+        if (isNew(left, seen)) {
+          LogRun.open(left, found.copy(), seed);
+        }
       }
     }
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,13 @@ public final class FaultDisk implements Disk {
   /** The content of a file as visible while the power is on. */
   public synchronized byte[] content(String name) {
     return inode(name).visible.clone();
+  }
+
+  /** Whether both disks show the same names and bytes. */
+  synchronized boolean hasSameFiles(FaultDisk other) {
+    return names.keySet().equals(other.names.keySet())
+        && names.keySet().stream()
+            .allMatch(name -> Arrays.equals(inode(name).visible, other.inode(name).visible));
   }
 
   /** Changes a byte of a file on the device, like silent corruption. */

@@ -16,11 +16,10 @@ import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.FaultDisk;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
@@ -156,7 +155,7 @@ class AsOfReadsTest {
   }
 
   private static Wal open() throws Exception {
-    return Wal.open(new FaultDisk(), WalOptions.ofDefaults(new LogIdentity(7, SELF), 1));
+    return SmallLog.open(new FaultDisk(), 7, SELF);
   }
 
   private Replica<String> alone(Wal wal) throws IOException {

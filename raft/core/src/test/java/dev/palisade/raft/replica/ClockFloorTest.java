@@ -16,11 +16,10 @@ import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.FaultDisk;
 import dev.palisade.raft.log.Loss;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
@@ -114,7 +113,7 @@ class ClockFloorTest {
   }
 
   private static Wal open(FaultDisk disk) throws Exception {
-    return Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(7, SELF), 1));
+    return SmallLog.open(disk, 7, SELF);
   }
 
   private Replica<String> start(Wal wal) throws IOException {

@@ -13,11 +13,10 @@ import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.core.CoreConfig;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.log.FaultDisk;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.log.format.EntryCodec;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.snapshot.SnapshotOptions;
 import dev.palisade.raft.replica.spi.ReplicaListener;
 import java.io.IOException;
@@ -117,7 +116,7 @@ class EntryChainTest {
   }
 
   private void restart() throws IOException {
-    wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(7, SELF), 1));
+    wal = SmallLog.open(disk, 7, SELF);
     Runnable nothing = () -> {};
     replica =
         new Replica<>(

@@ -12,10 +12,9 @@ import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.core.Recovered;
 import dev.palisade.raft.log.FaultDisk;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -207,7 +206,7 @@ class ReplicaRecoveryTest {
   }
 
   private Wal open() throws IOException {
-    return Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(7, SELF), 1));
+    return SmallLog.open(disk, 7, SELF);
   }
 
   private ReplicaRecovery revival(Wal wal) throws IOException {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
  * raft/core -am test -Dtest=ReplicaRunsTest -Dseed=N -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 class ReplicaRunsTest {
-  private static final int RUNS = Integer.getInteger("runs", 150);
+  private static final int RUNS =
+      Integer.getInteger("runs", Boolean.getBoolean("tests.full") ? 150 : 50);
   private static final int ACTIONS = 2_500;
 
   @Test

@@ -29,7 +29,9 @@ final class Counter implements StateMachine<Integer> {
     List<Integer> results = new ArrayList<>();
     for (Entry entry : entries) {
       if (entry.kind() == EntryKind.COMMAND) {
-        commands.add(StandardCharsets.UTF_8.decode(entry.payload().duplicate()).toString());
+        byte[] command = new byte[entry.payload().remaining()];
+        entry.payload().duplicate().get(command);
+        commands.add(new String(command, StandardCharsets.UTF_8));
       }
       applied = entry.id();
       lastHlc = Math.max(lastHlc, entry.hlc());

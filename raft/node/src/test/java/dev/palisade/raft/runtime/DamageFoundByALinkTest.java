@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * needs it.
  */
 class DamageFoundByALinkTest {
-  /** More than the 16 MiB of records that stay in memory. */
-  private static final int COMMANDS = 96;
+  /** More than the 4 MiB of records that stay in memory. */
+  private static final int COMMANDS = Boolean.getBoolean("tests.full") ? 96 : 32;
 
   private static final int COMMAND_BYTES = 256 << 10;
 

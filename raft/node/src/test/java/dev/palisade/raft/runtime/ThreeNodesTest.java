@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ThreeNodesTest {
   private static final int PAYLOAD_BYTES = 500_000;
 
+  /** More than the 4 MiB that the log keeps in memory. */
+  private static final int MISSED_COMMANDS = Boolean.getBoolean("tests.full") ? 150 : 60;
+
   @TempDir Path directory;
 
   @Test
@@ -112,7 +115,7 @@ class ThreeNodesTest {
           cluster.running().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
       cluster.stop(behind);
       List<String> expected = new ArrayList<>();
-      for (int i = 0; i < 150; i++) { // More than the log keeps in memory.
+      for (int i = 0; i < MISSED_COMMANDS; i++) {
         String command = i + "-" + "x".repeat(100_000);
         expected.add(command);
         cluster.propose(command);

@@ -8,10 +8,9 @@ import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.runtime.FileDisk;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -61,7 +60,7 @@ class EarlyPeerTest {
   @BeforeEach
   void start() throws Exception {
     disk = FileDisk.open(directory);
-    wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1));
+    wal = SmallLog.open(disk, CLUSTER, SELF);
     peer = SwallowingPeer.of(CLUSTER, PEER, SELF);
     transport =
         new GrpcTransport(

@@ -7,9 +7,8 @@ import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.runtime.FileDisk;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -69,7 +68,7 @@ class PeerGuardTest {
   @BeforeEach
   void listen() throws Exception {
     disk = FileDisk.open(directory);
-    wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1));
+    wal = SmallLog.open(disk, CLUSTER, SELF);
     transport =
         new GrpcTransport(
             new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of()),

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.runtime.FileDisk;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -54,7 +53,7 @@ class PeerLinkTest {
   void start() throws Exception {
     peer = SwallowingPeer.of(CLUSTER, PEER, SELF);
     disk = FileDisk.open(directory);
-    wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1));
+    wal = SmallLog.open(disk, CLUSTER, SELF);
   }
 
   @AfterEach

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.runtime.FileDisk;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -45,7 +44,7 @@ class ReachTest {
   @BeforeEach
   void start() throws Exception {
     disk = FileDisk.open(directory);
-    wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1));
+    wal = SmallLog.open(disk, CLUSTER, SELF);
     first = SwallowingPeer.of(CLUSTER, PEER, SELF);
     second = SwallowingPeer.of(CLUSTER, OTHER, SELF);
   }

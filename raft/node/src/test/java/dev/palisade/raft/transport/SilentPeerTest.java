@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
 import dev.palisade.raft.log.format.EntryBatch;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.runtime.FileDisk;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -51,10 +50,9 @@ class SilentPeerTest {
   void aConnectionOnWhichNothingFollowsTheHandshakeIsReplacedThoughItNeverBreaks()
       throws Exception {
     List<Socket> accepted = new CopyOnWriteArrayList<>();
-    WalOptions options = WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1);
     try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         FileDisk disk = FileDisk.open(directory);
-        Wal wal = Wal.open(disk, options);
+        Wal wal = SmallLog.open(disk, CLUSTER, SELF);
         GrpcTransport transport =
             new GrpcTransport(
                 new GrpcTransport.Addresses(
@@ -92,10 +90,9 @@ class SilentPeerTest {
 
   @Test
   void aPeerThatSaysNothingGetsAnotherConnectionWhileSendersGoOn() throws Exception {
-    WalOptions options = WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1);
     try (SwallowingPeer peer = SwallowingPeer.of(CLUSTER, PEER, SELF);
         FileDisk disk = FileDisk.open(directory);
-        Wal wal = Wal.open(disk, options);
+        Wal wal = SmallLog.open(disk, CLUSTER, SELF);
         GrpcTransport transport =
             new GrpcTransport(
                 new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),
@@ -132,10 +129,9 @@ class SilentPeerTest {
         };
     try (SwallowingPeer peer = SwallowingPeer.of(CLUSTER, PEER, SELF);
         FileDisk disk = FileDisk.open(directory.resolve("own"));
-        Wal wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(CLUSTER, SELF), 1));
+        Wal wal = SmallLog.open(disk, CLUSTER, SELF);
         FileDisk peersDisk = FileDisk.open(directory.resolve("peer"));
-        Wal peersWal =
-            Wal.open(peersDisk, WalOptions.ofDefaults(new LogIdentity(CLUSTER, PEER), 1));
+        Wal peersWal = SmallLog.open(peersDisk, CLUSTER, PEER);
         GrpcTransport transport =
             new GrpcTransport(
                 new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),

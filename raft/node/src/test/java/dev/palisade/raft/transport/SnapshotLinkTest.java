@@ -3,9 +3,8 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
-import dev.palisade.raft.log.WalOptions;
-import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.spi.SnapshotMessage;
 import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.runtime.FileDisk;
@@ -183,7 +182,7 @@ class SnapshotLinkTest {
     Node(NodeId self, long cluster, NodeId peer, int peerPort) throws Exception {
       this.self = self;
       disk = FileDisk.open(directory.resolve(self + "-" + cluster));
-      wal = Wal.open(disk, WalOptions.ofDefaults(new LogIdentity(cluster, self), 1));
+      wal = SmallLog.open(disk, cluster, self);
       InetSocketAddress address = new InetSocketAddress("127.0.0.1", peerPort);
       transport =
           new GrpcTransport(
