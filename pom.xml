@@ -89,11 +89,6 @@
     <!-- "check" refuses unformatted sources, "write" formats them: scripts/format. -->
     <format.mode>check</format.mode>
     <format.skip>false</format.skip>
-    <!-- Error Prone's errors fail the build. Its advice doubles the time to compile: -Padvice. -->
-    <lint.warnings>-XepDisableAllWarnings</lint.warnings>
-    <lint.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${lint.warnings}</lint.plugin>
-    <!-- Tests get Error Prone too, but not NullAway. -->
-    <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:OFF ${lint.warnings}</lint.tests>
     <!-- The folder from which the launcher runs the command. -->
     <palisade.built>${maven.multiModuleProjectDirectory}/kvstore/cli/target</palisade.built>
     <!-- The java on the path may be an older one. -->
@@ -105,7 +100,7 @@
     <grpc.generator.version>1.80.0</grpc.generator.version>
     <protobuf.generator.version>4.34.2</protobuf.generator.version>
     <netty.version>4.2.22.Final</netty.version>
-    <guava.version>33.7.2-android</guava.version>
+    <guava.version>33.7.2</guava.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <aws.version>2.59.7</aws.version>
@@ -149,7 +144,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
+        <version>${guava.version}-android</version>
       </dependency>
       <!-- The storage engine below the state machine. -->
       <dependency>
@@ -696,63 +691,11 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
         </plugin>
-        <!-- javac runs inside Maven, with the flags of .mvn/jvm.config. If Maven runs on an older
-             JDK, javac is a process of the selected one, with the flags that begin with -J. -->
+        <!-- Error Prone runs apart, in LintIT. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.0</version>
-          <configuration>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
-          </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${lint.plugin}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${lint.tests}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -800,10 +743,21 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
+          <!-- For LintIT and scripts/fuzz, which work on a module from outside. -->
+          <execution>
+            <id>test-class-path</id>
+            <phase>test-compile</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/class-path</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <id>fetch-formatter</id>
+            <inherited>false</inherited>
             <phase>verify</phase>
             <goals>
               <goal>copy</goal>
@@ -907,27 +861,7 @@
       <id>full</id>
       <properties>
         <excludedGroups/>
-        <tests.sizes>-Dmutants=all -Dsim.seeds=300 -Dsim.commit.seeds=100 -Dsim.repeated.seeds=8 -Dsim.detected.seeds=8 -Dlog.seeds=4 -Draft.runs=8000 -Dpalisade.agreement.histories=50000 -Dpalisade.nil.histories=1500 -Droles.operations=100000 -Dpalisade.seeds=3</tests.sizes>
-      </properties>
-    </profile>
-    <!-- Without Error Prone, for builds that only want the program: -Dlint.skip. -->
-    <profile>
-      <id>no-lint</id>
-      <activation>
-        <property>
-          <name>lint.skip</name>
-        </property>
-      </activation>
-      <properties>
-        <lint.plugin>-nowarn</lint.plugin>
-        <lint.tests>-nowarn</lint.tests>
-      </properties>
-    </profile>
-    <!-- Also prints Error Prone's warnings. -->
-    <profile>
-      <id>advice</id>
-      <properties>
-        <lint.warnings>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</lint.warnings>
+        <tests.sizes>-Dtests.full=true -Dmutants=all -Dsim.seeds=300 -Dsim.commit.seeds=100 -Dsim.repeated.seeds=8 -Dsim.detected.seeds=8 -Dlog.seeds=4 -Draft.runs=8000 -Dpalisade.agreement.histories=50000 -Dpalisade.nil.histories=1500 -Droles.operations=100000 -Dpalisade.seeds=3</tests.sizes>
       </properties>
     </profile>
     <!-- PIT changes the classes that keep the promises, one operator or call at a time, and lists

@@ -15,8 +15,6 @@
   <properties>
     <module.name>dev.palisade.proto</module.name>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Nothing here is written by hand, so nothing is checked. -->
-    <lint.plugin>-nowarn</lint.plugin>
   </properties>
   <dependencies>
     <dependency>

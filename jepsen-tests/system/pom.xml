@@ -135,7 +135,7 @@
   </build>
 
   <profiles>
-    <!-- What scripts/fuzz needs besides: the fuzzer, and a file with the class path. -->
+    <!-- What scripts/fuzz needs besides: the fuzzer. -->
     <profile>
       <id>fuzz</id>
       <dependencies>
@@ -147,26 +147,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>class-path</id>
-                <phase>test-compile</phase>
-                <goals>
-                  <goal>build-classpath</goal>
-                </goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/class-path</outputFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

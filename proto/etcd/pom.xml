@@ -15,8 +15,6 @@
   <properties>
     <!-- Published because the harness needs it. It is not in the BOM, so its types may change. -->
     <module.name>dev.palisade.proto.etcd</module.name>
-    <!-- Nothing here is written by hand, so nothing is checked. -->
-    <lint.plugin>-nowarn</lint.plugin>
   </properties>
   <dependencies>
     <dependency>
