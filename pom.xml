@@ -744,7 +744,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- For LintIT and scripts/fuzz, which work on a module from outside. -->
+          <!-- For LintIT and the scripts, which work on a module from outside. -->
           <execution>
             <id>test-class-path</id>
             <phase>test-compile</phase>

@@ -36,6 +36,13 @@
       <artifactId>japicmp</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.palisade</groupId>
+      <artifactId>palisade-kvstore-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Every artifact of the BOM: ProgramsIT reads their jars, and needs their supertypes. -->
     <dependency>
       <groupId>dev.palisade</groupId>

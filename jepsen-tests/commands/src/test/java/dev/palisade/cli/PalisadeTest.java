@@ -2,6 +2,7 @@ package dev.palisade.cli;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.palisade.cli.base.CommandEnvironment;
@@ -197,6 +198,7 @@ class PalisadeTest {
   private static void assertFormats(CommandLine command) {
     CommandLine.Model.CommandSpec spec = command.getCommandSpec();
     List<String> texts = new ArrayList<>(List.of(spec.usageMessage().description()));
+    assertFalse(texts.isEmpty(), spec.qualifiedName() + " has no description");
     texts.addAll(List.of(spec.usageMessage().footer()));
     for (String text : texts) {
       assertDoesNotThrow(() -> text.formatted(), spec.qualifiedName() + ": " + text);

@@ -1,5 +1,6 @@
 package dev.palisade.compatibility.stored;
 
+import dev.palisade.cli.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,18 +9,31 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The {@code palisade} command of a built checkout, as real processes.
+ * The {@code palisade} command of a built checkout.
  *
  * @param folder in which they run; relative paths start here
+ * @param isLoaded whether this JVM has its classes; only its nodes then need processes
  */
-record Program(Path checkout, Path folder) {
+record Program(Path checkout, Path folder, boolean isLoaded) {
   private static final long MOST_SECONDS = 300;
 
   /** How a command ended. */
   record Ended(int exitCode, String out, String err) {}
 
+  Program(Path checkout, Path folder) {
+    this(checkout, folder, false);
+  }
+
+  static Program today(Path folder) {
+    return new Program(Path.of("../..").toAbsolutePath().normalize(), folder, true);
+  }
+
   /** Runs a command, given as words with spaces between them. */
   Ended run(String command) throws IOException, InterruptedException {
+    if (isLoaded) {
+      Run run = Run.in(folder).palisade(command.split(" "));
+      return new Ended(run.exitCode(), run.out(), run.err());
+    }
     Path out = Files.createTempFile("palisade", ".out");
     Path err = Files.createTempFile("palisade", ".err");
     Process process =

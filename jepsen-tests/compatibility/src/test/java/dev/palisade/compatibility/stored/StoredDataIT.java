@@ -24,7 +24,7 @@ class StoredDataIT {
 
   StoredDataIT(@TempDir Path folder) {
     this.folder = folder;
-    today = new Program(Path.of("../..").toAbsolutePath().normalize(), folder);
+    today = Program.today(folder);
   }
 
   static List<Arguments> sources() throws IOException {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The text of this repository: its Java sources, documents and modules, by their path from the top.
@@ -28,8 +29,17 @@ record SourceTree(
       Pattern.compile("<artifactId>(palisade-[a-z-]+)</artifactId>");
   private static final List<String> ROOMS = List.of("raft", "kvstore", "jepsen-tests", "proto");
 
-  /** Reads it. */
-  static SourceTree read() throws IOException {
+  private static @Nullable SourceTree known;
+
+  /** Reads it once for all tests, which must not change it. */
+  static synchronized SourceTree read() throws IOException {
+    if (known == null) {
+      known = readFiles();
+    }
+    return known;
+  }
+
+  private static SourceTree readFiles() throws IOException {
     TreeMap<String, String> java = new TreeMap<>();
     Set<String> types = new TreeSet<>();
     TreeMap<String, String> poms = new TreeMap<>();

@@ -64,6 +64,8 @@ class TidyTest {
   private static final Pattern QUALIFIED =
       Pattern.compile("(?<![\\w.])(?:[a-z]\\w*\\.){2,}([A-Z]\\w*)");
 
+  private static final Pattern NO_BEGINNING = Pattern.compile("[})*].*|@\\w+");
+
   private static SourceTree tree = new SourceTree(new TreeMap<>(), Set.of(), new TreeMap<>());
 
   @BeforeAll
@@ -113,12 +115,11 @@ class TidyTest {
                 Integer begin = begins.get(indent);
                 if (line.strip().equals("}") && begin != null) {
                   int length = i - begin + 1;
-                  boolean isType =
-                      lines.get(begin).matches(".*\\b(class|record|interface|enum) [A-Z].*");
-                  if (length > MOST_LINES_OF_A_METHOD && !isType) {
+                  if (length > MOST_LINES_OF_A_METHOD
+                      && !lines.get(begin).matches(".*\\b(class|record|interface|enum) [A-Z].*")) {
                     found.add(path + ":" + (begin + 1) + " has " + length + " lines");
                   }
-                } else if (!line.isBlank() && !line.strip().matches("[})*].*|@\\w+")) {
+                } else if (!line.isBlank() && !NO_BEGINNING.matcher(line.strip()).matches()) {
                   begins.put(indent, i);
                 }
               }
