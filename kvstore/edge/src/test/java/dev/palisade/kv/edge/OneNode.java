@@ -11,6 +11,7 @@ import dev.palisade.kv.edge.observe.CallObserver;
 import dev.palisade.kv.edge.observe.EndedCall;
 import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.server.StoreWithoutSnapshots;
+import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.Progress;
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.StateView;
@@ -57,8 +58,8 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   public final Connections connections = new Connections(this);
   public final Edge edge;
 
-  private final Leadership leadership;
-  private final Replica<Outcome> replica;
+  public final Leadership leadership;
+  public final Replica<Outcome> replica;
   private final RestorableStateMachine state =
       new RestorableStateMachine(new StoreWithoutSnapshots(new MemoryStore()));
   private final ArrayDeque<Runnable> forClients = new ArrayDeque<>();
@@ -145,7 +146,11 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
 
   /** A node that leads, and has raised the feature level to the newest. */
   static OneNode atTheNewestLevel() throws IOException {
-    OneNode node = new OneNode(SETTINGS, FeatureLevel.newest());
+    return atTheNewestLevel(SETTINGS);
+  }
+
+  public static OneNode atTheNewestLevel(EdgeSettings settings) throws IOException {
+    OneNode node = new OneNode(settings, FeatureLevel.newest());
     for (int i = 0; i < 100 && node.state.machine().featureLevel() < FeatureLevel.newest(); i++) {
       node.pass(100);
     }
@@ -164,6 +169,10 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   /** The next entry begins an epoch, as the first one after a restore does. */
   public void restore() {
     state.machine().continueIn(Continuation.NEW_EPOCH);
+  }
+
+  public KvStateMachine machine() {
+    return state.machine();
   }
 
   public List<SessionView> sessions() {
@@ -213,6 +222,11 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
       readerTurn();
       clientsTurn();
     }
+  }
+
+  /** Whether work waits for the reader or for the turns that serve clients. */
+  public boolean hasWork() {
+    return !reads.isEmpty() || !forClients.isEmpty();
   }
 
   /** Waiting operations are proposed, but do not become durable. */

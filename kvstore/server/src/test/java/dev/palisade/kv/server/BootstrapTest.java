@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.backup.recovery.NewNode;
+import dev.palisade.kv.etcd.EtcdRequests;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.bootstrap.NodeFolder;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.etcd.EtcdRequests;
 import dev.palisade.kv.state.ForeignState;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;

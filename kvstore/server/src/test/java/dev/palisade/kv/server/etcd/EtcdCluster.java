@@ -1,8 +1,12 @@
 package dev.palisade.kv.server.etcd;
 
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.kv.server.ServerCluster;
+import dev.palisade.proto.kv.AccessGrpc;
+import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.runtime.LoopbackPorts;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -11,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** A {@link ServerCluster} whose nodes serve etcd's API. It starts with a leader. */
 public final class EtcdCluster implements AutoCloseable {
@@ -62,6 +67,17 @@ public final class EtcdCluster implements AutoCloseable {
   /** The etcd port of this node, as host:port. */
   public String endpoint(NodeId id) {
     return "127.0.0.1:" + port(id);
+  }
+
+  TestUsers users() {
+    return new TestUsers(channel(), this::changeAsRoot);
+  }
+
+  private void changeAsRoot(ChangeAccessRequest change) {
+    Channel leader = nodes.channel(nodes.leader());
+    AccessGrpc.newBlockingStub(TestUsers.withHeader("authorization", "Bearer root", leader))
+        .withDeadlineAfter(1, TimeUnit.MINUTES)
+        .change(change);
   }
 
   private Map<String, String> settingsOf(NodeId id, Map<String, String> settings) {

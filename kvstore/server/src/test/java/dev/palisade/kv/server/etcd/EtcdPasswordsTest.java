@@ -1,14 +1,15 @@
 package dev.palisade.kv.server.etcd;
 
-import static dev.palisade.kv.server.etcd.EtcdUsers.INVALID_TOKEN;
-import static dev.palisade.kv.server.etcd.EtcdUsers.NO_NAME;
-import static dev.palisade.kv.server.etcd.EtcdUsers.OK;
-import static dev.palisade.kv.server.etcd.EtcdUsers.as;
-import static dev.palisade.kv.server.etcd.EtcdUsers.auth;
-import static dev.palisade.kv.server.etcd.EtcdUsers.outcomeOf;
-import static dev.palisade.kv.server.etcd.EtcdUsers.withHeader;
+import static dev.palisade.kv.etcd.TestUsers.INVALID_TOKEN;
+import static dev.palisade.kv.etcd.TestUsers.NO_NAME;
+import static dev.palisade.kv.etcd.TestUsers.OK;
+import static dev.palisade.kv.etcd.TestUsers.as;
+import static dev.palisade.kv.etcd.TestUsers.auth;
+import static dev.palisade.kv.etcd.TestUsers.outcomeOf;
+import static dev.palisade.kv.etcd.TestUsers.withHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.kv.server.port.Bcrypt;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthStatusRequest;
@@ -117,7 +118,7 @@ class EtcdPasswordsTest {
       NodeId followerId = cluster.nodes().follower();
       Channel follower = cluster.channel(followerId);
       Channel leader = cluster.channel(cluster.nodes().leader());
-      EtcdUsers users = new EtcdUsers(cluster);
+      TestUsers users = cluster.users();
       users.add("root");
       enable(follower);
       add(as("root", leader), "ann", "b:c");

@@ -1,5 +1,16 @@
 package dev.palisade.kv.server.etcd;
 
+import static dev.palisade.kv.etcd.EtcdRequests.below;
+import static dev.palisade.kv.etcd.EtcdRequests.bytes;
+import static dev.palisade.kv.etcd.EtcdRequests.delete;
+import static dev.palisade.kv.etcd.EtcdRequests.errorOf;
+import static dev.palisade.kv.etcd.EtcdRequests.get;
+import static dev.palisade.kv.etcd.EtcdRequests.keysOf;
+import static dev.palisade.kv.etcd.EtcdRequests.op;
+import static dev.palisade.kv.etcd.EtcdRequests.put;
+import static dev.palisade.kv.etcd.EtcdRequests.txn;
+import static dev.palisade.kv.server.etcd.EtcdCalls.prefix;
+import static dev.palisade.kv.server.etcd.EtcdCalls.watch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,21 +19,34 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
 import dev.palisade.proto.etcd.ClusterGrpc;
+import dev.palisade.proto.etcd.CompactionRequest;
+import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.etcd.KVGrpc;
+import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.MaintenanceGrpc;
 import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.etcd.PutRequest;
+import dev.palisade.proto.etcd.RangeResponse;
 import dev.palisade.proto.etcd.StatusRequest;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.raft.NodeId;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -35,9 +59,11 @@ class EtcdPortTest {
   private static final NodeId NODE = new NodeId(1);
 
   private final EtcdCluster cluster;
+  private final KVGrpc.KVBlockingStub kv;
 
   EtcdPortTest(@TempDir Path directory) throws IOException {
     cluster = EtcdCluster.ofOne(directory);
+    kv = KVGrpc.newBlockingStub(cluster.channel());
   }
 
   @AfterAll
@@ -95,7 +121,8 @@ class EtcdPortTest {
             .setValue(ByteString.copyFrom(new byte[3 << 19]))
             .build();
 
-    assertThatThrownBy(() -> KVGrpc.newBlockingStub(cluster.channel()).put(put))
+    kv.put(put("a", "v".repeat(1_500_000)).build());
+    assertThatThrownBy(() -> kv.put(put))
         .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
     for (int characters : List.of(2 << 20, 3 << 20)) {
       String json = "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(characters) + "\"}";
@@ -106,7 +133,7 @@ class EtcdPortTest {
 
   @Test
   void transactionsNestedThousandsDeepEndOnlyTheirCall() throws IOException {
-    var kv = KVGrpc.newBlockingStub(cluster.channel());
+
     for (int depth : List.of(1_000, 100_000)) {
       assertThatThrownBy(() -> kv.txn(nested(depth))).hasMessageContaining("nested too deeply");
     }
@@ -144,6 +171,63 @@ class EtcdPortTest {
 
       assertThat(post("/v3/maintenance/status", "{}")).contains(" 200 ");
     }
+  }
+
+  @Test
+  void aWideDeletionReachesItsWatcherWholeAndLeavesAnUnreadAnswerAsItWas() throws Exception {
+    List<String> keys = IntStream.range(10, 20).mapToObj(i -> "gone/" + i).toList();
+    keys.forEach(key -> kv.put(put(key, key.substring(3).repeat(250_000)).build()));
+    ManagedChannel slow =
+        NettyChannelBuilder.forTarget(cluster.endpoint(NODE))
+            .usePlaintext()
+            .flowControlWindow(1 << 16)
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .build();
+    try (var watcher = watch(cluster.channel(), prefix("gone").setPrevKv(true))) {
+      CompletableFuture<Metadata> begun = new CompletableFuture<>();
+      CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
+      var call = slow.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+      call.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onHeaders(Metadata headers) {
+              begun.complete(headers);
+            }
+
+            @Override
+            public void onMessage(RangeResponse message) {
+              answer.complete(message);
+            }
+          },
+          new Metadata());
+      call.sendMessage(below("gone").build());
+      call.halfClose();
+      begun.get(60, TimeUnit.SECONDS);
+
+      var deleted =
+          kv.deleteRange(delete("gone/").setRangeEnd(bytes("gone0")).setPrevKv(true).build());
+      List<KeyValue> watched =
+          watcher.next().getEventsList().stream().map(Event::getPrevKv).toList();
+      long later = kv.put(put("after", "").build()).getHeader().getRevision();
+      kv.compact(CompactionRequest.newBuilder().setRevision(later).build());
+      call.request(1);
+
+      assertThat(keysOf(answer.get(60, TimeUnit.SECONDS))).isEqualTo(keys);
+      assertThat(answer.get().getKvsList().equals(deleted.getPrevKvsList())).isTrue();
+      assertThat(watched.equals(deleted.getPrevKvsList())).isTrue();
+    } finally {
+      slow.shutdownNow();
+    }
+  }
+
+  @Test
+  void aWriteWhoseAnswerIsTooLongChangesNothing() {
+    kv.put(put("long", "v".repeat(1_000_000)).build());
+    var reads = txn().addAllSuccess(Collections.nCopies(33, op(get("long"))));
+    var write = txn(op(put("refused", ""))).addAllSuccess(Collections.nCopies(33, op(reads)));
+
+    assertThat(errorOf(() -> kv.txn(write.build()))).contains("may answer 1,073,741,824");
+    assertThat(kv.range(get("refused").build()).getCount()).isZero();
   }
 
   private String post(String path, String json) throws IOException {

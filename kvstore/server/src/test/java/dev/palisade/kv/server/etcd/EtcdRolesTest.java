@@ -1,9 +1,9 @@
 package dev.palisade.kv.server.etcd;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static dev.palisade.kv.server.etcd.EtcdUsers.OK;
-import static dev.palisade.kv.server.etcd.EtcdUsers.as;
-import static dev.palisade.kv.server.etcd.EtcdUsers.permission;
+import static dev.palisade.kv.etcd.TestUsers.OK;
+import static dev.palisade.kv.etcd.TestUsers.as;
+import static dev.palisade.kv.etcd.TestUsers.permission;
 import static dev.palisade.proto.etcd.Permission.Type.READ;
 import static dev.palisade.proto.etcd.Permission.Type.READWRITE;
 import static dev.palisade.proto.etcd.Permission.Type.WRITE;
@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.palisade.kv.edge.node.ObserverRead;
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.kv.server.port.MethodRule;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthGrpc;
@@ -103,7 +104,7 @@ class EtcdRolesTest {
 
   private final Path directory;
   private final EtcdCluster cluster;
-  private final EtcdUsers users;
+  private final TestUsers users;
   private final NodeId follower;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -111,12 +112,12 @@ class EtcdRolesTest {
   EtcdRolesTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
     cluster = EtcdCluster.ofThree(directory);
-    users = new EtcdUsers(cluster);
+    users = cluster.users();
     follower = cluster.nodes().follower();
     users.add("root");
     users.grantRole("root", "root");
     users.add("app", permission(READWRITE, "app/", "app0"));
-    EtcdUsers.auth(cluster.channel()).authEnable(AuthEnableRequest.getDefaultInstance());
+    TestUsers.auth(cluster.channel()).authEnable(AuthEnableRequest.getDefaultInstance());
   }
 
   @AfterAll
@@ -292,8 +293,8 @@ class EtcdRolesTest {
     try {
       isHeld.get(1, TimeUnit.MINUTES);
       users
-          .access()
-          .change(
+          .nativeChanges()
+          .accept(
               ChangeAccessRequest.newBuilder()
                   .setPutPrincipal(AccessPrincipal.newBuilder().setName("new"))
                   .build());

@@ -1,6 +1,6 @@
 package dev.palisade.kv.server.etcd;
 
-import static dev.palisade.kv.server.etcd.EtcdRequests.put;
+import static dev.palisade.kv.etcd.EtcdRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

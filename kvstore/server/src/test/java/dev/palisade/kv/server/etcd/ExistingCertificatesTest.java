@@ -1,12 +1,13 @@
 package dev.palisade.kv.server.etcd;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static dev.palisade.kv.server.etcd.EtcdUsers.DENIED;
-import static dev.palisade.kv.server.etcd.EtcdUsers.NO_NAME;
-import static dev.palisade.kv.server.etcd.EtcdUsers.OK;
-import static dev.palisade.kv.server.etcd.EtcdUsers.outcomeOf;
+import static dev.palisade.kv.etcd.TestUsers.DENIED;
+import static dev.palisade.kv.etcd.TestUsers.NO_NAME;
+import static dev.palisade.kv.etcd.TestUsers.OK;
+import static dev.palisade.kv.etcd.TestUsers.outcomeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthUserAddRequest;
 import dev.palisade.proto.etcd.AuthUserGrantRoleRequest;
@@ -133,7 +134,7 @@ class ExistingCertificatesTest {
   }
 
   private void enableUsers(String endpoint, Tls client) {
-    var auth = EtcdUsers.auth(channel(endpoint, client));
+    var auth = TestUsers.auth(channel(endpoint, client));
     auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
     auth.userGrantRole(
         AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());

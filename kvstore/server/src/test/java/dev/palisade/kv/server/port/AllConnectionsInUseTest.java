@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.kv.server.etcd.EtcdCluster;
-import dev.palisade.kv.server.etcd.EtcdUsers;
 import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.LeasesGrpc;
 import dev.palisade.proto.kv.NodeGrpc;
@@ -59,7 +59,7 @@ class AllConnectionsInUseTest {
             post(connect(), "lease/keepalive", "{'ID':77}", "TTL"),
             post(connect(), "election/campaign", "{'name':'ZQ==','lease':77}", "leader"));
     post(holders.getLast(), "election/observe", "{'name':'ZQ=='}", "kv");
-    assertThat(grantLease(nativeChannel())).isEqualTo(EtcdUsers.OK);
+    assertThat(grantLease(nativeChannel())).isEqualTo(TestUsers.OK);
     LeasesGrpc.newBlockingStub(nativeChannel())
         .renew(RenewLeasesRequest.newBuilder().addLeases(77).build());
     Socket idle = post(connect(), "maintenance/status", "{}", "version");
@@ -72,7 +72,7 @@ class AllConnectionsInUseTest {
     ManagedChannel last = nativeChannel();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> grantLease(last), EtcdUsers.OK::equals);
+        .until(() -> grantLease(last), TestUsers.OK::equals);
     idle.getInputStream().readAllBytes();
 
     ManagedChannel operator = nativeChannel();
@@ -111,7 +111,7 @@ class AllConnectionsInUseTest {
   }
 
   private static String grantLease(ManagedChannel channel) {
-    return EtcdUsers.outcomeOf(
+    return TestUsers.outcomeOf(
         () ->
             LeasesGrpc.newBlockingStub(channel)
                 .grant(GrantLeaseRequest.newBuilder().setTtlMillis(600_000).build()));

@@ -1,22 +1,30 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The answers of a call that may wait, for a test that takes them one by one. */
-final class EtcdAnswers<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
-  private static final long PATIENCE_SECONDS = 60;
+public final class EtcdAnswers<Q, A> implements ClientResponseObserver<Q, A>, AutoCloseable {
 
-  private final BlockingQueue<A> answers = new LinkedBlockingQueue<>();
+  private final Consumer<BooleanSupplier> await;
+  private final Queue<A> answers = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Status> end = new CompletableFuture<>();
   private ClientCallStreamObserver<Q> call;
+
+  /**
+   * @param await returns once its condition holds, or fails
+   */
+  public EtcdAnswers(Consumer<BooleanSupplier> await) {
+    this.await = await;
+  }
 
   /** Reads from the server only when {@link #next} is called. */
   @Override
@@ -25,27 +33,28 @@ final class EtcdAnswers<Q, A> implements ClientResponseObserver<Q, A>, AutoClose
     call.disableAutoRequestWithInitial(0);
   }
 
-  void send(Q request) {
+  public void send(Q request) {
     call.onNext(request);
   }
 
-  void sendNoMore() {
+  public void sendNoMore() {
     call.onCompleted();
   }
 
-  A next() throws InterruptedException {
+  public A next() {
     call.request(1);
-    A answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    await.accept(() -> !answers.isEmpty() || end.isDone());
+    A answer = answers.poll();
     assertThat(answer).as("an answer; the end of the call: %s", end.getNow(null)).isNotNull();
     return answer;
   }
 
   /** How the call ended; no answer may come before. */
-  Status end() throws Exception {
+  public Status end() {
     call.request(1);
-    Status status = end.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    await.accept(() -> !answers.isEmpty() || end.isDone());
     assertThat(answers).isEmpty();
-    return status;
+    return end.join();
   }
 
   @Override

@@ -1,93 +1,61 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.kv;
 
-import static dev.palisade.kv.server.etcd.EtcdRequests.below;
-import static dev.palisade.kv.server.etcd.EtcdRequests.bytes;
-import static dev.palisade.kv.server.etcd.EtcdRequests.delete;
-import static dev.palisade.kv.server.etcd.EtcdRequests.get;
-import static dev.palisade.kv.server.etcd.EtcdRequests.op;
-import static dev.palisade.kv.server.etcd.EtcdRequests.put;
-import static dev.palisade.kv.server.etcd.EtcdRequests.txn;
+import static dev.palisade.kv.etcd.EtcdRequests.below;
+import static dev.palisade.kv.etcd.EtcdRequests.bytes;
+import static dev.palisade.kv.etcd.EtcdRequests.delete;
+import static dev.palisade.kv.etcd.EtcdRequests.get;
+import static dev.palisade.kv.etcd.EtcdRequests.op;
+import static dev.palisade.kv.etcd.EtcdRequests.put;
+import static dev.palisade.kv.etcd.EtcdRequests.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.LeaseGrantRequest;
 import dev.palisade.proto.etcd.LeaseGrpc;
 import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
 import dev.palisade.proto.etcd.RangeRequest;
-import dev.palisade.proto.etcd.RangeRequest.SortTarget;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.TxnResponse;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Long answers through a follower. */
+/** Answers that leave in pieces. */
 class EtcdLongAnswersTest {
-  private static EtcdCluster cluster;
-  private static KVGrpc.KVBlockingStub kv;
+  private final OneEtcdNode node = new OneEtcdNode();
+  private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
 
   private final SplittableRandom random = new SplittableRandom(1);
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    cluster = new EtcdCluster(directory, 3, Map.of("max-request-bytes", "10485760"));
-    kv = KVGrpc.newBlockingStub(cluster.channel());
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  /** A twin at the same revision runs each transaction without the get that makes it long. */
+  /** A twin with small pieces runs each transaction with one more get, which makes it long. */
   @Test
-  void everyOperationAnswersInPiecesWhatItAnswersAtOnce(@TempDir Path directory)
-      throws IOException {
-    long first = kv.put(put("ballast", "b".repeat(4_200_000)).build()).getHeader().getRevision();
-    try (EtcdCluster other = EtcdCluster.ofOne(directory)) {
-      var twin = KVGrpc.newBlockingStub(other.channel());
-      for (long revision = 1; revision < first; revision++) {
-        twin.put(put("ballast", "").build());
-      }
-      long newest = first;
-      for (int i = 0; i < 60; i++) {
-        TxnRequest request = anyTxn(random.nextLong(first, newest + 1), i % 3 != 2, 0).build();
-        int at = random.nextInt(request.getSuccessCount() + 1);
+  void everyOperationAnswersInPiecesWhatItAnswersAtOnce() {
+    OneEtcdNode small =
+        new OneEtcdNode(ClientLimits.STANDARD.with(new ClientLimits.LongAnswers(64, 4 << 10)));
+    var twin = KVGrpc.newBlockingStub(small.channel());
+    long first = twin.put(put("ballast", "b".repeat(70_000)).build()).getHeader().getRevision();
+    kv.put(put("ballast", "").build());
+    long newest = first;
+    for (int i = 0; i < 60; i++) {
+      TxnRequest request = anyTxn(random.nextLong(first, newest + 1), i % 3 != 2, 0).build();
+      int at = random.nextInt(request.getSuccessCount() + 1);
 
-        TxnResponse atOnce = twin.txn(request);
-        TxnResponse inPieces =
-            kv.txn(request.toBuilder().addSuccess(at, op(get("ballast"))).build());
+      TxnResponse atOnce = kv.txn(request);
+      TxnResponse inPieces =
+          twin.txn(request.toBuilder().addSuccess(at, op(get("ballast"))).build());
 
-        assertThat(inPieces.toBuilder().removeResponses(at).getResponsesList())
-            .as("%s", request)
-            .isEqualTo(atOnce.getResponsesList());
-        newest = atOnce.getHeader().getRevision();
-      }
+      assertThat(inPieces.toBuilder().removeResponses(at).getResponsesList())
+          .as("%s", request)
+          .isEqualTo(atOnce.getResponsesList());
+      newest = atOnce.getHeader().getRevision();
     }
-  }
-
-  @Test
-  void theLargestValueComesBackInEveryWay() {
-    String value = "v".repeat(10_400_000);
-    kv.put(put("largest/a", value).build());
-
-    var found =
-        List.of(
-            kv.range(get("largest/a").build()).getKvs(0),
-            kv.range(below("largest").setSortTarget(SortTarget.VALUE).build()).getKvs(0),
-            kv.put(put("largest/a", "").setIgnoreValue(true).setPrevKv(true).build()).getPrevKv(),
-            kv.deleteRange(delete("largest/a").setPrevKv(true).build()).getPrevKvs(0));
-
-    assertThat(found).extracting(pair -> pair.getValue().equals(bytes(value))).containsOnly(true);
+    assertThat(small.longMessages()).isEqualTo(60);
+    assertThat(node.longMessages()).isZero();
   }
 
   @Test
@@ -112,7 +80,7 @@ class EtcdLongAnswersTest {
 
   @Test
   void aLeaseListsMoreKeysThanFitIntoAPage() {
-    var leases = LeaseGrpc.newBlockingStub(cluster.channel());
+    var leases = LeaseGrpc.newBlockingStub(node.channel());
     long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build()).getID();
     List<String> keys = IntStream.range(100, 700).mapToObj(i -> i + "k".repeat(4_093)).toList();
     for (int from = 0; from < keys.size(); from += 100) {

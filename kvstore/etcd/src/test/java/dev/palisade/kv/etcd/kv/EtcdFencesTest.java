@@ -1,16 +1,18 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.kv;
 
-import static dev.palisade.kv.server.etcd.EtcdRequests.below;
-import static dev.palisade.kv.server.etcd.EtcdRequests.bytes;
-import static dev.palisade.kv.server.etcd.EtcdRequests.delete;
-import static dev.palisade.kv.server.etcd.EtcdRequests.errorOf;
-import static dev.palisade.kv.server.etcd.EtcdRequests.get;
-import static dev.palisade.kv.server.etcd.EtcdRequests.modifiedAt;
-import static dev.palisade.kv.server.etcd.EtcdRequests.op;
-import static dev.palisade.kv.server.etcd.EtcdRequests.put;
-import static dev.palisade.kv.server.etcd.EtcdRequests.txn;
+import static dev.palisade.kv.etcd.EtcdRequests.below;
+import static dev.palisade.kv.etcd.EtcdRequests.bytes;
+import static dev.palisade.kv.etcd.EtcdRequests.delete;
+import static dev.palisade.kv.etcd.EtcdRequests.errorOf;
+import static dev.palisade.kv.etcd.EtcdRequests.get;
+import static dev.palisade.kv.etcd.EtcdRequests.modifiedAt;
+import static dev.palisade.kv.etcd.EtcdRequests.op;
+import static dev.palisade.kv.etcd.EtcdRequests.put;
+import static dev.palisade.kv.etcd.EtcdRequests.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.etcd.EtcdRequests;
+import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.KVGrpc;
@@ -23,35 +25,20 @@ import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.TxnResponse;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.Guard;
+import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProtectRequest;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
-import java.io.IOException;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class EtcdFencesTest {
-  private static EtcdCluster cluster;
-  private static KVGrpc.KVBlockingStub kv;
-  private static LeaseGrpc.LeaseBlockingStub leases;
-
-  @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
-    kv = KVGrpc.newBlockingStub(cluster.channel());
-    leases = LeaseGrpc.newBlockingStub(cluster.channel());
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  private final OneEtcdNode node = new OneEtcdNode();
+  private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+  private final LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(node.channel());
 
   @Test
   void aReplacedHolderCannotWriteWithOrWithoutItsToken() {
@@ -138,10 +125,9 @@ class EtcdFencesTest {
   @Test
   void aTokenWhoseParentHasEndedIsNotShown() {
     Guard parent = Guard.newBuilder().setFence("parent").setToken(take("parent", "a")).build();
-    cluster
-        .nodes()
-        .fences(cluster.nodes().leader())
-        .grant(GrantRequest.newBuilder().setFence("child").setParent(parent).build());
+    node.run(
+        Operation.newBuilder()
+            .setGrant(GrantRequest.newBuilder().setFence("child").setParent(parent)));
     assertThat(look("child")).hasSize(1);
 
     take("parent", "b");
@@ -150,26 +136,17 @@ class EtcdFencesTest {
   }
 
   @Test
-  void aWriteWithItsReleaseSucceedsOnceHoweverManyOverlap() throws Exception {
-    KVGrpc.KVFutureStub async = KVGrpc.newFutureStub(cluster.channel());
-    boolean haveOverlapped = false;
-    for (int round = 1; !haveOverlapped && round <= 100; round++) {
-      long token = take("once", "a");
-      TxnRequest finish =
-          holding("once", token, op(put("once/a", "1")), op(txn(op(delete(keyOf("once"))))))
-              .build();
+  void aWriteWithItsReleaseSucceedsOnceHoweverManyOverlap() {
+    KVGrpc.KVFutureStub async = KVGrpc.newFutureStub(node.channel());
+    long token = take("once", "a");
+    TxnRequest finish =
+        holding("once", token, op(put("once/a", "1")), op(txn(op(delete(keyOf("once")))))).build();
+    List<Future<TxnResponse>> answers = new ArrayList<>();
 
-      var answers = Stream.generate(() -> async.txn(finish)).limit(20).toList();
-      haveOverlapped = answers.stream().noneMatch(Future::isDone);
-      int succeeded = 0;
-      for (var answer : answers) {
-        succeeded += answer.get().getSucceeded() ? 1 : 0;
-      }
+    node.together(() -> Stream.generate(() -> async.txn(finish)).limit(20).forEach(answers::add));
 
-      assertThat(succeeded).isEqualTo(1);
-      assertThat(kv.range(get("once/a").build()).getKvs(0).getVersion()).isEqualTo(round);
-    }
-    assertThat(haveOverlapped).as("all were in flight at once").isTrue();
+    assertThat(answers).filteredOn(answer -> node.resultOf(answer).getSucceeded()).hasSize(1);
+    assertThat(kv.range(get("once/a").build()).getKvs(0).getVersion()).isOne();
   }
 
   @Test
@@ -227,11 +204,11 @@ class EtcdFencesTest {
     return "palisade/fences/" + fence;
   }
 
-  private static long take(String fence, String holder) {
+  private long take(String fence, String holder) {
     return kv.put(put(keyOf(fence), holder).build()).getHeader().getRevision();
   }
 
-  private static TxnResponse takeIfFree(String fence, String holder) {
+  private TxnResponse takeIfFree(String fence, String holder) {
     return kv.txn(
         holding(fence, 0, op(put(keyOf(fence), holder))).addFailure(op(get(keyOf(fence)))).build());
   }
@@ -240,7 +217,7 @@ class EtcdFencesTest {
     return txn(success).addCompare(modifiedAt(keyOf(fence), token));
   }
 
-  private static List<KeyValue> look(String fence) {
+  private List<KeyValue> look(String fence) {
     return kv.range(get(keyOf(fence)).build()).getKvsList();
   }
 
@@ -254,18 +231,17 @@ class EtcdFencesTest {
         .build();
   }
 
-  private static long grantLease() {
+  private long grantLease() {
     return leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).getID();
   }
 
-  private static void protect(String prefix, String fence) {
-    cluster
-        .nodes()
-        .fences(cluster.nodes().leader())
-        .protect(ProtectRequest.newBuilder().setPrefix(bytes(prefix)).setFence(fence).build());
+  private void protect(String prefix, String fence) {
+    node.run(
+        Operation.newBuilder()
+            .setProtect(ProtectRequest.newBuilder().setPrefix(bytes(prefix)).setFence(fence)));
   }
 
-  private static KVGrpc.KVBlockingStub carrying(String tokens) {
+  private KVGrpc.KVBlockingStub carrying(String tokens) {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("palisade-fence", Metadata.ASCII_STRING_MARSHALLER), tokens);
     return kv.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));

@@ -1,12 +1,13 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.lease;
 
-import static dev.palisade.kv.server.etcd.EtcdRequests.bytes;
-import static dev.palisade.kv.server.etcd.EtcdRequests.errorOf;
-import static dev.palisade.kv.server.etcd.EtcdRequests.get;
-import static dev.palisade.kv.server.etcd.EtcdRequests.put;
+import static dev.palisade.kv.etcd.EtcdRequests.bytes;
+import static dev.palisade.kv.etcd.EtcdRequests.errorOf;
+import static dev.palisade.kv.etcd.EtcdRequests.get;
+import static dev.palisade.kv.etcd.EtcdRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Futures;
+import dev.palisade.kv.etcd.OneEtcdNode;
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.LeaseGrantRequest;
@@ -20,43 +21,22 @@ import dev.palisade.proto.etcd.LeaseStatus;
 import dev.palisade.proto.etcd.LeaseTimeToLiveRequest;
 import dev.palisade.proto.etcd.LeaseTimeToLiveResponse;
 import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class EtcdLeasesTest {
   private static final String NOT_FOUND = "NOT_FOUND etcdserver: requested lease not found";
 
-  private static EtcdCluster cluster;
-  private static KVGrpc.KVBlockingStub kv;
-  private static LeaseGrpc.LeaseBlockingStub leases;
-
-  @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
-    kv = KVGrpc.newBlockingStub(cluster.channel());
-    leases = LeaseGrpc.newBlockingStub(cluster.channel());
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  private final OneEtcdNode node = new OneEtcdNode();
+  private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+  private final LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(node.channel());
 
   @Test
   void aLeaseOfAChosenIdKeepsItsKeysUntilItIsRevoked() {
@@ -90,10 +70,9 @@ class EtcdLeasesTest {
   }
 
   @Test
-  void theListHasMoreLeasesThanANativePage() throws Exception {
+  void theListHasMoreLeasesThanANativePage() {
     List<Long> ids = LongStream.rangeClosed(1, 1_100).map(i -> -1_000_000 - i).boxed().toList();
-    var stub = LeaseGrpc.newFutureStub(cluster.channel());
-    Futures.allAsList(ids.stream().map(id -> stub.leaseGrant(request(id, 600))).toList()).get();
+    ids.forEach(id -> grant(id, 600));
 
     assertThat(leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
         .extracting(LeaseStatus::getID)
@@ -102,82 +81,65 @@ class EtcdLeasesTest {
   }
 
   @Test
-  void renewalsAreAnsweredInOrderBeforeTheStreamEnds() throws Exception {
+  void renewalsAreAnsweredInOrderBeforeTheStreamEnds() {
     long live = grant(0, 600).getID();
-    Renewals stream = new Renewals(cluster.channel());
+    Renewals stream = new Renewals(node.channel());
     List<String> expected = new ArrayList<>();
 
-    for (int i = 0; i < 2_500; i++) {
-      long id = i % 3 == 0 ? live : (i % 3 - 1) * (5_000_000L + i);
-      stream.renew(id);
-      expected.add(id + " for " + (id == live ? 600 : 0));
-    }
+    node.together(
+        () -> {
+          for (int i = 0; i < 2_500; i++) {
+            long id = i % 3 == 0 ? live : (i % 3 - 1) * (5_000_000L + i);
+            stream.renew(id);
+            expected.add(id + " for " + (id == live ? 600 : 0));
+          }
+          stream.requests.onCompleted();
+        });
+
+    assertThat(node.resultOf(stream.end)).isEqualTo(Status.Code.OK);
+    assertThat(stream.answers).isEqualTo(expected);
+  }
+
+  @Test
+  void aLeaseOfAnotherUserEndsOnlyItsOwnRenewal() {
+    TestUsers users = node.users();
+    users.add("root");
+    users.grantRole("root", "root");
+    users.add("app");
+    users.root().authEnable(AuthEnableRequest.getDefaultInstance());
+    Channel app = TestUsers.as("app", node.channel());
+    LeaseGrpc.newBlockingStub(TestUsers.as("root", node.channel())).leaseGrant(request(7, 600));
+    LeaseGrpc.newBlockingStub(app).leaseGrant(request(8, 600));
+
+    Renewals stream = new Renewals(app);
+    node.together(() -> LongStream.of(7, 8, 8, 7, 8).forEach(stream::renew));
     stream.requests.onCompleted();
 
-    assertThat(stream.end.get(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.OK);
-    assertThat(List.copyOf(stream.answers)).isEqualTo(expected);
-  }
-
-  @Test
-  void aLeaseOfAnotherUserEndsOnlyItsOwnRenewal(@TempDir Path directory) throws Exception {
-    try (EtcdCluster one = EtcdCluster.ofOne(directory)) {
-      EtcdUsers users = new EtcdUsers(one);
-      users.add("root");
-      users.grantRole("root", "root");
-      users.add("app");
-      users.root().authEnable(AuthEnableRequest.getDefaultInstance());
-      Channel app = EtcdUsers.as("app", one.channel());
-      LeaseGrpc.newBlockingStub(EtcdUsers.as("root", one.channel())).leaseGrant(request(7, 600));
-      LeaseGrpc.newBlockingStub(app).leaseGrant(request(8, 600));
-
-      Renewals stream = new Renewals(app);
-      LongStream.of(7, 8, 8, 7, 8).forEach(stream::renew);
-      stream.requests.onCompleted();
-
-      assertThat(stream.end.get(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.OK);
-      assertThat(stream.answers)
-          .containsExactly("7 for 0", "8 for 600", "8 for 600", "7 for 0", "8 for 600");
-    }
-  }
-
-  @Test
-  void aStreamOutlastsTheLossOfTheLeader(@TempDir Path directory) throws Exception {
-    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
-      ManagedChannel follower = three.channel();
-      long id = LeaseGrpc.newBlockingStub(follower).leaseGrant(request(0, 600)).getID();
-      Renewals stream = new Renewals(follower);
-      stream.renew(id);
-      assertThat(stream.answers.poll(60, TimeUnit.SECONDS)).isEqualTo(id + " for 600");
-
-      three.nodes().stop(three.nodes().leader());
-      stream.renew(id);
-      stream.requests.onCompleted();
-
-      assertThat(stream.end.get(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.OK);
-      assertThat(stream.answers).containsExactly(id + " for 600");
-    }
+    assertThat(node.resultOf(stream.end)).isEqualTo(Status.Code.OK);
+    assertThat(stream.answers)
+        .containsExactly("7 for 0", "8 for 600", "8 for 600", "7 for 0", "8 for 600");
   }
 
   private static LeaseGrantRequest request(long id, long seconds) {
     return LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
   }
 
-  private static LeaseGrantResponse grant(long id, long seconds) {
+  private LeaseGrantResponse grant(long id, long seconds) {
     return leases.leaseGrant(request(id, seconds));
   }
 
-  private static void revoke(long id) {
+  private void revoke(long id) {
     leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
   }
 
-  private static LeaseTimeToLiveResponse timeToLive(long id) {
+  private LeaseTimeToLiveResponse timeToLive(long id) {
     return leases.leaseTimeToLive(
         LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build());
   }
 
   /** A stream that asks for a leader, as that of Go's client does. */
   private static final class Renewals implements StreamObserver<LeaseKeepAliveResponse> {
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final List<String> answers = new ArrayList<>();
     private final CompletableFuture<Status.Code> end = new CompletableFuture<>();
     private final StreamObserver<LeaseKeepAliveRequest> requests;
 

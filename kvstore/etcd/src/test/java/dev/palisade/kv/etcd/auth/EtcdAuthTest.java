@@ -1,17 +1,19 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.auth;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static dev.palisade.kv.server.etcd.EtcdUsers.DENIED;
-import static dev.palisade.kv.server.etcd.EtcdUsers.NO_NAME;
-import static dev.palisade.kv.server.etcd.EtcdUsers.OK;
-import static dev.palisade.kv.server.etcd.EtcdUsers.as;
-import static dev.palisade.kv.server.etcd.EtcdUsers.auth;
-import static dev.palisade.kv.server.etcd.EtcdUsers.outcomeOf;
-import static dev.palisade.kv.server.etcd.EtcdUsers.permission;
+import static dev.palisade.kv.etcd.TestUsers.DENIED;
+import static dev.palisade.kv.etcd.TestUsers.NO_NAME;
+import static dev.palisade.kv.etcd.TestUsers.OK;
+import static dev.palisade.kv.etcd.TestUsers.as;
+import static dev.palisade.kv.etcd.TestUsers.auth;
+import static dev.palisade.kv.etcd.TestUsers.outcomeOf;
+import static dev.palisade.kv.etcd.TestUsers.permission;
 import static dev.palisade.proto.etcd.Permission.Type.READ;
 import static dev.palisade.proto.etcd.Permission.Type.READWRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.etcd.OneEtcdNode;
+import dev.palisade.kv.etcd.TestUsers;
 import dev.palisade.proto.etcd.AuthDisableRequest;
 import dev.palisade.proto.etcd.AuthEnableRequest;
 import dev.palisade.proto.etcd.AuthGrpc;
@@ -31,42 +33,26 @@ import dev.palisade.proto.etcd.AuthUserRevokeRoleRequest;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.proto.etcd.Permission;
 import dev.palisade.proto.etcd.UserAddOptions;
-import java.io.IOException;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The calls that manage users and roles. {@code EtcdPasswordsTest} has those that hash. */
 class EtcdAuthTest {
   private static final String INVALID_CHANGE =
       "INVALID_ARGUMENT etcdserver: invalid auth management";
 
-  private final EtcdCluster cluster;
-  private final EtcdUsers users;
-
-  EtcdAuthTest(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
-    users = new EtcdUsers(cluster);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.nodes().halts).isEmpty();
-  }
+  private final OneEtcdNode node = new OneEtcdNode();
+  private final TestUsers users = node.users();
 
   private static String failed(String text) {
     return "FAILED_PRECONDITION etcdserver: " + text;
   }
 
   private String enable() {
-    return outcomeOf(
-        () -> auth(cluster.channel()).authEnable(AuthEnableRequest.getDefaultInstance()));
+    return outcomeOf(() -> auth(node.channel()).authEnable(AuthEnableRequest.getDefaultInstance()));
   }
 
   private void enforce() {
@@ -76,13 +62,13 @@ class EtcdAuthTest {
   }
 
   private List<String> rolesOf(String user, String by) {
-    return auth(as(by, cluster.channel()))
+    return auth(as(by, node.channel()))
         .userGet(AuthUserGetRequest.newBuilder().setName(user).build())
         .getRolesList();
   }
 
   private List<Permission> permissionsOf(String role, String by) {
-    return auth(as(by, cluster.channel()))
+    return auth(as(by, node.channel()))
         .roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build())
         .getPermList();
   }
@@ -150,7 +136,7 @@ class EtcdAuthTest {
     assertThat(revokeRole("root", "root")).isEqualTo(INVALID_CHANGE);
 
     users.root().authDisable(AuthDisableRequest.getDefaultInstance());
-    assertThat(auth(cluster.channel()).authStatus(status).getEnabled()).isFalse();
+    assertThat(auth(node.channel()).authStatus(status).getEnabled()).isFalse();
     assertThat(deleteRole("root")).isEqualTo(OK);
     assertThat(rolesOf("root", "anybody")).isEmpty();
     assertThat(addRole("root")).isEqualTo(OK);
@@ -199,7 +185,7 @@ class EtcdAuthTest {
     enforce();
     Permission own = permission(READWRITE, "ann/", "ann0");
     users.add("ann", own);
-    AuthGrpc.AuthBlockingStub ann = auth(as("ann", cluster.channel()));
+    AuthGrpc.AuthBlockingStub ann = auth(as("ann", node.channel()));
 
     assertThat(rolesOf("ann", "ann")).containsExactly("ann");
     assertThat(permissionsOf("ann", "ann")).containsExactly(own);
@@ -222,28 +208,23 @@ class EtcdAuthTest {
                         .setName("ann")
                         .setPassword("p")
                         .build()));
-    assertThat(forbidden.stream().map(EtcdUsers::outcomeOf)).containsOnly(DENIED);
+    assertThat(forbidden.stream().map(TestUsers::outcomeOf)).containsOnly(DENIED);
   }
 
   @Test
-  void concurrentGrantsToOneRoleAllStay() throws Exception {
+  void concurrentGrantsToOneRoleAllStay() {
     addRole("app");
     List<Permission> all =
         IntStream.range(10, 22).mapToObj(i -> permission(READ, "k" + i, "")).toList();
 
-    var stub = AuthGrpc.newFutureStub(cluster.channel());
-    for (Future<?> grant :
-        all.stream()
-            .map(
-                each ->
-                    stub.roleGrantPermission(
-                        AuthRoleGrantPermissionRequest.newBuilder()
-                            .setName("app")
-                            .setPerm(each)
-                            .build()))
-            .toList()) {
-      grant.get(1, TimeUnit.MINUTES);
-    }
+    var stub = AuthGrpc.newFutureStub(node.channel());
+    var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("app");
+    List<Future<?>> grants = new ArrayList<>();
+
+    node.together(
+        () ->
+            all.forEach(each -> grants.add(stub.roleGrantPermission(grant.setPerm(each).build()))));
+    grants.forEach(node::resultOf);
 
     assertThat(permissionsOf("app", "root")).isEqualTo(all);
   }

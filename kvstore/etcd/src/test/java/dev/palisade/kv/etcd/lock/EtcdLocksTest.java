@@ -1,12 +1,14 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.lock;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.etcd.EtcdAnswers;
+import dev.palisade.kv.etcd.EtcdRequests;
+import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.proto.etcd.CampaignRequest;
 import dev.palisade.proto.etcd.CampaignResponse;
-import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.ElectionGrpc;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.KeyValue;
@@ -24,50 +26,28 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.ResignRequest;
 import dev.palisade.proto.etcd.UnlockRequest;
-import dev.palisade.raft.NodeId;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The services Lock and Election. The tests share a node, but no names and no leases. */
-@Execution(ExecutionMode.SAME_THREAD)
+/** The services Lock and Election. */
 class EtcdLocksTest {
-  private static EtcdCluster cluster;
+  private final OneEtcdNode node = new OneEtcdNode();
 
-  private Channel channel = cluster.channel();
-
-  @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  private Channel channel = node.channel();
 
   @Test
-  void aLockGoesToTheOldestKeyWhoeverPutIt() throws Exception {
+  void aLockGoesToTheOldestKeyWhoeverPutIt() {
     put("turn/own");
     var second = lock("turn", grant(0x1f));
-    awaitKeys("turn", "turn/own", "turn/1f");
+    assertQueue("turn", "turn/own", "turn/1f");
     var third = lock("turn", grant(-0x1a));
-    awaitKeys("turn", "turn/own", "turn/1f", "turn/-1a");
+    assertQueue("turn", "turn/own", "turn/1f", "turn/-1a");
 
     long released = unlock("turn/own");
     LockResponse held = second.next();
@@ -80,22 +60,22 @@ class EtcdLocksTest {
   }
 
   @Test
-  void aWaiterThatGoesLeavesTheQueueAndTheNextOneStillWaitsForTheHolder() throws Exception {
+  void aWaiterThatGoesLeavesTheQueueAndTheNextOneStillWaitsForTheHolder() {
     lock("gone", grant(0x21)).next();
     var leaving = lock("gone", grant(0x22));
-    awaitKeys("gone", "gone/21", "gone/22");
+    assertQueue("gone", "gone/21", "gone/22");
     var staying = lock("gone", grant(0x23));
-    awaitKeys("gone", "gone/21", "gone/22", "gone/23");
+    assertQueue("gone", "gone/21", "gone/22", "gone/23");
 
     leaving.close();
-    awaitKeys("gone", "gone/21", "gone/23");
+    assertQueue("gone", "gone/21", "gone/23");
     long released = unlock("gone/21");
 
     assertThat(staying.next().getHeader().getRevision()).isEqualTo(released);
   }
 
   @Test
-  void aWaiterWhoseTokenHasEndedStillLeavesTheQueue() throws Exception {
+  void aWaiterWhoseTokenHasEndedStillLeavesTheQueue() {
     lock("stale", grant(0x51)).next();
     grant(0x52);
     Metadata headers = new Metadata();
@@ -105,20 +85,20 @@ class EtcdLocksTest {
     channel =
         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     var leaving = campaign("stale", 0x52, "b");
-    channel = cluster.channel();
-    awaitKeys("stale", "stale/51", "stale/52");
+    channel = node.channel();
+    assertQueue("stale", "stale/51", "stale/52");
     put("palisade/fences/shard");
 
     leaving.close();
 
-    awaitKeys("stale", "stale/51");
+    assertQueue("stale", "stale/51");
   }
 
   @Test
-  void aCallGoesOnWaitingWhenALaterOneWithItsLeaseGivesUp() throws Exception {
+  void aCallGoesOnWaitingWhenALaterOneWithItsLeaseGivesUp() {
     lock("twice", grant(0x61)).next();
     var staying = lock("twice", grant(0x62));
-    awaitKeys("twice", "twice/61", "twice/62");
+    assertQueue("twice", "twice/61", "twice/62");
     long created = keysOf("twice").getLast().getCreateRevision();
     var leaving = lock("twice", 0x62);
     awaitLastKey("twice", key -> key.getVersion() == 2);
@@ -132,10 +112,10 @@ class EtcdLocksTest {
 
   /** A node that hung sees both unlocks at once: the first holder's, and that of its own client. */
   @Test
-  void aCallDoesNotTakeTheLockAgainThatItsRepetitionHasUnlocked() throws Exception {
+  void aCallDoesNotTakeTheLockAgainThatItsRepetitionHasUnlocked() {
     lock("over", grant(0x161)).next();
     var first = lock("over", grant(0x162));
-    awaitKeys("over", "over/161", "over/162");
+    assertQueue("over", "over/161", "over/162");
     lock("over", 0x162);
     awaitLastKey("over", key -> key.getVersion() == 2);
 
@@ -147,10 +127,10 @@ class EtcdLocksTest {
   }
 
   @Test
-  void aCallerWhoseLeaseHasEndedNeverGetsTheLock() throws Exception {
+  void aCallerWhoseLeaseHasEndedNeverGetsTheLock() {
     lock("ended", grant(0x31)).next();
     var waiting = lock("ended", grant(0x32));
-    awaitKeys("ended", "ended/31", "ended/32");
+    assertQueue("ended", "ended/31", "ended/32");
 
     revoke(0x32);
 
@@ -160,7 +140,7 @@ class EtcdLocksTest {
   }
 
   @Test
-  void aCallerWithoutALeaseGetsOne() throws Exception {
+  void aCallerWithoutALeaseGetsOne() {
     String key = lock("free", 0).next().getKey().toStringUtf8();
 
     assertThat(keysOf("free"))
@@ -170,17 +150,17 @@ class EtcdLocksTest {
   }
 
   @Test
-  void anObserverSeesEachValueOfEachLeader() throws Exception {
+  void anObserverSeesEachValueOfEachLeader() {
     ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel);
     LeaderRequest name = LeaderRequest.newBuilder().setName(copyFromUtf8("chief")).build();
     assertThatThrownBy(() -> election.leader(name)).hasMessage("UNKNOWN: election: no leader");
-    try (EtcdAnswers<LeaderRequest, LeaderResponse> seen = new EtcdAnswers<>()) {
+    try (EtcdAnswers<LeaderRequest, LeaderResponse> seen = node.answers()) {
       ElectionGrpc.newStub(channel).observe(name, seen);
 
       LeaderKey first = campaign("chief", grant(0x41), "a").next().getLeader();
       assertThat(seen.next().getKv().getCreateRevision()).isEqualTo(first.getRev());
       var second = campaign("chief", grant(0x42), "b");
-      awaitKeys("chief", "chief/41", "chief/42");
+      assertQueue("chief", "chief/41", "chief/42");
       election.proclaim(proclaim(first, "a2"));
       assertThat(valueOf(seen.next())).isEqualTo("a2");
       assertThat(campaign("chief", 0x41, "a3").next().getLeader()).isEqualTo(first);
@@ -207,42 +187,8 @@ class EtcdLocksTest {
         .hasMessage("UNKNOWN: etcdserver: key is not provided");
   }
 
-  @Test
-  @Tag("slow")
-  void aWaiterOutlastsACompactionAndATimeWithoutALeader(@TempDir Path directory) throws Exception {
-    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
-      NodeId serving = three.nodes().follower();
-      List<NodeId> others =
-          three.nodes().running().stream().filter(id -> !id.equals(serving)).toList();
-      channel = three.channel(serving);
-      lock("long", grant(1)).next();
-      var waiting = lock("long", grant(2));
-      awaitKeys("long", "long/1", "long/2");
-      put("other");
-      KVGrpc.newBlockingStub(channel)
-          .compact(CompactionRequest.newBuilder().setRevision(put("other")).build());
-      awaitWatches(three, serving, 2);
-
-      for (NodeId each : others) {
-        three.nodes().stop(each);
-      }
-      awaitWatches(three, serving, 0);
-      three.nodes().start(others.getFirst());
-      awaitWatches(three, serving, 2);
-      long released = unlock("long/1");
-
-      assertThat(waiting.next().getHeader().getRevision()).isEqualTo(released);
-    }
-  }
-
-  private static void awaitWatches(EtcdCluster cluster, NodeId id, long watches) {
-    Awaitility.await(watches + " watches")
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> cluster.nodes().figures(id).readings().edge().watching().open() == watches);
-  }
-
   private EtcdAnswers<LockRequest, LockResponse> lock(String name, long lease) {
-    EtcdAnswers<LockRequest, LockResponse> answers = new EtcdAnswers<>();
+    EtcdAnswers<LockRequest, LockResponse> answers = node.answers();
     LockGrpc.newStub(channel)
         .lock(
             LockRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease).build(), answers);
@@ -258,7 +204,7 @@ class EtcdLocksTest {
 
   private EtcdAnswers<CampaignRequest, CampaignResponse> campaign(
       String name, long lease, String value) {
-    EtcdAnswers<CampaignRequest, CampaignResponse> answers = new EtcdAnswers<>();
+    EtcdAnswers<CampaignRequest, CampaignResponse> answers = node.answers();
     CampaignRequest.Builder request =
         CampaignRequest.newBuilder().setName(copyFromUtf8(name)).setLease(lease);
     ElectionGrpc.newStub(channel).campaign(request.setValue(copyFromUtf8(value)).build(), answers);
@@ -299,20 +245,11 @@ class EtcdLocksTest {
   }
 
   private void awaitLastKey(String name, Predicate<KeyValue> condition) {
-    Awaitility.await("the last key of " + name)
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> keysOf(name).getLast(), condition);
+    node.await(() -> condition.test(keysOf(name).getLast()));
   }
 
-  private void awaitKeys(String name, String... keys) {
-    Awaitility.await("the queue of " + name)
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(10))
-        .untilAsserted(
-            () ->
-                assertThat(keysOf(name))
-                    .extracting(pair -> pair.getKey().toStringUtf8())
-                    .containsExactly(keys));
+  private void assertQueue(String name, String... keys) {
+    assertThat(keysOf(name)).extracting(pair -> pair.getKey().toStringUtf8()).containsExactly(keys);
   }
 
   private static String valueOf(LeaderResponse answer) {

@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd;
 
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

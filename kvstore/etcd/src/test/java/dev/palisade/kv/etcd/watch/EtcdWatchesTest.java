@@ -1,9 +1,12 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.watch;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.etcd.EtcdAnswers;
+import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.proto.etcd.Event;
 import dev.palisade.proto.etcd.KeyValue;
 import dev.palisade.proto.etcd.WatchCancelRequest;
@@ -16,54 +19,24 @@ import dev.palisade.proto.etcd.WatchResponse;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GrantRequest;
-import dev.palisade.proto.kv.KvGrpc;
-import dev.palisade.proto.kv.PutRequest;
-import dev.palisade.raft.NodeId;
-import io.grpc.Metadata;
+import dev.palisade.proto.kv.Operation;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What a client of etcd sees on a stream of watches. The tests share a node, but no keys. */
-@Execution(ExecutionMode.SAME_THREAD)
+/** What a client of etcd sees on a stream of watches. */
 class EtcdWatchesTest {
   private static final WatchRequest PROGRESS =
       WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.newBuilder()).build();
 
-  private static EtcdCluster cluster;
+  private final OneEtcdNode node = new OneEtcdNode();
 
   private final EtcdAnswers<WatchRequest, WatchResponse> stream =
-      open(WatchGrpc.newStub(cluster.channel()));
-
-  @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
-  }
-
-  @AfterEach
-  void leave() {
-    stream.close();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+      open(WatchGrpc.newStub(node.channel()));
 
   @Test
-  void creationsAreAnsweredInOrderAndOnlyThoseThatSucceedTakeAnId() throws Exception {
+  void creationsAreAnsweredInOrderAndOnlyThoseThatSucceedTakeAnId() {
     stream.send(create(key("ids")));
     stream.send(create(key("ids").setWatchId(2)));
     stream.send(create(key("b").setRangeEnd(copyFromUtf8("b"))));
@@ -89,7 +62,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void aWatchThatExceedsALimitIsRefusedAndTheStreamGoesOn() throws Exception {
+  void aWatchThatExceedsALimitIsRefusedAndTheStreamGoesOn() {
     stream.send(create(key("k".repeat(5_000))));
     stream.send(create(key("limit")));
 
@@ -98,7 +71,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void aMistakeEndsOnlyItsOwnRequest() throws Exception {
+  void aMistakeEndsOnlyItsOwnRequest() {
     stream.send(create(key("bystander").setWatchId(7)));
     assertThat(show(stream.next())).isEqualTo("7 created");
 
@@ -122,7 +95,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void aWatchFromNowGetsWhatFollowsTheRevisionOfItsHeader() throws Exception {
+  void aWatchFromNowGetsWhatFollowsTheRevisionOfItsHeader() {
     long before = put("now", "1");
     stream.send(create(key("now").setPrevKv(true)));
     assertThat(stream.next().getHeader().getRevision()).isEqualTo(before);
@@ -142,7 +115,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void theHistoryComesInOneAnswerAndFiltersApply() throws Exception {
+  void theHistoryComesInOneAnswerAndFiltersApply() {
     long first = put("past/a", "1");
     put("past/b", "2");
     deletePrefix("past/");
@@ -154,11 +127,12 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void aWatchMayStartAtTheCompactedRevisionButNotBefore() throws Exception {
+  void aWatchMayStartAtTheCompactedRevisionButNotBefore() {
     put("old", "1");
     long compacted = put("old", "2");
     put("old", "3");
-    kv().compact(CompactRequest.newBuilder().setRevision(compacted - 1).build());
+    node.run(
+        Operation.newBuilder().setCompact(CompactRequest.newBuilder().setRevision(compacted - 1)));
 
     stream.send(create(key("old").setStartRevision(compacted - 1)));
     assertThat(show(stream.next())).isEqualTo("0 created");
@@ -172,12 +146,9 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void progressFollowsTheEventsAndPassesRevisionsWithoutAny() throws Exception {
+  void progressFollowsTheEventsAndPassesRevisionsWithoutAny() {
     long first = put("progress", "1");
-    cluster
-        .nodes()
-        .fences(cluster.nodes().leader())
-        .grant(GrantRequest.newBuilder().setFence("job").build());
+    node.run(Operation.newBuilder().setGrant(GrantRequest.newBuilder().setFence("job")));
 
     stream.send(PROGRESS);
     assertThat(show(stream.next())).as("without a watch").isEqualTo("-1 at " + (first + 1));
@@ -191,22 +162,21 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void aHalfClosedStreamGoesOnUntilItHasNoWatch() throws Exception {
+  void aHalfClosedStreamGoesOnUntilItHasNoWatch() {
     stream.send(create(key("half")));
     stream.sendNoMore();
     assertThat(show(stream.next())).isEqualTo("0 created");
     put("half", "1");
     assertThat(show(stream.next())).isEqualTo("0 half=1");
 
-    try (var empty = open(WatchGrpc.newStub(cluster.channel()))) {
+    try (var empty = open(WatchGrpc.newStub(node.channel()))) {
       empty.sendNoMore();
       assertThat(empty.end()).isEqualTo(Status.OK);
     }
   }
 
   @Test
-  @Tag("slow")
-  void onlyAWatchThatAsksForItIsToldItsProgressAlsoWhenNothingChanges() throws Exception {
+  void onlyAWatchThatAsksForItIsToldItsProgressAlsoWhenNothingChanges() {
     long newest = put("elsewhere", "1");
     stream.send(create(key("quiet")));
     stream.send(create(key("quiet").setProgressNotify(true)));
@@ -216,8 +186,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  @Tag("slow")
-  void aLongRevisionIsSplitOnlyOnRequestAndHasEveryPreviousValue() throws Exception {
+  void aLongRevisionIsSplitOnlyOnRequestAndHasEveryPreviousValue() {
     for (int i = 0; i < 5; i++) {
       put("long/" + i, "x".repeat(600_000));
     }
@@ -240,7 +209,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  void aRevisionBeyondTheMemoryOfAConnectionArrivesWholeOrInFragments() throws Exception {
+  void aRevisionBeyondTheMemoryOfAConnectionArrivesWholeOrInFragments() {
     for (int i = 0; i < 20; i++) {
       put("huge/" + i, "x".repeat(1_000_000));
     }
@@ -270,8 +239,7 @@ class EtcdWatchesTest {
   }
 
   @Test
-  @Tag("slow")
-  void aClientThatReadsLateGetsMoreThanItsConnectionMayHold() throws Exception {
+  void aClientThatReadsLateGetsMoreThanItsConnectionMayHold() {
     int watches = 20;
     for (int i = 0; i < watches; i++) {
       stream.send(create(key("late").setPrevKv(true)));
@@ -293,59 +261,19 @@ class EtcdWatchesTest {
     assertThat(versions).containsOnly(12);
   }
 
-  @Test
-  @Tag("slow")
-  void aNodeEndsAllStreamsWhenItStopsAndWithoutALeaderThoseThatNeedOne(@TempDir Path directory)
-      throws Exception {
-    Metadata needsLeader = new Metadata();
-    needsLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    try (EtcdCluster three = EtcdCluster.ofThree(directory)) {
-      List<NodeId> nodes = three.nodes().running();
-      WatchGrpc.WatchStub last = WatchGrpc.newStub(three.channel(nodes.get(2)));
-      var stopped = open(WatchGrpc.newStub(three.channel(nodes.get(0))));
-      var plain = open(last);
-      var strict =
-          open(last.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(needsLeader)));
-      for (var each : List.of(stopped, plain, strict)) {
-        each.send(create(key("a")));
-        assertThat(show(each.next())).isEqualTo("0 created");
-      }
-
-      three.nodes().stop(nodes.get(0));
-      three.nodes().stop(nodes.get(1));
-
-      assertThat(List.of(stopped.end(), strict.end()))
-          .allMatch(status -> status.getCode() == Status.Code.UNAVAILABLE)
-          .extracting(status -> "etcdserver: no leader".equals(status.getDescription()))
-          .containsExactly(false, true);
-      plain.send(create(key("b")));
-      assertThat(show(plain.next())).isEqualTo("1 created");
-    }
-  }
-
-  private static EtcdAnswers<WatchRequest, WatchResponse> open(WatchGrpc.WatchStub stub) {
-    EtcdAnswers<WatchRequest, WatchResponse> answers = new EtcdAnswers<>();
+  private EtcdAnswers<WatchRequest, WatchResponse> open(WatchGrpc.WatchStub stub) {
+    EtcdAnswers<WatchRequest, WatchResponse> answers = node.answers();
     var _ = stub.watch(answers);
     return answers;
   }
 
-  private static KvGrpc.KvBlockingStub kv() {
-    return cluster.nodes().kv(cluster.nodes().leader()).withDeadlineAfter(1, TimeUnit.MINUTES);
-  }
-
   private long put(String key, String value) {
-    return kv().put(
-            PutRequest.newBuilder().setKey(copyFromUtf8(key)).setValue(copyFromUtf8(value)).build())
-        .getRevision();
+    return node.run(TestClient.put(0, key, value)).getPut().getRevision();
   }
 
   private long deletePrefix(String prefix) {
-    return kv().delete(
-            DeleteRequest.newBuilder()
-                .setKey(copyFromUtf8(prefix))
-                .setRangeEnd(endOf(prefix))
-                .build())
-        .getRevision();
+    var delete = DeleteRequest.newBuilder().setKey(copyFromUtf8(prefix)).setRangeEnd(endOf(prefix));
+    return node.run(Operation.newBuilder().setDelete(delete)).getDelete().getRevision();
   }
 
   private static WatchCreateRequest.Builder key(String key) {
@@ -370,7 +298,7 @@ class EtcdWatchesTest {
         .build();
   }
 
-  private List<String> show(int answers) throws InterruptedException {
+  private List<String> show(int answers) {
     List<String> shown = new ArrayList<>();
     while (shown.size() < answers) {
       shown.add(show(stream.next()));

@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
@@ -10,7 +10,6 @@ import dev.palisade.proto.etcd.AuthUserGrantRoleRequest;
 import dev.palisade.proto.etcd.Permission;
 import dev.palisade.proto.etcd.UserAddOptions;
 import dev.palisade.proto.kv.AccessCredential;
-import dev.palisade.proto.kv.AccessGrpc;
 import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.PrincipalCredential;
 import io.grpc.Channel;
@@ -23,13 +22,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes users and roles through the etcd port, as root. Hashing passwords is slow, so each user has
- * a long-lived token, which is its name.
+ * Makes users and roles through etcd's API, as root. Hashing passwords is slow, so each user has a
+ * long-lived token, which is its name.
+ *
+ * @param nativeChanges applies a change of the native API, as root
  */
-public record EtcdUsers(EtcdCluster cluster) {
+public record TestUsers(Channel channel, Consumer<ChangeAccessRequest> nativeChanges) {
   public static final String OK = "OK";
   public static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
   public static final String NO_NAME = "INVALID_ARGUMENT etcdserver: user name is empty";
@@ -70,14 +72,7 @@ public record EtcdUsers(EtcdCluster cluster) {
   }
 
   public AuthGrpc.AuthBlockingStub root() {
-    return auth(as("root", cluster.channel()));
-  }
-
-  /** The native service at the leader, as root. */
-  public AccessGrpc.AccessBlockingStub access() {
-    Channel leader = cluster.nodes().channel(cluster.nodes().leader());
-    return AccessGrpc.newBlockingStub(withHeader("authorization", "Bearer root", leader))
-        .withDeadlineAfter(1, TimeUnit.MINUTES);
+    return auth(as("root", channel));
   }
 
   /** Adds a user, with a role of the same name if it has permissions. */
@@ -109,17 +104,19 @@ public record EtcdUsers(EtcdCluster cluster) {
   }
 
   public void giveToken(String name) {
+    AccessCredential.Builder token = AccessCredential.newBuilder().setTokenDigest(digestOf(name));
+    nativeChanges.accept(
+        ChangeAccessRequest.newBuilder()
+            .setAddCredential(
+                PrincipalCredential.newBuilder().setPrincipal(name).setCredential(token))
+            .build());
+  }
+
+  static String digestOf(String token) {
     try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      AccessCredential.Builder token =
-          AccessCredential.newBuilder().setTokenDigest(HexFormat.of().formatHex(digest));
-      access()
-          .change(
-              ChangeAccessRequest.newBuilder()
-                  .setAddCredential(
-                      PrincipalCredential.newBuilder().setPrincipal(name).setCredential(token))
-                  .build());
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError(e);
     }

@@ -1,16 +1,17 @@
-package dev.palisade.kv.server.etcd;
+package dev.palisade.kv.etcd.kv;
 
-import static dev.palisade.kv.server.etcd.EtcdRequests.below;
-import static dev.palisade.kv.server.etcd.EtcdRequests.bytes;
-import static dev.palisade.kv.server.etcd.EtcdRequests.delete;
-import static dev.palisade.kv.server.etcd.EtcdRequests.errorOf;
-import static dev.palisade.kv.server.etcd.EtcdRequests.get;
-import static dev.palisade.kv.server.etcd.EtcdRequests.keysOf;
-import static dev.palisade.kv.server.etcd.EtcdRequests.op;
-import static dev.palisade.kv.server.etcd.EtcdRequests.put;
-import static dev.palisade.kv.server.etcd.EtcdRequests.txn;
+import static dev.palisade.kv.etcd.EtcdRequests.below;
+import static dev.palisade.kv.etcd.EtcdRequests.bytes;
+import static dev.palisade.kv.etcd.EtcdRequests.delete;
+import static dev.palisade.kv.etcd.EtcdRequests.errorOf;
+import static dev.palisade.kv.etcd.EtcdRequests.get;
+import static dev.palisade.kv.etcd.EtcdRequests.keysOf;
+import static dev.palisade.kv.etcd.EtcdRequests.op;
+import static dev.palisade.kv.etcd.EtcdRequests.put;
+import static dev.palisade.kv.etcd.EtcdRequests.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
@@ -23,13 +24,8 @@ import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.proto.etcd.ResponseHeader;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.proto.etcd.TxnResponse;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collections;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class EtcdKvTest {
   private static final String COMPACTED =
@@ -38,19 +34,8 @@ class EtcdKvTest {
       "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision";
   private static final String DUPLICATE = invalid("duplicate key given in txn request");
 
-  private static EtcdCluster cluster;
-  private static KVGrpc.KVBlockingStub kv;
-
-  @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
-    kv = KVGrpc.newBlockingStub(cluster.channel());
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  private final OneEtcdNode node = new OneEtcdNode();
+  private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
 
   @Test
   void aReadOfThePastHasTheNewestRevisionInItsHeader() {
@@ -171,7 +156,7 @@ class EtcdKvTest {
     assertThat(kv.put(put("large", "").setPrevKv(true).build()).getPrevKv().getValue().size())
         .isEqualTo(1_500_000);
     assertThat(errorOf(() -> write("large", value + "v".repeat(80_000))))
-        .isEqualTo(invalid("request is too large"));
+        .startsWith("INVALID_ARGUMENT palisade: value of 1580000 bytes");
   }
 
   @Test
@@ -191,15 +176,15 @@ class EtcdKvTest {
     assertThat(refusalOf(txn(op(get("compact").setRevision(-1))))).isEqualTo(COMPACTED);
   }
 
-  private static void compact(long revision) {
+  private void compact(long revision) {
     kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
-  private static long write(String key, String value) {
+  private long write(String key, String value) {
     return kv.put(put(key, value).build()).getHeader().getRevision();
   }
 
-  private static String refusalOf(TxnRequest.Builder txn) {
+  private String refusalOf(TxnRequest.Builder txn) {
     return errorOf(() -> kv.txn(txn.build()));
   }
 
