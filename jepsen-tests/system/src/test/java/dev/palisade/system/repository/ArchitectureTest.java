@@ -55,6 +55,7 @@ class ArchitectureTest {
   private static final String SERVER = "dev.palisade.kv.server..";
   private static final String TRACE = "dev.palisade.kv.trace";
   private static final String FLIGHT = "dev.palisade.kv.flight";
+  private static final String INTERNALS = "dev.palisade.kv.internals";
   private static final String HTTP = "dev.palisade.kv.http";
   private static final String CONSOLE = "dev.palisade.kv.console";
   private static final String ACTIVITY = "dev.palisade.kv.activity";
@@ -283,6 +284,7 @@ class ArchitectureTest {
           AUDIT,
           CONSOLE,
           HTTP,
+          INTERNALS,
           FLIGHT,
           TRACE,
           MIGRATION,
@@ -293,7 +295,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theAdminPortImportsFigures =
       room(
-          ADMIN, HTTP, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE, ROCKS,
+          ADMIN, HTTP, INTERNALS, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE, ROCKS,
           PROTO_KV);
 
   @ArchTest static final ArchRule tracesAreOfStages = room(TRACE, RAFT, REPLICA, EDGE, PROTO_KV);
@@ -304,6 +306,20 @@ class ArchitectureTest {
       room(CONSOLE, PROTO_KV, HTTP, ACTIVITY, HEALTH, HISTORY);
 
   @ArchTest static final ArchRule httpImportsNothing = room(HTTP);
+
+  @ArchTest static final ArchRule internalsImportEtcdsApi = room(INTERNALS, ETCD);
+
+  /** So an update of gRPC or Netty has one place to check. */
+  @ArchTest
+  static final ArchRule oneRoomKnowsTheInternalsOfGrpcAndNetty =
+      noClasses()
+          .that()
+          .resideInAPackage("dev.palisade.kv..")
+          .and()
+          .resideOutsideOfPackage(INTERNALS)
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching("io\\.(grpc|netty)\\..*([iI]nternal|Unsafe|GrpcHttp2|Negotiator).*");
 
   @ArchTest static final ArchRule activityIsMadeOfAnswers = room(ACTIVITY, PROTO_KV);
 

@@ -1,7 +1,7 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.internals.Internals;
 import dev.palisade.kv.rocks.RocksFigures;
-import io.netty.util.internal.PlatformDependent;
 
 /** The metrics of the state: its content, its store, its snapshots, its disk, and memory. */
 final class StateMetrics {
@@ -47,7 +47,7 @@ final class StateMetrics {
         "palisade_disk_free_bytes",
         "Space in that file system that the node can still use.",
         state.disk().freeBytes());
-    memory("direct", Math.max(0, PlatformDependent.usedDirectMemory()), into);
+    memory("direct", Internals.directBytes(), into);
     memory("operations", node.edge().operationBytes().used(), into);
     memory("answers", node.edge().answerBytes().used(), into);
     RocksFigures rocks = state.rocks();

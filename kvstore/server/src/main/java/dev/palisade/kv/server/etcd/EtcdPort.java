@@ -4,6 +4,7 @@ import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Probes;
+import dev.palisade.kv.internals.Negotiation;
 import dev.palisade.kv.server.port.Api;
 import dev.palisade.kv.server.port.CallGuard;
 import dev.palisade.kv.server.port.ClientConnections;
@@ -82,10 +83,11 @@ public final class EtcdPort {
               .builder(each.address(), each.security(), connections, partial)
               .maxConcurrentCallsPerConnection(
                   (int) (SHARE_OF_CONNECTION * connections.capacity().mostCalls()))
-              .protocolNegotiator(
-                  new ProtocolChoice(each.security(), connections, partial, gateway, gate))
               // gRPC would wait in vain for a connection of HTTP/1. TLS has a timeout of its own.
               .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+      ProtocolChoice choice =
+          new ProtocolChoice(each.security(), connections, partial, gateway, gate);
+      Negotiation.takeOver(builder, choice::firstHandler);
       served.services().forEach(service -> builder.addService(guarded(service.bindService())));
       builder.addService(guarded(beside.health().bindService()));
       servers.add(builder.addServices(beside.sharedServices()).build());

@@ -2,6 +2,8 @@ package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.gateway.Gateway;
 import dev.palisade.kv.etcd.gateway.Visitor;
+import dev.palisade.kv.internals.Internals;
+import dev.palisade.kv.internals.Negotiation;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientSecurity;
@@ -9,9 +11,6 @@ import dev.palisade.kv.server.port.PartialMessages;
 import dev.palisade.tls.Handshakes;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiator;
-import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandler;
@@ -21,17 +20,13 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.AsciiString;
 import java.util.List;
 
 /**
  * Lets one port speak HTTP/1 and HTTP/2, with or without TLS. The first bytes of a connection
  * decide: a client of HTTP/2 begins with a fixed preface.
- *
- * <p>gRPC accepts every connection and keeps those of HTTP/2. It marks this way to step in as
- * internal, so {@code EtcdPortTest} must pass with each new version of it.
  */
-final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotiator {
+final class ProtocolChoice {
   /**
    * Before it hears the server, a client sends only its hello of TLS, or its settings of HTTP/2.
    */
@@ -56,19 +51,8 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
     this.gateway = gateway;
   }
 
-  @Override
-  public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-    return new FirstBytes(grpc);
-  }
-
-  @Override
-  public AsciiString scheme() {
-    return AsciiString.of("http"); // Only a client uses it.
-  }
-
-  @Override
-  public void close() {
-    // It holds nothing.
+  ChannelHandler firstHandler(Negotiation negotiation) {
+    return new FirstBytes(negotiation);
   }
 
   /** Handshakes are costly in a new process, and those of its peers must come first. */
@@ -83,17 +67,17 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
     @Override
     protected void decode(ChannelHandlerContext channel, ByteBuf held, List<Object> none) {
       if (held.readableBytes() > MOST_HELD_BYTES) {
-        channel.channel().unsafe().close(channel.voidPromise());
+        Internals.abort(channel.channel());
       }
     }
   }
 
   private final class FirstBytes extends ByteToMessageDecoder {
-    private final GrpcHttp2ConnectionHandler grpc;
+    private final Negotiation negotiation;
     private Attributes attributes = Attributes.EMPTY;
 
-    FirstBytes(GrpcHttp2ConnectionHandler grpc) {
-      this.grpc = grpc;
+    FirstBytes(Negotiation negotiation) {
+      this.negotiation = negotiation;
     }
 
     @Override
@@ -122,7 +106,7 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
     /** A failed handshake, or a reset. Bytes that follow it must not be served. */
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
-      channel.channel().unsafe().close(channel.voidPromise());
+      Internals.abort(channel.channel());
     }
 
     @Override
@@ -132,13 +116,10 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
       if (!channel.channel().isActive()) {
         first.skipBytes(first.readableBytes());
       } else if (!ByteBufUtil.equals(first, first.readerIndex(), preface, 0, known)) {
-        grpc.notifyUnused();
-        channel.pipeline().addLast(gateway.http1(visitor()));
-        InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(channel.channel());
-        channel.pipeline().remove(this);
+        negotiation.keepFromGrpc(channel, gateway.http1(visitor()));
       } else if (known == preface.readableBytes()) {
         if (first.readableBytes() > MOST_HELD_BYTES && !gate.isOpen()) {
-          channel.channel().unsafe().close(channel.voidPromise());
+          Internals.abort(channel.channel());
         } else {
           gate.pass(channel.channel(), () -> speakHttp2(channel));
         }
@@ -146,10 +127,8 @@ final class ProtocolChoice implements InternalProtocolNegotiator.ProtocolNegotia
     }
 
     private void speakHttp2(ChannelHandlerContext channel) {
-      gateway.joinHttp2(grpc, visitor());
-      channel.pipeline().addAfter(channel.name(), null, grpc);
-      grpc.handleProtocolNegotiationCompleted(attributes, null);
-      channel.pipeline().remove(this);
+      gateway.joinHttp2(negotiation.http2(), visitor());
+      negotiation.giveToGrpc(channel, attributes);
     }
 
     private Visitor visitor() {

@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.internals.Internals;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.LogLimiter;
@@ -10,7 +11,6 @@ import dev.palisade.raft.transport.FieldLimit;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -138,7 +138,7 @@ public final class CallGuard implements ServerInterceptor {
 
   private static int weightOf(Metadata headers) {
     int bytes = 0;
-    for (byte[] part : InternalMetadata.serialize(headers)) {
+    for (byte[] part : Internals.partsOf(headers)) {
       bytes += ARRAY_BYTES + part.length;
     }
     return 1 + bytes / HEADER_BYTES_OF_CALL;

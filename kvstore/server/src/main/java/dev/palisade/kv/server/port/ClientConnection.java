@@ -3,6 +3,7 @@ package dev.palisade.kv.server.port;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.etcd.gateway.Http2Output;
+import dev.palisade.kv.internals.Internals;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.tls.Handshakes;
 import io.grpc.Context;
@@ -244,9 +245,9 @@ public final class ClientConnection extends Connection {
                     times));
     // Not gracefully: gRPC would wait for the end of the calls, which the client decides.
     if (of.eventLoop().inEventLoop()) {
-      of.unsafe().close(of.voidPromise());
+      Internals.abort(of);
     } else {
-      of.eventLoop().execute(() -> of.unsafe().close(of.voidPromise()));
+      of.eventLoop().execute(() -> Internals.abort(of));
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.etcd.call.PieceSink;
 import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.etcd.gateway.Http2Output;
+import dev.palisade.kv.internals.GrpcPieceSink;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.port;
 
+import dev.palisade.kv.internals.Internals;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.AbstractNioChannel;
@@ -91,7 +92,7 @@ final class WriteHelper {
     for (int from = 0; from < round.size(); from += TAKEN_AT_ONCE) {
       List<AbstractNioChannel> some =
           round.subList(from, Math.min(round.size(), from + TAKEN_AT_ONCE));
-      loop.execute(() -> some.forEach(channel -> channel.unsafe().forceFlush()));
+      loop.execute(() -> some.forEach(Internals::flushAgain));
     }
   }
 

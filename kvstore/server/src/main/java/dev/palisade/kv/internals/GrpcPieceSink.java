@@ -1,4 +1,4 @@
-package dev.palisade.kv.server.port;
+package dev.palisade.kv.internals;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.etcd.call.PieceSink;
@@ -13,7 +13,7 @@ import io.netty.buffer.ByteBuf;
  * each new version of it: with a direct executor, a call starts before the next stream is read; and
  * what a call sends reaches Netty in a task that is queued at once.
  */
-final class GrpcPieceSink implements PieceSink {
+public final class GrpcPieceSink implements PieceSink {
 
   private static final int PREFIX_BYTES = 5;
 
@@ -26,7 +26,7 @@ final class GrpcPieceSink implements PieceSink {
   private boolean needsPrefix;
 
   /** Create it while the call starts. */
-  GrpcPieceSink(Http2Output output) {
+  public GrpcPieceSink(Http2Output output) {
     this.output = output;
     stream = output.newestStream();
   }
