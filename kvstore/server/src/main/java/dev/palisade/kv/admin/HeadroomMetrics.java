@@ -1,40 +1,46 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.admin.Headroom.Saturation;
+import dev.palisade.proto.kv.Headroom;
+import dev.palisade.proto.kv.LimitUse;
+import dev.palisade.proto.kv.Saturation;
 
 /** The metrics of how much of what a node needs is used. */
 final class HeadroomMetrics {
   private HeadroomMetrics() {}
 
   static void add(Headroom headroom, Exposition into) {
-    for (LimitUse each : headroom.limits()) {
+    for (LimitUse each : headroom.getLimitsList()) {
       into.gauge(
           "palisade_limit_used",
           "How much of a limit is used, as a count or in bytes.",
-          each.used(),
+          each.getUsed(),
           "limit",
-          each.name());
+          each.getName());
       into.gauge(
-          "palisade_limit_allowed", "How much a limit allows.", each.limit(), "limit", each.name());
+          "palisade_limit_allowed",
+          "How much a limit allows.",
+          each.getLimit(),
+          "limit",
+          each.getName());
     }
-    for (Saturation each : headroom.saturations()) {
+    for (Saturation each : headroom.getSaturationsList()) {
       into.gauge(
           "palisade_saturation_ratio",
           "How much of a resource is used, from 0 to 1. cpu: of the machine. disk: the fuller one"
               + " of the disk and max-state-bytes. log, apply: how busy these threads are. memory:"
               + " the fuller one of the limits for operations in flight and for unread answers."
               + " quota: the fullest quota.",
-          each.used(),
+          each.getUsed(),
           "resource",
-          each.resource());
-      if (each.fullInSeconds() >= 0) {
+          each.getResource());
+      if (each.getFullInSeconds() >= 0) {
         into.gauge(
             "palisade_full_in_seconds",
             "When a resource is full if it continues to grow as in the last half hour. Absent while"
                 + " it does not grow.",
-            each.fullInSeconds(),
+            each.getFullInSeconds(),
             "resource",
-            each.resource());
+            each.getResource());
       }
     }
   }

@@ -1,7 +1,7 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.admin.Headroom.Saturation;
-import java.util.List;
+import dev.palisade.proto.kv.Headroom;
+import dev.palisade.proto.kv.Saturation;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the headroom of a node from readings at regular intervals. Not thread-safe. */
@@ -32,32 +32,40 @@ public final class HeadroomSeries {
   private final FillForecast quota = new FillForecast();
   private @Nullable Reading last;
 
-  /** The headroom since the last reading; {@link Headroom#UNKNOWN} after the first one. */
+  /** The headroom since the last reading; empty after the first one. */
   public Headroom next(Reading now) {
     Reading before = last;
     last = now;
     long diskFull = disk.observe(now.atNanos(), now.disk());
     long quotaFull = quota.observe(now.atNanos(), now.quota());
     if (before == null || now.atNanos() <= before.atNanos()) {
-      return Headroom.UNKNOWN;
+      return Headroom.getDefaultInstance();
     }
     double nanos = now.atNanos() - before.atNanos();
-    return new Headroom(
-        List.of(
-            work("cpu", now.cpu()),
-            new Saturation("disk", share(now.disk()), diskFull),
-            work("log", (now.logNanos() - before.logNanos()) / nanos),
-            work("apply", (now.applyNanos() - before.applyNanos()) / nanos),
-            work("memory", now.memory()),
-            new Saturation("quota", share(now.quota()), quotaFull)),
-        share((now.servingNanos() - before.servingNanos()) / nanos));
+    return Headroom.newBuilder()
+        .addSaturations(work("cpu", now.cpu()))
+        .addSaturations(saturation("disk", now.disk(), diskFull))
+        .addSaturations(work("log", (now.logNanos() - before.logNanos()) / nanos))
+        .addSaturations(work("apply", (now.applyNanos() - before.applyNanos()) / nanos))
+        .addSaturations(work("memory", now.memory()))
+        .addSaturations(saturation("quota", now.quota(), quotaFull))
+        .setServing(share((now.servingNanos() - before.servingNanos()) / nanos))
+        .build();
   }
 
   /**
    * Work follows the load and does not add up, so that its growth says nothing about the future.
    */
   private static Saturation work(String resource, double used) {
-    return new Saturation(resource, share(used), FillForecast.NEVER);
+    return saturation(resource, used, FillForecast.NEVER);
+  }
+
+  private static Saturation saturation(String resource, double used, long fullInSeconds) {
+    return Saturation.newBuilder()
+        .setResource(resource)
+        .setUsed(share(used))
+        .setFullInSeconds(fullInSeconds)
+        .build();
   }
 
   private static double share(double used) {

@@ -1,6 +1,7 @@
 package dev.palisade.kv.admin;
 
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.proto.kv.Headroom;
 import dev.palisade.raft.QueueUse;
 import java.time.Instant;
 import java.util.List;

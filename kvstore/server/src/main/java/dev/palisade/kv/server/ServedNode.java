@@ -1,6 +1,5 @@
 package dev.palisade.kv.server;
 
-import dev.palisade.kv.admin.Headroom;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.ObservedNode;
@@ -9,6 +8,7 @@ import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.disk.DiskRoom;
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.proto.kv.Headroom;
 import dev.palisade.raft.QueueUse;
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,11 @@
 package dev.palisade.kv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
-import dev.palisade.kv.admin.Headroom.Saturation;
 import dev.palisade.kv.admin.HeadroomSeries.Reading;
+import dev.palisade.proto.kv.Headroom;
+import dev.palisade.proto.kv.Saturation;
 import org.junit.jupiter.api.Test;
 
 class HeadroomSeriesTest {
@@ -13,20 +15,22 @@ class HeadroomSeriesTest {
 
   @Test
   void aBusyThreadIsMeasuredBetweenTwoReadings() {
-    assertThat(series.next(new Reading(0, 0.5, 0, 0, 0, 0, 0, 0))).isEqualTo(Headroom.UNKNOWN);
+    assertThat(series.next(new Reading(0, 0.5, 0, 0, 0, 0, 0, 0)))
+        .isEqualTo(Headroom.getDefaultInstance());
 
     Headroom now =
         series.next(new Reading(10 * SECOND, 0.5, 9 * SECOND, 2 * SECOND, SECOND, 0.25, 0.125, 1));
 
-    assertThat(now.serving()).isEqualTo(0.1);
-    assertThat(now.saturations())
+    assertThat(now.getServing()).isEqualTo(0.1);
+    assertThat(now.getSaturationsList())
+        .extracting(Saturation::getResource, Saturation::getUsed, Saturation::getFullInSeconds)
         .containsExactly(
-            new Saturation("cpu", 0.5, -1),
-            new Saturation("disk", 0.25, -1),
-            new Saturation("log", 0.9, -1),
-            new Saturation("apply", 0.2, -1),
-            new Saturation("memory", 0.125, -1),
-            new Saturation("quota", 1, -1));
+            tuple("cpu", 0.5, -1L),
+            tuple("disk", 0.25, -1L),
+            tuple("log", 0.9, -1L),
+            tuple("apply", 0.2, -1L),
+            tuple("memory", 0.125, -1L),
+            tuple("quota", 1.0, -1L));
   }
 
   @Test

@@ -5,7 +5,10 @@ import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.observe.EdgeFigures.Share;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.proto.kv.Headroom;
+import dev.palisade.proto.kv.LimitUse;
 import dev.palisade.proto.kv.RehearsalState;
+import dev.palisade.proto.kv.Saturation;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
@@ -124,10 +127,11 @@ public final class SampleNode implements ObservedNode {
 
   @Override
   public Headroom headroom() {
-    return new Headroom(
-        List.of(new Headroom.Saturation("disk", 0.5, 86_400)),
-        0.1,
-        List.of(new LimitUse("leases", 3, 100_000, "revoke some")));
+    return Headroom.newBuilder()
+        .addSaturations(
+            Saturation.newBuilder().setResource("disk").setUsed(0.5).setFullInSeconds(86_400))
+        .addLimits(LimitUse.newBuilder().setName("leases").setUsed(3).setLimit(100_000))
+        .build();
   }
 
   @Override

@@ -1,11 +1,11 @@
 package dev.palisade.kv.server.observe;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.palisade.kv.admin.Headroom;
 import dev.palisade.kv.admin.HeadroomSeries;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.observe.EdgeFigures.Share;
+import dev.palisade.proto.kv.Headroom;
 import dev.palisade.raft.jobs.LoopFigures;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;

@@ -1,11 +1,11 @@
 package dev.palisade.kv.server.observe;
 
-import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.state.command.Usage;
+import dev.palisade.proto.kv.LimitUse;
 import dev.palisade.raft.Membership;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +21,16 @@ final class LimitUses {
     List<LimitUse> all = new ArrayList<>();
     for (Usage.Used each : state.limits()) {
       String name = each.limit().name().toLowerCase(Locale.ROOT).replace('_', '-');
-      all.add(new LimitUse(name, each.used(), each.most(), adviceFor(each.limit())));
+      all.add(of(name, each.used(), each.most(), adviceFor(each.limit())));
     }
     all.add(
-        new LimitUse(
+        of(
             "members",
             members.members().size(),
             Membership.MOST_MEMBERS,
             "remove learners that nobody needs"));
     all.add(
-        new LimitUse(
+        of(
             "removed-members",
             members.retired().size(),
             Membership.MOST_RETIRED,
@@ -57,7 +57,7 @@ final class LimitUses {
 
   /** Listed only once it has cost revisions: most clusters write too slowly for it to matter. */
   private static LimitUse roomForHistory(Space.Usage room) {
-    return new LimitUse(
+    return of(
         "history-room-bytes",
         room.usedBytes(),
         (long) (Space.SHORT_HISTORY_FROM * room.limitBytes()),
@@ -66,7 +66,16 @@ final class LimitUses {
   }
 
   private static LimitUse of(String name, EdgeFigures.Share share, String advice) {
-    return new LimitUse(name, share.used(), share.limit(), advice);
+    return of(name, share.used(), share.limit(), advice);
+  }
+
+  private static LimitUse of(String name, long used, long limit, String advice) {
+    return LimitUse.newBuilder()
+        .setName(name)
+        .setUsed(used)
+        .setLimit(limit)
+        .setAdvice(advice)
+        .build();
   }
 
   private static String adviceFor(Usage.Limit limit) {

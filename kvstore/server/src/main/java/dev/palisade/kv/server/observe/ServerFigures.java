@@ -3,9 +3,7 @@ package dev.palisade.kv.server.observe;
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.admin.ForwardedCalls;
-import dev.palisade.kv.admin.Headroom;
 import dev.palisade.kv.admin.HealthCheck;
-import dev.palisade.kv.admin.LimitUse;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.StateReadings;
 import dev.palisade.kv.edge.Edge;
@@ -15,6 +13,8 @@ import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.proto.kv.BackupState;
+import dev.palisade.proto.kv.Headroom;
+import dev.palisade.proto.kv.LimitUse;
 import dev.palisade.proto.kv.OpenWatch;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
@@ -41,7 +41,7 @@ public final class ServerFigures {
   private final Supplier<ClientTraffic> traffic;
   private volatile String adminEndpoint = "";
   private volatile Optional<Supplier<BackupState>> backup = Optional.empty();
-  private volatile Headroom headroom = Headroom.UNKNOWN;
+  private volatile Headroom headroom = Headroom.getDefaultInstance();
   private volatile Optional<HealthCheck> certificate = Optional.empty();
   private volatile List<LimitUse> limits = List.of();
 
@@ -87,7 +87,7 @@ public final class ServerFigures {
   }
 
   public Headroom headroom() {
-    return headroom.with(limits);
+    return headroom.toBuilder().addAllLimits(limits).build();
   }
 
   /** Updates the limits in {@link #headroom}, once the applying thread has looked. */

@@ -280,7 +280,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
             .setRepairing(replica.isRepairing())
             .setServesMetrics(config.listen().hasMetricsBesideNativeApi())
             .setAdminEndpoint(figures.adminEndpoint())
-            .setHeadroom(HeadroomWire.of(figures.headroom()))
+            .setHeadroom(figures.headroom())
             .setObserved(ObservedHealthWire.of(readings.node().health(), System.nanoTime()))
             .addAllChecks(
                 Health.ready(readings).stream()
