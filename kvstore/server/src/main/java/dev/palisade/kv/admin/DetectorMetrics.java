@@ -31,10 +31,6 @@ final class DetectorMetrics {
         "palisade_processor_wait_seconds",
         "How long a thread that wakes must often wait for a processor.",
         health.waitMicros() / 1e6);
-    into.counter(
-        "palisade_evacuations_total",
-        "Times that this node led, failed partially, and asked another one to lead.",
-        node.events().evacuations());
     into.histogram(
         "palisade_canary_duration_seconds",
         "How long the write and the read of a deep health check took on this leader.",

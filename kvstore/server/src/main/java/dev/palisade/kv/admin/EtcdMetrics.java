@@ -52,7 +52,7 @@ final class EtcdMetrics {
     into.counter(
         "etcd_server_leader_changes_seen_total",
         "New leaders that this node has seen.",
-        node.events().leaderChanges());
+        node.events().of(CountedEvent.LEADER_CHANGE));
     into.counter(
         "etcd_server_proposals_committed_total",
         "The commit index, as far as this node knows.",

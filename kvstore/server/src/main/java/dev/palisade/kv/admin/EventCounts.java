@@ -4,21 +4,13 @@ import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.RoleChanged;
 import dev.palisade.raft.core.Effect.RoleName;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the events of a replica, for metrics. The replica's turn counts, any thread reads. */
+/** Counts the events of a node, for metrics. Thread-safe, apart from {@link #roleChanged}. */
 public final class EventCounts {
-  private final AtomicLong leaderChanges = new AtomicLong();
-  private final AtomicLong elections = new AtomicLong();
-  private final AtomicLong snapshotsInstalled = new AtomicLong();
-  private final AtomicLong losses = new AtomicLong();
-  private final AtomicLong clockRefusals = new AtomicLong();
-  private final AtomicLong refusedMessages = new AtomicLong();
+  private final AtomicLongArray counts = new AtomicLongArray(CountedEvent.values().length);
   private final DurationCounts canaries = new DurationCounts();
-  private final AtomicLong evacuations = new AtomicLong();
-  private final AtomicLong differingStates = new AtomicLong();
-  private final AtomicLong droppedTraces = new AtomicLong();
 
   // Only the replica's turn touches them.
   private @Nullable NodeId lastLeader;
@@ -29,39 +21,18 @@ public final class EventCounts {
   public void roleChanged(RoleChanged change) {
     NodeId leader = change.leader();
     if (leader != null && (!leader.equals(lastLeader) || change.term() != lastLeadersTerm)) {
-      leaderChanges.incrementAndGet();
+      add(CountedEvent.LEADER_CHANGE);
       lastLeader = leader;
       lastLeadersTerm = change.term();
     }
     if (change.role() == RoleName.PRE_CANDIDATE && lastRole != RoleName.PRE_CANDIDATE) {
-      elections.incrementAndGet();
+      add(CountedEvent.ELECTION);
     }
     lastRole = change.role();
   }
 
-  /** A snapshot of another node replaced the state. */
-  public void snapshotInstalled() {
-    snapshotsInstalled.incrementAndGet();
-  }
-
-  /** Damage took entries that others may rely on. */
-  public void lossDetected() {
-    losses.incrementAndGet();
-  }
-
-  /** Timestamps of a peer were too far ahead. */
-  public void clockRefused() {
-    clockRefusals.incrementAndGet();
-  }
-
-  /** A message of a peer was refused. */
-  public void messageRefused() {
-    refusedMessages.incrementAndGet();
-  }
-
-  /** This node leads, fails partially, and asks another one to lead. */
-  public void evacuating() {
-    evacuations.incrementAndGet();
+  public void add(CountedEvent event) {
+    counts.incrementAndGet(event.ordinal());
   }
 
   /** How long the write and the read of each deep health check took. */
@@ -69,49 +40,18 @@ public final class EventCounts {
     return canaries;
   }
 
-  /** A comparison of the members' states found differences. */
-  public void statesDiffered() {
-    differingStates.incrementAndGet();
-  }
-
   /** This many traces did not reach the collector. */
   public void tracesDropped(long traces) {
-    droppedTraces.addAndGet(traces);
+    counts.addAndGet(CountedEvent.TRACE_DROPPED.ordinal(), traces);
   }
 
-  long droppedTraces() {
-    return droppedTraces.get();
+  long of(CountedEvent event) {
+    return counts.get(event.ordinal());
   }
 
-  long leaderChanges() {
-    return leaderChanges.get();
-  }
-
-  long elections() {
-    return elections.get();
-  }
-
-  long snapshotsInstalled() {
-    return snapshotsInstalled.get();
-  }
-
-  long losses() {
-    return losses.get();
-  }
-
-  long clockRefusals() {
-    return clockRefusals.get();
-  }
-
-  long refusedMessages() {
-    return refusedMessages.get();
-  }
-
-  long evacuations() {
-    return evacuations.get();
-  }
-
-  long differingStates() {
-    return differingStates.get();
+  void show(Exposition into) {
+    for (CountedEvent event : CountedEvent.values()) {
+      into.counter(event.metric, event.help, of(event));
+    }
   }
 }

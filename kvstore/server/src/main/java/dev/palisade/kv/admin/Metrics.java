@@ -100,6 +100,7 @@ public final class Metrics implements AutoCloseable {
 
   private void addReadings(ObservedNode now, Exposition into) {
     NodeReadings readings = now.readings();
+    attempt(() -> readings.events().show(into));
     attempt(() -> ReplicaMetrics.add(readings, into));
     attempt(() -> DetectorMetrics.add(readings, into));
     attempt(() -> clients.add(readings, into));

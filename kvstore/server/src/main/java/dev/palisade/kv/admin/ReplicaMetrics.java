@@ -30,7 +30,6 @@ final class ReplicaMetrics {
 
   private static void elections(NodeReadings node, Exposition into) {
     Status status = node.status();
-    EventCounts events = node.events();
     into.gauge("palisade_raft_term", "The newest term that this node knows.", status.term());
     into.gauge(
         "palisade_raft_has_leader",
@@ -40,22 +39,6 @@ final class ReplicaMetrics {
         "palisade_raft_is_leader",
         "1 while this node leads, otherwise 0.",
         status.role() == RoleName.LEADER);
-    into.counter(
-        "palisade_raft_leader_changes_total",
-        "New leaders that this node has seen.",
-        events.leaderChanges());
-    into.counter(
-        "palisade_raft_elections_total",
-        "Elections that this node began because it heard no leader.",
-        events.elections());
-    into.counter(
-        "palisade_raft_refused_messages_total",
-        "Messages of peers that no correct node sends.",
-        events.refusedMessages());
-    into.counter(
-        "palisade_clock_refusals_total",
-        "Timestamps of peers that were too far ahead of this node's clock.",
-        events.clockRefusals());
   }
 
   private static void log(NodeReadings node, Exposition into) {
@@ -79,14 +62,6 @@ final class ReplicaMetrics {
         "palisade_raft_repairing",
         "1 while this node fetches data that its disk lost, otherwise 0.",
         node.isRepairing());
-    into.counter(
-        "palisade_log_losses_total",
-        "How often this node lost entries that it had acknowledged.",
-        node.events().losses());
-    into.counter(
-        "palisade_traces_dropped_total",
-        "Traced calls whose spans did not reach the collector.",
-        node.events().droppedTraces());
   }
 
   private static void stages(NodeReadings node, Exposition into) {

@@ -49,7 +49,7 @@ public final class SeriesWatch {
       add(refusals.next((refused - refusedBefore) / WINDOW_SECONDS), found);
     }
     refusedBefore = refused;
-    long elected = node.events().elections();
+    long elected = node.events().of(CountedEvent.ELECTION);
     electionsBefore.addLast(elected);
     if (electionsBefore.size() > ELECTION_WINDOWS) {
       electionsBefore.removeFirst();

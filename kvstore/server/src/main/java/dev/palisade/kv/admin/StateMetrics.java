@@ -27,18 +27,10 @@ final class StateMetrics {
           "Clients in the queues of all locks and elections.",
           counts.lockWaiters());
     }
-    into.counter(
-        "palisade_state_differences_total",
-        "Comparisons in which this leader found members with different states.",
-        node.events().differingStates());
     into.histogram(
         "palisade_snapshot_duration_seconds",
         "How long the node takes to create and check a snapshot.",
         state.snapshots());
-    into.counter(
-        "palisade_snapshots_installed_total",
-        "Snapshots of other nodes that replaced this node's state.",
-        node.events().snapshotsInstalled());
     into.gauge(
         "palisade_disk_size_bytes",
         "Size of the file system of the data folder, without its reserved blocks.",

@@ -42,6 +42,14 @@ class MetricsTest {
   }
 
   @Test
+  void anEventRaisesOnlyItsCounter() throws IOException {
+    node.events.add(CountedEvent.EVACUATION);
+
+    assertThat(text())
+        .contains("\npalisade_evacuations_total 1.0\n", "\npalisade_log_losses_total 0.0\n");
+  }
+
+  @Test
   void aFigureThatFailsDoesNotCostTheOthers() throws IOException {
     node.failState();
 

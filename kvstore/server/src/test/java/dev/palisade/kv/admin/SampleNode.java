@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader of nine nodes, with figures that tests change. */
 public final class SampleNode implements ObservedNode {
+  final EventCounts events = new EventCounts();
   @Nullable NodeId leader = new NodeId(1);
   long appliedIndex = 1_000_000;
   boolean isRepairing;
@@ -85,7 +86,7 @@ public final class SampleNode implements ObservedNode {
             new EdgeFigures.Watching(
                 new EdgeFigures.Share(7, 10_000), 1, 50, new EdgeFigures.Share(70, 1 << 20))),
         BusyClients.counts(),
-        new EventCounts(),
+        events,
         List.of(new LoopFigures("clients", true, 0, 0)),
         new ClientTraffic(new Share(3, 1_000), new Share(5, 8_192), 123_456, 654_321),
         new ForwardedCalls(12, 34),

@@ -1,5 +1,6 @@
 package dev.palisade.kv.server.observe;
 
+import dev.palisade.kv.admin.CountedEvent;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.server.port.ClientLoop;
@@ -87,7 +88,7 @@ public final class NodeEvents implements ReplicaListener {
 
   @Override
   public void lossDetected(EntryId lostUpTo, @Nullable LogDamage damage) {
-    counts.lossDetected();
+    counts.add(CountedEvent.LOSS_DETECTED);
     if (damage == null) {
       LOG.atWarn()
           .addKeyValue("lostUpTo", lostUpTo.toString())
@@ -132,7 +133,7 @@ public final class NodeEvents implements ReplicaListener {
 
   @Override
   public void messageRefused(NodeId from, String why) {
-    counts.messageRefused();
+    counts.add(CountedEvent.MESSAGE_REFUSED);
     refusedMessages.note(
         times ->
             LOG.atWarn()
@@ -151,7 +152,7 @@ public final class NodeEvents implements ReplicaListener {
               comparison.equal(),
               comparison.unknown());
     } else {
-      counts.statesDiffered();
+      counts.add(CountedEvent.STATES_DIFFERED);
       LOG.atError()
           .addKeyValue("at", comparison.at().toString())
           .log(
@@ -172,7 +173,7 @@ public final class NodeEvents implements ReplicaListener {
 
   @Override
   public void snapshotInstalled(Snapshot snapshot) {
-    counts.snapshotInstalled();
+    counts.add(CountedEvent.SNAPSHOT_INSTALLED);
     LOG.atInfo()
         .addKeyValue("index", snapshot.index())
         .log("continues from a snapshot at {}", snapshot.lastIncluded());
@@ -187,7 +188,7 @@ public final class NodeEvents implements ReplicaListener {
 
   @Override
   public void clockRefused(NodeId from, long aheadMillis) {
-    counts.clockRefused();
+    counts.add(CountedEvent.CLOCK_REFUSED);
     clockRefusals.note(
         times ->
             LOG.atWarn()
@@ -228,7 +229,7 @@ public final class NodeEvents implements ReplicaListener {
 
   @Override
   public void evacuating(NodeId to, Verdict why) {
-    counts.evacuating();
+    counts.add(CountedEvent.EVACUATION);
     LOG.atWarn()
         .addKeyValue("to", to.value())
         .log("asking {} to lead instead of this node, since {}", to, why.sentence());
