@@ -6,8 +6,7 @@
  * messages of the public interface as JSON.
  *
  * <p>Imports the public interface, and what it shares with the command: the console is a client
- * like any other, and changes nothing. {@code ConsoleIT} in the tests of the command shows it in a
- * real browser.
+ * like any other, and changes nothing. {@code ConsoleIT} shows it in a real browser.
  */
 @NullMarked
 package dev.palisade.kv.console;

@@ -4,7 +4,7 @@
  * undo them.
  *
  * <p>Imports the public interface alone, and is pure: the caller makes the reads, with its own
- * rights. {@code KeyViewIT} in the tests of the command shows it best.
+ * rights. {@code KeyViewIT} shows it best.
  */
 @NullMarked
 package dev.palisade.kv.history;
