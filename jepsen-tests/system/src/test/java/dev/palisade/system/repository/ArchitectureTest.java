@@ -295,8 +295,8 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theAdminPortImportsFigures =
       room(
-          ADMIN, HTTP, INTERNALS, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE, ROCKS,
-          PROTO_KV);
+          ADMIN, HTTP, INTERNALS, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE,
+          ROCKS, PROTO_KV);
 
   @ArchTest static final ArchRule tracesAreOfStages = room(TRACE, RAFT, REPLICA, EDGE, PROTO_KV);
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);
