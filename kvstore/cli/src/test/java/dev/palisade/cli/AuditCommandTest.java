@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.audit.AuditedAction;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +31,9 @@ class AuditCommandTest {
 
   @Test
   void theLogIsShownAndItsChangesAreFound() throws IOException {
-    try (AuditLog log =
-        new AuditLog(folder.resolve("audit"), AuditedAction.Kind.ADMINISTRATION, false)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      AuditLog log =
+          new AuditLog(jobs, folder.resolve("audit"), AuditedAction.Kind.ADMINISTRATION, false);
       log.add(action("ann"));
       log.add(action("bob"));
     }

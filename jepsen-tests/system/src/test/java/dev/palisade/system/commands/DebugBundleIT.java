@@ -54,7 +54,8 @@ class DebugBundleIT {
       for (String node : List.of("n1", "n2")) {
         assertThat(text(zip, node + "/log.txt")).contains("of cluster");
         assertThat(text(zip, node + "/metrics.txt")).contains("\netcd_server_has_leader ");
-        assertThat(text(zip, node + "/status.txt")).contains("in term ", "[+] thread-replica: ");
+        assertThat(text(zip, node + "/status.txt"))
+            .contains("in term ", "[+] thread-replica: ", "\napplier: busy for ");
         assertThat(text(zip, node + "/threads.txt")).contains("\"log-writer", "    at ");
         assertThat(text(zip, node + "/process.txt")).contains("options: -X");
         assertThat(text(zip, node + "/settings.txt"))

@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -15,7 +16,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
+import dev.palisade.raft.jobs.EventLoops;
 import java.util.List;
+import java.util.Timer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -102,7 +109,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule transportImportsTheReplica =
-      room(TRANSPORT, RAFT, CORE, LOG, DETECT, REPLICA, TLS, PROTO_RAFT);
+      room(TRANSPORT, JOBS, RAFT, CORE, LOG, DETECT, REPLICA, TLS, PROTO_RAFT);
 
   @ArchTest
   static final ArchRule runtimeImportsTheTransport =
@@ -146,7 +153,7 @@ class ArchitectureTest {
           "config",
           "memory");
 
-  @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, RAFT, EDGE);
+  @ArchTest static final ArchRule auditImportsWhatClientsDid = room(AUDIT, JOBS, RAFT, EDGE);
 
   /** The model shares commands, outcomes and limits with the state machine, but no other code. */
   @ArchTest
@@ -173,7 +180,8 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage(MODEL);
 
-  @ArchTest static final ArchRule rocksImportsTheState = room(ROCKS, STATE, RAFT, LOG, REPLICA);
+  @ArchTest
+  static final ArchRule rocksImportsTheState = room(ROCKS, JOBS, STATE, RAFT, LOG, REPLICA);
 
   @ArchTest
   static final ArchRule edgeImportsTheReplicaTheStateAndProto =
@@ -228,7 +236,18 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule theMigrationImportsEtcdsApiAndBackupFiles =
-      room(MIGRATION, RAFT, ACCESS, STATE, EDGE, ROCKS, BACKUP_FILE, ETCD, PROTO_KV, PROTO_ETCD);
+      room(
+          MIGRATION,
+          JOBS,
+          RAFT,
+          ACCESS,
+          STATE,
+          EDGE,
+          ROCKS,
+          BACKUP_FILE,
+          ETCD,
+          PROTO_KV,
+          PROTO_ETCD);
 
   @ArchTest static final ArchRule bboltImportsNothing = room(BBOLT);
 
@@ -247,7 +266,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule backupsImportTheStoreAndTheLog =
-      room(BACKUP, TLS, RUNTIME, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
+      room(BACKUP, JOBS, TLS, RUNTIME, ROCKS, STATE, RAFT, CORE, CLOCK, LOG, REPLICA);
 
   @ArchTest
   static final ArchRule archivesImportTheLog = room(ARCHIVE, STATE, RAFT, CLOCK, LOG, REPLICA);
@@ -298,7 +317,9 @@ class ArchitectureTest {
           ADMIN, HTTP, INTERNALS, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE,
           ROCKS, PROTO_KV);
 
-  @ArchTest static final ArchRule tracesAreOfStages = room(TRACE, RAFT, REPLICA, EDGE, PROTO_KV);
+  @ArchTest
+  static final ArchRule tracesAreOfStages = room(TRACE, JOBS, RAFT, REPLICA, EDGE, PROTO_KV);
+
   @ArchTest static final ArchRule flightRecordingsAreOfEvents = room(FLIGHT, PROTO_KV);
 
   @ArchTest
@@ -392,6 +413,28 @@ class ArchitectureTest {
           PROTO_RAFT,
           PROTO_ETCD);
 
+  /**
+   * A thread outside the runner could die unnoticed. The exempt classes only serve a call, whose
+   * caller waits and gets any failure.
+   */
+  @ArchTest
+  static final ArchRule onlyTheRunnerStartsThreadsInANode =
+      noClasses()
+          .that(
+              resideInAnyPackage("dev.palisade.raft..", "dev.palisade.kv..")
+                  .and(not(resideInAPackage(JOBS)))
+                  .and(
+                      not(
+                          named(
+                              ROCKS + ".ParallelReads",
+                              "dev.palisade.kv.backup.targets.HedgedCalls",
+                              "dev.palisade.kv.server.takeover.FormerPeers",
+                              "dev.palisade.kv.server.bootstrap.Founder",
+                              TRANSPORT + ".BootstrapPort"))))
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe("starts a thread", ArchitectureTest::startsAThread));
+
   @ArchTest
   static final ArchRule nothingImportsTheCommand =
       noClasses()
@@ -440,6 +483,24 @@ class ArchitectureTest {
                         .dependOnClassesThat()
                         .resideInAnyPackage(all.subList(0, at).toArray(String[]::new)))
             .toList());
+  }
+
+  private static boolean startsAThread(JavaAccess<?> access) {
+    JavaClass owner = access.getTargetOwner();
+    String name = access.getName();
+    if (name.equals("<init>")) {
+      return Stream.of(Thread.class, ExecutorService.class, Timer.class)
+          .anyMatch(owner::isAssignableTo);
+    }
+    boolean usesCommonPool =
+        owner.isAssignableTo(CompletionStage.class)
+            && name.endsWith("Async")
+            && !access.getTarget().getFullName().endsWith("Executor)");
+    return usesCommonPool
+        || Stream.of(Executors.class, ForkJoinPool.class, EventLoops.class)
+            .anyMatch(owner::isEquivalentTo)
+        || List.of("ofPlatform", "ofVirtual", "startVirtualThread", "delayedExecutor")
+            .contains(name);
   }
 
   private static boolean isVocabularyOfState(JavaClass javaClass) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param types names of all types and messages that are declared here, nested ones too
  * @param modules what each module needs, itself included
  */
-record SourceTree(
+public record SourceTree(
     TreeMap<String, String> java, Set<String> types, TreeMap<String, Set<String>> modules) {
   private static final Pattern TYPE =
       Pattern.compile("\\b(?:class|record|interface|enum|message) ([A-Z]\\w*)");
@@ -32,7 +32,7 @@ record SourceTree(
   private static @Nullable SourceTree known;
 
   /** Reads it once for all tests, which must not change it. */
-  static synchronized SourceTree read() throws IOException {
+  public static synchronized SourceTree read() throws IOException {
     if (known == null) {
       known = readFiles();
     }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,11 +54,14 @@ final class ClusterFeed {
   private final Channels channels;
   private final OwnershipFeed ownership;
   private final String self;
+  private final Executor threads;
   private final Map<String, Seen> members = new TreeMap<>();
   private long highestTerm;
-  private @Nullable Thread asking;
+  private boolean isAsking;
+  private boolean isStopped;
 
-  ClusterFeed(String self, Feed feed, Channels channels) {
+  ClusterFeed(String self, Feed feed, Channels channels, Executor threads) {
+    this.threads = threads;
     this.self = self;
     this.feed = feed;
     this.channels = channels;
@@ -67,7 +71,7 @@ final class ClusterFeed {
 
   /** Somebody looks at the console: starts to ask, unless it does already. */
   synchronized void wake() {
-    if (asking == null) {
+    if (!isAsking) {
       feed.resume();
       for (Seen seen : members.values()) {
         seen.isDenied = false;
@@ -75,7 +79,8 @@ final class ClusterFeed {
         seen.status = null;
         seen.unanswered = null;
       }
-      asking = Thread.ofVirtual().name("console").start(this::run);
+      isAsking = true;
+      threads.execute(this::run);
     }
   }
 
@@ -91,9 +96,7 @@ final class ClusterFeed {
   }
 
   synchronized void stop() {
-    if (asking != null) {
-      asking.interrupt();
-    }
+    isStopped = true;
   }
 
   private void run() {
@@ -106,14 +109,24 @@ final class ClusterFeed {
         }
         TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
       }
-    } catch (InterruptedException | IllegalStateException closed) {
+    } catch (InterruptedException closed) {
       Thread.currentThread().interrupt(); // Nobody will look again.
+    } catch (RuntimeException e) {
+      failed(e);
+    }
+  }
+
+  /** A browser renews its stream twice a minute, and so wakes this again. */
+  private synchronized void failed(RuntimeException failure) {
+    isAsking = false;
+    if (!isStopped) { // Otherwise it only found the connections closed.
+      throw failure;
     }
   }
 
   private synchronized boolean isStillWanted() {
-    if (!feed.isRead()) {
-      asking = null;
+    if (isStopped || !feed.isRead()) {
+      isAsking = false;
       channels.keep(Set.of()); // Also ends the calls that follow.
       return false;
     }

@@ -6,6 +6,7 @@ import dev.palisade.kv.http.Routes;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -45,10 +46,15 @@ public final class Console implements AutoCloseable {
    *
    * @param self where this node serves clients, host:port
    * @param connect opens a connection to such an endpoint
+   * @param threads gives each task a thread of its own
    */
-  public Console(String self, Function<String, ManagedChannel> connect, ConsoleAccess access) {
+  public Console(
+      String self,
+      Function<String, ManagedChannel> connect,
+      Executor threads,
+      ConsoleAccess access) {
     this.access = access;
-    views = new Views(self, connect);
+    views = new Views(self, connect, threads);
   }
 
   /** Adds the pages to a port, whose thread for a request may wait for the cluster. */

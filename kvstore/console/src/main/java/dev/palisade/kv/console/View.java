@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -23,9 +24,9 @@ final class View implements AutoCloseable {
    * @param self where this node serves clients, host:port
    * @param login the header {@code authorization}; empty to ask as this node
    */
-  View(String self, Function<String, ManagedChannel> connect, String login) {
+  View(Executor threads, String self, Function<String, ManagedChannel> connect, String login) {
     channels = new Channels(self, connect, login);
-    cluster = new ClusterFeed(self, feed, channels);
+    cluster = new ClusterFeed(self, feed, channels, threads);
     queries = new Queries(channels);
     activity = new ActivityQueries(self, channels);
   }

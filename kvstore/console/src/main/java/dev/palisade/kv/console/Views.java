@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -37,6 +38,7 @@ final class Views implements AutoCloseable {
   private static final int MOST_CHECKS = 4;
 
   private final String self;
+  private final Executor threads;
   private final Function<String, ManagedChannel> connect;
   private final Channels checking;
   private final Semaphore checks = new Semaphore(MOST_CHECKS);
@@ -46,11 +48,12 @@ final class Views implements AutoCloseable {
   /** Whether roles were enforced when the cluster last answered. */
   private volatile boolean wasEnforced;
 
-  Views(String self, Function<String, ManagedChannel> connect) {
+  Views(String self, Function<String, ManagedChannel> connect, Executor threads) {
+    this.threads = threads;
     this.self = self;
     this.connect = connect;
     checking = new Channels(self, connect, "");
-    ofNode = new View(self, connect, "");
+    ofNode = new View(threads, self, connect, "");
   }
 
   /** What this node itself may see: everything, unless roles are enforced. */
@@ -99,7 +102,7 @@ final class Views implements AutoCloseable {
             });
     return byLogin.size() >= MOST && !byLogin.containsKey(login)
         ? null
-        : byLogin.computeIfAbsent(login, _ -> new View(self, connect, login));
+        : byLogin.computeIfAbsent(login, _ -> new View(threads, self, connect, login));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.palisade.kv.health;
 
+import dev.palisade.proto.kv.HealthCheck;
 import dev.palisade.proto.kv.Saturation;
 import dev.palisade.proto.kv.StatusResponse;
 import java.util.ArrayList;
@@ -11,6 +12,8 @@ import java.util.Optional;
 public record Warnings(ClusterStatus cluster) {
   /** With this wait, the default election timeout has reached its ceiling. */
   private static final long STARVED_MICROS = 8_000;
+
+  private static final String JOB = "job-";
 
   /** Names the nodes that lack processors. No detector does so if all lack them alike. */
   public Optional<String> ofProcessors() {
@@ -35,6 +38,22 @@ public record Warnings(ClusterStatus cluster) {
             .filter(node -> voters.contains(node.getNode()))
             .map(Warnings::load)
             .toList());
+  }
+
+  /** The background jobs that have failed lately. A node lists each among its checks. */
+  List<String> ofJobs() {
+    List<String> problems = new ArrayList<>();
+    for (StatusResponse node : cluster.nodes()) {
+      for (HealthCheck check : node.getChecksList()) {
+        if (check.getName().startsWith(JOB)) {
+          problems.add(
+              "the job %s of n%s %s"
+                  .formatted(
+                      check.getName().substring(JOB.length()), node.getNode(), check.getDetail()));
+        }
+      }
+    }
+    return problems;
   }
 
   /** The warnings of limits that are nearly reached. */

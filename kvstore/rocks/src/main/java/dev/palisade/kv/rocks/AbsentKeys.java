@@ -1,10 +1,14 @@
 package dev.palisade.kv.rocks;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.google.common.hash.Hashing;
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
@@ -23,6 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 final class AbsentKeys {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.state");
+
+  /** A store that closes ends the scan. */
+  static final Job BUILDER = Job.queue("key-filter", 1, REPORT).atStop(Stop.finish(0));
 
   /** More than a start replays, which the scan would slow down. */
   static final long FIRST_MISSES = 50_000;
@@ -128,9 +135,11 @@ final class AbsentKeys {
       LOG.debug(
           "new keys need a search: {}",
           e.getMessage()); // The store closes, or its reads report it.
-    }
-    synchronized (this) {
-      missesLeft = Math.max(FIRST_MISSES, keys); // These searches cost several times the next scan.
+    } finally {
+      synchronized (this) {
+        // These searches cost several times the next scan.
+        missesLeft = Math.max(FIRST_MISSES, keys);
+      }
     }
   }
 

@@ -2,6 +2,9 @@ package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.jobs.ActorThread;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Jobs;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.rocksdb.RocksDBException;
  * after some complete batch at every moment. Thread-safe.
  */
 final class Memtables {
+  private static final Job WRITER = Job.actor("memtable-writer");
 
   /** How many full tables may wait to be written; beyond that, changes wait. */
   private static final int MOST_FULL = 1;
@@ -30,7 +34,7 @@ final class Memtables {
    */
   static final int MOST_CHANGES = 60_000;
 
-  private static final long LOOK_MILLIS = 1_000;
+  private static final long LOOK_NANOS = 1_000_000_000;
 
   /** What {@link #get} returns for a key that was deleted. */
   static final byte[] DELETED = {};
@@ -56,14 +60,25 @@ final class Memtables {
   /** What all tables had that were written to files. */
   private volatile long writtenBytes;
 
-  private @Nullable Thread writer;
+  private final Jobs jobs;
+  private final ActorThread writer;
+  private boolean isWriterStarted;
+  private long nextLookNanos = System.nanoTime();
+  private int bytesAtLook;
   private long bytesAtTurn;
   private long filled;
   private long written;
-  private @Nullable Exception failure;
+  private @Nullable Throwable failure;
   private boolean hasEnded;
 
-  Memtables(int tableBytes, Files files) {
+  Memtables(Jobs ofStore, int tableBytes, Files files) {
+    jobs =
+        ofStore.group(
+            (job, cause) -> {
+              failed(cause);
+              ofStore.halt(job, cause);
+            });
+    writer = new ActorThread(jobs, WRITER);
     this.tableBytes = tableBytes;
     this.files = files;
     tables = new Memtable[] {new Memtable(tableBytes)};
@@ -142,12 +157,13 @@ final class Memtables {
     System.arraycopy(tables, 1 - full, next, 1, next.length - 1);
     tables = next;
     filled += full;
-    notifyAll();
+    writer.signal();
   }
 
   private void startWriter() {
-    if (writer == null) {
-      writer = Thread.ofPlatform().daemon().name("memtable-writer").start(this::writeFull);
+    if (!isWriterStarted) {
+      isWriterStarted = true;
+      writer.start(this::writeFull, () -> nextLookNanos);
     }
   }
 
@@ -161,43 +177,50 @@ final class Memtables {
     return old;
   }
 
-  private void writeFull() {
-    for (Memtable oldest = nextFull(); oldest != null; oldest = nextFull()) {
-      Exception problem = null;
-      try {
-        files.add(oldest);
-      } catch (RocksDBException | RuntimeException e) {
-        problem = e;
-      }
-      synchronized (this) {
-        if (problem == null) {
-          tables = Arrays.copyOf(tables, tables.length - 1);
-          written++;
-          writtenBytes += oldest.usedBytes();
-          files.added(oldest);
-          if (oldest.capacity() == tableBytes && spare.size() < MOST_FULL) {
-            spare.add(oldest);
-          }
-        } else {
-          failure = problem;
-        }
-        notifyAll();
-      }
+  private boolean writeFull() {
+    Memtable oldest = nextFull();
+    if (oldest == null) {
+      return false;
     }
+    try {
+      files.add(oldest);
+    } catch (RocksDBException | RuntimeException e) {
+      failed(e);
+      return true;
+    }
+    synchronized (this) {
+      tables = Arrays.copyOf(tables, tables.length - 1);
+      written++;
+      writtenBytes += oldest.usedBytes();
+      bytesAtLook = 0;
+      files.added(oldest);
+      if (oldest.capacity() == tableBytes && spare.size() < MOST_FULL) {
+        spare.add(oldest);
+      }
+      notifyAll();
+    }
+    return true;
   }
 
-  /** The oldest full table, once there is one; null at the end. */
+  /** From now on, changes and flushes throw it. */
+  private synchronized void failed(Throwable cause) {
+    failure = cause;
+    notifyAll();
+  }
+
+  /** The oldest full table; null if there is none to write. */
   private synchronized @Nullable Memtable nextFull() {
-    for (int before = 0; tables.length == 1 && !hasEnded && failure == null; ) {
+    boolean isWorking = !hasEnded && failure == null;
+    if (System.nanoTime() - nextLookNanos >= 0) {
+      nextLookNanos = System.nanoTime() + LOOK_NANOS;
       int used = tables[0].usedBytes();
-      if (used >= WORTH_A_FILE_BYTES && used - before < WORTH_A_FILE_BYTES / 16) {
+      boolean isQuiet = used >= WORTH_A_FILE_BYTES && used - bytesAtLook < WORTH_A_FILE_BYTES / 16;
+      bytesAtLook = used;
+      if (isWorking && tables.length == 1 && isQuiet) {
         begin(0);
-      } else {
-        before = used;
-        waitUninterruptibly(LOOK_MILLIS);
       }
     }
-    return hasEnded || failure != null ? null : tables[tables.length - 1];
+    return isWorking && tables.length > 1 ? tables[tables.length - 1] : null;
   }
 
   private void await() {
@@ -234,23 +257,11 @@ final class Memtables {
 
   /** Ends the thread that writes. What is not in files is lost. */
   void end() {
-    Thread present;
     synchronized (this) {
       hasEnded = true;
-      present = writer;
       notifyAll();
     }
-    boolean wasInterrupted = false;
-    while (present != null && present.isAlive()) {
-      try {
-        present.join();
-      } catch (InterruptedException e) {
-        wasInterrupted = true;
-      }
-    }
-    if (wasInterrupted) {
-      Thread.currentThread().interrupt();
-    }
+    jobs.close();
   }
 
   /** The size of everything that is not in files. */

@@ -9,6 +9,7 @@ import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,6 +64,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   private final SnapshotFolder snapshots;
   private final StoreSizes sizes;
   private final Steps steps;
+  private final Jobs jobs;
 
   /** Held while the store is replaced, or while another thread than the applying one reads it. */
   private final Object replacing = new Object();
@@ -84,7 +86,8 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
       RocksStore store,
       StoreSizes sizes,
       Steps steps,
-      Duration scrubEvery) {
+      Duration scrubEvery,
+      Jobs jobs) {
     this.folder = folder;
     this.pointer = new StatePointer(folder);
     this.snapshots = snapshots;
@@ -92,6 +95,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     this.store = store;
     this.sizes = sizes;
     this.steps = steps;
+    this.jobs = jobs;
     this.scrubEvery = scrubEvery;
   }
 
@@ -104,12 +108,12 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
    *     message says what to do
    */
   public static RocksState open(Path folder) {
-    return open(folder, StoreSizes.STANDARD);
+    return open(folder, StoreSizes.STANDARD, Jobs.withoutNode());
   }
 
-  /** The same with the sizes of a node's memory plan. */
-  public static RocksState open(Path folder, StoreSizes sizes) {
-    return open(folder, sizes, step -> {}, SCRUB_EVERY);
+  /** The same for a node, with the sizes of its memory plan. */
+  public static RocksState open(Path folder, StoreSizes sizes, Jobs jobs) {
+    return open(folder, sizes, step -> {}, SCRUB_EVERY, jobs);
   }
 
   /**
@@ -123,14 +127,16 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
     Quarantine.moveAll(folder);
   }
 
-  static RocksState open(Path folder, StoreSizes sizes, Steps steps, Duration scrubEvery) {
+  static RocksState open(
+      Path folder, StoreSizes sizes, Steps steps, Duration scrubEvery, Jobs jobs) {
     try {
       DurableFiles.createFolder(folder);
       Quarantine.complete(folder);
       Condemned.check(folder);
       Path database = LiveDatabase.find(folder, new StatePointer(folder));
       // This comes first: its lock excludes other processes.
-      return opened(folder, database, new RocksStore(database, sizes), sizes, steps, scrubEvery);
+      return opened(
+          folder, database, new RocksStore(database, sizes, jobs), sizes, steps, scrubEvery, jobs);
     } catch (IOException e) {
       throw new StoreException("cannot open the state in " + folder + ": " + e.getMessage(), e);
     }
@@ -142,13 +148,14 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
       RocksStore store,
       StoreSizes sizes,
       Steps steps,
-      Duration scrubEvery)
+      Duration scrubEvery,
+      Jobs jobs)
       throws IOException {
     try {
       removeOthers(folder, database);
       SnapshotFolder snapshots = SnapshotFolder.open(folder.resolve("snapshots"));
       IncomingSnapshot.dropUnlessNewer(folder.resolve(RECEIVING), snapshots.newest());
-      return new RocksState(folder, snapshots, database, store, sizes, steps, scrubEvery);
+      return new RocksState(folder, snapshots, database, store, sizes, steps, scrubEvery, jobs);
     } catch (IOException e) {
       store.abandon();
       throw e;
@@ -381,7 +388,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   private RocksStore openChecked(Path fresh, SnapshotManifest manifest) throws IOException {
     RocksStore opened = null;
     try {
-      opened = new RocksStore(fresh, sizes);
+      opened = new RocksStore(fresh, sizes, jobs);
       StateSummary summary = StateSummary.of(opened);
       if (summary.applied().equals(manifest.snapshot().lastIncluded())) {
         return opened;

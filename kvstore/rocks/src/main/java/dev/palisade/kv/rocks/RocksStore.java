@@ -6,6 +6,7 @@ import dev.palisade.kv.state.store.Scratch;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ public final class RocksStore implements Store {
   private final BatchReads batchReads;
   private final ParallelReads parallelReads = new ParallelReads();
   private final AbsentKeys absent;
+  private final Jobs jobs;
   private final FileChecks checks = new FileChecks();
   private @Nullable StagedFiles staged;
 
@@ -56,19 +58,26 @@ public final class RocksStore implements Store {
    * @throws StoreException if it cannot be opened, for example because another process uses it
    */
   public RocksStore(Path directory) {
-    this(directory, StoreSizes.STANDARD);
+    this(directory, StoreSizes.STANDARD, Jobs.withoutNode());
   }
 
-  RocksStore(Path directory, StoreSizes sizes) {
-    this(directory, RocksOptions.live(sizes), false, sizes.memtableBytes());
+  RocksStore(Path directory, StoreSizes sizes, Jobs jobs) {
+    this(directory, RocksOptions.live(sizes), false, sizes.memtableBytes(), jobs);
   }
 
   /** With memtables of another size, for tests. */
   RocksStore(Path directory, int memtableBytes) {
-    this(directory, RocksOptions.live(StoreSizes.STANDARD), false, memtableBytes);
+    this(
+        directory,
+        RocksOptions.live(StoreSizes.STANDARD),
+        false,
+        memtableBytes,
+        Jobs.withoutNode());
   }
 
-  private RocksStore(Path directory, RocksOptions options, boolean isView, int memtableBytes) {
+  private RocksStore(
+      Path directory, RocksOptions options, boolean isView, int memtableBytes, Jobs ofNode) {
+    jobs = ofNode.group();
     this.directory = directory;
     this.options = options;
     this.isView = isView;
@@ -86,7 +95,9 @@ public final class RocksStore implements Store {
     scratch = new ScratchFiles(directory, ScratchFiles.MOST_BYTES);
     memtables =
         new Memtables(
-            Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes), moments);
+            jobs,
+            Memtables.tableBytesOn(directory.toFile().getTotalSpace(), memtableBytes),
+            moments);
     garbage = new BlobGarbage(db, directory);
     batchReads = new BatchReads(db, key -> read(key, null));
     reclaim = new SpaceReclaim(db, files, garbage);
@@ -95,12 +106,13 @@ public final class RocksStore implements Store {
         new AbsentKeys(
             this::snapshot,
             Math.max(Long.BYTES, memtableBytes / 12),
-            work -> Thread.ofPlatform().daemon().name("key-filter").start(work));
+            jobs.start(AbsentKeys.BUILDER));
   }
 
   /** Opens it with little memory, whatever the size of the node. */
   static RocksStore small(Path directory) {
-    return new RocksStore(directory, RocksOptions.small(), false, Memtables.WORTH_A_FILE_BYTES);
+    return new RocksStore(
+        directory, RocksOptions.small(), false, Memtables.WORTH_A_FILE_BYTES, Jobs.withoutNode());
   }
 
   private static RocksDB live(Path directory, RocksOptions options)
@@ -141,7 +153,7 @@ public final class RocksStore implements Store {
    * @throws StoreException if there is no store, or it is damaged
    */
   public static RocksStore view(Path directory) {
-    return new RocksStore(directory, RocksOptions.view(), true, 0);
+    return new RocksStore(directory, RocksOptions.view(), true, 0, Jobs.withoutNode());
   }
 
   @Override
@@ -371,6 +383,7 @@ public final class RocksStore implements Store {
     }
     snapshots.end();
     memtables.end();
+    jobs.close();
     moments.closeAll();
     files.close();
     db.close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.jobs.Jobs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,7 +24,7 @@ class MemtableTurnoverTest {
   private static final int OVERHEAD = 17;
 
   private final List<Memtable> written = new CopyOnWriteArrayList<>();
-  private final Memtables tables = new Memtables(TABLE_BYTES, written::add);
+  private final Memtables tables = new Memtables(Jobs.withoutNode(), TABLE_BYTES, written::add);
 
   @AfterEach
   void end() {
@@ -34,7 +35,10 @@ class MemtableTurnoverTest {
   void aTableThatStopsGrowingIsWrittenBeforeItIsFull() throws Exception {
     CompletableFuture<Integer> early = new CompletableFuture<>();
     Memtables roomy =
-        new Memtables(2 * Memtables.WORTH_A_FILE_BYTES, table -> early.complete(table.usedBytes()));
+        new Memtables(
+            Jobs.withoutNode(),
+            2 * Memtables.WORTH_A_FILE_BYTES,
+            table -> early.complete(table.usedBytes()));
     Batch batch = new Batch();
     batch.put(new byte[] {1}, new byte[Memtables.WORTH_A_FILE_BYTES]);
     try {

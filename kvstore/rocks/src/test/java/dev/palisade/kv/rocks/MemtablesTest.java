@@ -9,6 +9,7 @@ import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.Store.Direction;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.jobs.Jobs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -216,7 +217,7 @@ class MemtablesTest {
         RocksDB db = RocksDB.open(options.forDatabase(), directory.toString());
         TableFiles files = new TableFiles(db)) {
       Moments moments = new Moments(db, files);
-      Memtables tables = new Memtables(SMALL, moments);
+      Memtables tables = new Memtables(Jobs.withoutNode(), SMALL, moments);
       List<Moments.Moment> all = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
         tables.write(numbered(i));
@@ -268,7 +269,7 @@ class MemtablesTest {
   @Timeout(60)
   void changesWaitWhileTwoTablesAreFullAndContinueWhenOneIsWritten() throws Exception {
     Semaphore disk = new Semaphore(0);
-    Memtables tables = new Memtables(SMALL, _ -> disk.acquireUninterruptibly());
+    Memtables tables = new Memtables(Jobs.withoutNode(), SMALL, _ -> disk.acquireUninterruptibly());
     AtomicInteger written = new AtomicInteger();
     Thread applier =
         Thread.ofPlatform()
@@ -295,6 +296,7 @@ class MemtablesTest {
   void whatCannotBeWrittenToAFileFailsTheNextChangeAndNothingBefore() {
     Memtables tables =
         new Memtables(
+            Jobs.withoutNode(),
             SMALL,
             table -> {
               throw new RocksDBException("No space left on device");

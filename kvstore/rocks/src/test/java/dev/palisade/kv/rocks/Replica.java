@@ -2,6 +2,7 @@ package dev.palisade.kv.rocks;
 
 import dev.palisade.kv.state.RestorableStateMachine;
 import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.spi.SnapshotStore.Incoming;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import dev.palisade.raft.replica.spi.SnapshotStore.Want;
@@ -24,7 +25,9 @@ final class Replica implements AutoCloseable {
   }
 
   Replica(Path folder, RocksState.Steps steps) {
-    kept = RocksState.open(folder, StoreSizes.STANDARD, steps, Duration.ofHours(1));
+    kept =
+        RocksState.open(
+            folder, StoreSizes.STANDARD, steps, Duration.ofHours(1), Jobs.withoutNode());
     state = new RestorableStateMachine(kept);
   }
 

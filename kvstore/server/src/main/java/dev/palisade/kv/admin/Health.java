@@ -2,6 +2,7 @@ package dev.palisade.kv.admin;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.jobs.JobFigures;
 import dev.palisade.raft.jobs.LoopFigures;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,20 @@ public final class Health {
                 diskKeepsUp(node),
                 hasRoom(node)));
     node.certificate().ifPresent(checks::add);
+    node.jobs().stream()
+        .filter(job -> !job.recentFailure().isEmpty())
+        .map(Health::warning)
+        .forEach(checks::add);
     return checks;
+  }
+
+  /** It passes: the job may fail on all nodes alike, and they still serve their clients. */
+  private static HealthCheck warning(JobFigures job) {
+    return new HealthCheck(
+        "job-" + job.name(),
+        true,
+        "failed within the last minute with %s; the node serves on, and its log has the details under P4008"
+            .formatted(job.recentFailure()));
   }
 
   private static HealthCheck diskKeepsUp(NodeReadings node) {

@@ -1,5 +1,7 @@
 package dev.palisade.kv.admin;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.http.Exchange;
 import dev.palisade.kv.http.Http1Connection;
 import dev.palisade.kv.http.Page;
@@ -7,27 +9,28 @@ import dev.palisade.kv.http.Reply;
 import dev.palisade.kv.http.Request;
 import dev.palisade.kv.http.Routes;
 import dev.palisade.raft.QueueUse;
-import dev.palisade.raft.jobs.EventLoops;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +47,9 @@ public final class HttpListener implements AutoCloseable {
   static final int MOST_STREAMS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.admin");
+  private static final Job NETWORK = Job.network("admin", REPORT);
+  private static final Job ANSWERS =
+      Job.parallel("admin-answers", REPORT).atStop(Stop.interrupt(0));
   private static final int MOST_LINE_BYTES = 8 << 10;
   private static final int MOST_HEADER_BYTES = 8 << 10;
   private static final int MOST_BODY_BYTES = 8 << 10;
@@ -56,9 +62,9 @@ public final class HttpListener implements AutoCloseable {
   private static final Page WRONG_METHOD =
       Page.text(405, "only GET and HEAD are allowed\n").with("Allow", "GET, HEAD");
 
-  private final EventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(
-          1, Thread.ofPlatform().daemon().name("admin").factory(), NioIoHandler.newFactory());
+  private final Jobs jobs;
+  private final Worker answers;
+  private final Worker network;
   private final OpenConnections requests = new OpenConnections(MOST_REQUESTS);
   private final OpenConnections streams = new OpenConnections(MOST_STREAMS);
   private final Channel listening;
@@ -71,10 +77,14 @@ public final class HttpListener implements AutoCloseable {
    * @param tls null for none
    * @throws IOException if the address cannot be used
    */
-  public HttpListener(InetSocketAddress listen, @Nullable SslContext tls) throws IOException {
+  public HttpListener(InetSocketAddress listen, @Nullable SslContext tls, Jobs ofNode)
+      throws IOException {
+    jobs = ofNode.group();
+    answers = jobs.start(ANSWERS);
+    network = jobs.start(NETWORK);
     ChannelFuture bound =
         new ServerBootstrap()
-            .group(loop)
+            .group(network.loop())
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false) // Accepts nobody yet.
             .childHandler(
@@ -88,7 +98,7 @@ public final class HttpListener implements AutoCloseable {
             .awaitUninterruptibly();
     listening = bound.channel();
     if (!bound.isSuccess()) {
-      EventLoops.end(loop);
+      jobs.close();
       throw new IOException(
           "cannot listen on %s:%d for metrics and health checks: %s"
               .formatted(listen.getHostString(), listen.getPort(), bound.cause()),
@@ -124,8 +134,8 @@ public final class HttpListener implements AutoCloseable {
             new Http1Connection(new FirstRequest(closeAfter(REQUEST_SECONDS, accepted))));
   }
 
-  private static Future<?> closeAfter(long seconds, Channel late) {
-    Future<?> timer = late.eventLoop().schedule(() -> late.close(), seconds, TimeUnit.SECONDS);
+  private Future<?> closeAfter(long seconds, Channel late) {
+    Future<?> timer = network.schedule(() -> late.close(), seconds, TimeUnit.SECONDS);
     late.closeFuture().addListener(_ -> timer.cancel(false));
     return timer;
   }
@@ -148,8 +158,13 @@ public final class HttpListener implements AutoCloseable {
         refuseMalformed(reply);
         return Exchange.ANSWERED;
       }
-      Thread thread = Thread.ofVirtual().start(() -> answer(request, reply));
-      channel.closeFuture().addListener(_ -> thread.interrupt());
+      CompletableFuture<Thread> thread = new CompletableFuture<>();
+      answers.execute(
+          () -> {
+            thread.complete(Thread.currentThread());
+            answer(request, reply);
+          });
+      channel.closeFuture().addListener(_ -> thread.thenAccept(Thread::interrupt));
       return Exchange.ANSWERED;
     }
 
@@ -186,6 +201,6 @@ public final class HttpListener implements AutoCloseable {
   /** Closes all connections, and waits until the port is free. */
   @Override
   public void close() {
-    EventLoops.end(loop);
+    jobs.close();
   }
 }

@@ -3,6 +3,7 @@ package dev.palisade.kv.admin;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.jobs.JobFigures;
 import dev.palisade.raft.jobs.LoopFigures;
 import dev.palisade.raft.replica.ReplicaFigures;
 import dev.palisade.raft.runtime.NodeFigures;
@@ -28,6 +29,7 @@ public record NodeReadings(
     OperationCounts operations,
     EventCounts events,
     List<LoopFigures> clientLoops,
+    List<JobFigures> jobs,
     ClientTraffic traffic,
     ForwardedCalls forwarded,
     Optional<HealthCheck> certificate) {}

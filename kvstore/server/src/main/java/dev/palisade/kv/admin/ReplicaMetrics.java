@@ -2,6 +2,7 @@ package dev.palisade.kv.admin;
 
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.jobs.JobFigures;
 import dev.palisade.raft.jobs.LoopFigures;
 import dev.palisade.raft.replica.ReplicaFigures;
 import java.util.stream.Stream;
@@ -118,6 +119,10 @@ final class ReplicaMetrics {
   }
 
   private static void threads(NodeReadings node, Exposition into) {
+    into.counter(
+        "palisade_job_failures_total",
+        "Exceptions of background jobs after which the node served on; health names the jobs.",
+        node.jobs().stream().mapToLong(JobFigures::failures).sum());
     for (LoopFigures loop : node.node().loops()) {
       into.counter(
           "palisade_thread_busy_seconds_total",

@@ -1,33 +1,27 @@
 package dev.palisade.kv.admin;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.http.Page;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the page of metrics for all ports. It outlives the node that it shows. Thread-safe. */
 public final class Scrapes implements AutoCloseable {
-  private static final int MOST_WAITING = 16;
+  private static final Job JOB = Job.queue("scrapes", 16, REPORT).atStop(Stop.interrupt(0));
 
   private final Function<ErrorCode, String> grpcCodes;
   private final Supplier<List<QueueUse>> ofAdminPort;
-  private final ExecutorService thread =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.MINUTES,
-          new ArrayBlockingQueue<>(MOST_WAITING),
-          Thread.ofPlatform().daemon().name("scrapes").factory());
+  private final Worker thread;
 
   /** Created for the first scrape, so that nodes start sooner. Guarded by this. */
   private @Nullable Metrics metrics;
@@ -37,7 +31,9 @@ public final class Scrapes implements AutoCloseable {
   /**
    * @param grpcCodes the names of the gRPC codes that clients get for errors
    */
-  public Scrapes(Function<ErrorCode, String> grpcCodes, Supplier<List<QueueUse>> ofAdminPort) {
+  public Scrapes(
+      Function<ErrorCode, String> grpcCodes, Supplier<List<QueueUse>> ofAdminPort, Jobs jobs) {
+    thread = jobs.start(JOB);
     this.grpcCodes = grpcCodes;
     this.ofAdminPort = ofAdminPort;
   }
@@ -53,10 +49,18 @@ public final class Scrapes implements AutoCloseable {
 
   /** For callers without a login, who get one thread together. It fails if too many wait. */
   public CompletableFuture<Page> inTurn(@Nullable String accept) {
+    CompletableFuture<Page> page = new CompletableFuture<>();
+    if (!thread.offer(() -> scrape(accept, page))) {
+      page.cancel(false);
+    }
+    return page;
+  }
+
+  private void scrape(@Nullable String accept, CompletableFuture<Page> page) {
     try {
-      return CompletableFuture.supplyAsync(() -> metrics().scrape(accept), thread);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(e);
+      page.complete(metrics().scrape(accept));
+    } finally {
+      page.cancel(false); // After a failure, the caller must not wait.
     }
   }
 
@@ -70,7 +74,7 @@ public final class Scrapes implements AutoCloseable {
   @Override
   public synchronized void close() {
     node = null;
-    thread.shutdownNow();
+
     if (metrics != null) {
       metrics.close();
     }

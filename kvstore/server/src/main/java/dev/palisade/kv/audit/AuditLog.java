@@ -1,8 +1,14 @@
 package dev.palisade.kv.audit;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -19,8 +25,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,8 +38,9 @@ import org.slf4j.LoggerFactory;
  * log says how many are missing. Refusals of strangers have only a small share of it; see {@link
  * StrangersShare}. Thread-safe.
  */
-public final class AuditLog implements AuditTrail, AutoCloseable {
+public final class AuditLog implements AuditTrail {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.audit");
+  private static final Job JOB = Job.timer("audit", REPORT).atStop(Stop.finish(Stop.USUAL_MILLIS));
 
   private static final int MOST_WAITING = 16_384;
 
@@ -52,10 +59,6 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   /** A record has at most the longest key twice, with six characters for each of its bytes. */
   private static final int LONGEST_RECORD_BYTES = 256 << 10;
 
-  /** Wakes the thread when the log closes. */
-  private static final AuditedAction LAST =
-      new AuditedAction(AuditedAction.Kind.READ, "", "", "", new byte[0], 0, "", "", 0, 0);
-
   private final Path folder;
   private final Set<AuditedAction.Kind> wanted;
   private final AuditText text;
@@ -63,8 +66,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
   private final StrangersShare strangers = new StrangersShare();
-  private final Thread writing;
-  private final CountDownLatch closing = new CountDownLatch(1);
+  private final Worker writing;
+
+  /** Whether a write is scheduled or under way. */
+  private final AtomicBoolean isDue = new AtomicBoolean();
 
   // For the writing thread.
   private @Nullable FileChannel file;
@@ -73,16 +78,19 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private String hash = Chain.START;
 
   /**
-   * Continues the log in this folder, which it creates for the first record.
+   * Continues the log in this folder, which it creates for the first record. When the jobs stop, it
+   * writes what has come in.
    *
    * @param most the last kind of actions to record, in the order of {@link AuditedAction.Kind}
    * @param hashesKeys whether keys and names appear as their SHA-256 only
    */
-  public AuditLog(Path folder, AuditedAction.Kind most, boolean hashesKeys) {
+  public AuditLog(Jobs jobs, Path folder, AuditedAction.Kind most, boolean hashesKeys) {
     this.folder = folder;
     wanted = EnumSet.range(AuditedAction.Kind.STRANGER, most);
     text = new AuditText(hashesKeys);
-    writing = Thread.ofPlatform().daemon().name("audit").start(this::run);
+    writing = jobs.start(JOB);
+    jobs.atStop(() -> writing.execute(this::writeLast));
+    jobs.measure(() -> List.of(new QueueUse("audit", waiting.size(), MOST_WAITING)));
   }
 
   @Override
@@ -101,56 +109,39 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       waitingBytes.addAndGet(-bytes);
       lost.incrementAndGet();
     }
-  }
-
-  /** The records that wait to be written. */
-  public QueueUse queue() {
-    return new QueueUse("audit", waiting.size(), MOST_WAITING);
+    scheduleWrite();
   }
 
   private static long bytesOf(AuditedAction action) {
     return action.subject().length + action.evidence().length();
   }
 
-  /** Writes what has come in, and ends. */
-  @Override
-  public void close() {
-    closing.countDown();
-    waiting.offer(LAST); // If there is no room for it, the thread does not wait for more anyway.
-    try {
-      writing.join(TimeUnit.SECONDS.toMillis(10));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void scheduleWrite() {
+    if (!isDue.get() && !waiting.isEmpty() && isDue.compareAndSet(false, true)) {
+      var _ = writing.schedule(() -> writeWaiting(false), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void run() {
-    List<AuditedAction> actions = new ArrayList<>();
-    try {
-      // Nobody interrupts it: that would close the file.
-      while (closing.getCount() > 0 || !waiting.isEmpty()) {
-        actions.add(waiting.take());
-        boolean isLast = closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        waiting.drainTo(actions);
-        actions.removeIf(action -> action == LAST);
-        write(actions);
-        waitingBytes.addAndGet(-actions.stream().mapToLong(AuditLog::bytesOf).sum());
-        actions.clear();
-        if (isLast && waiting.isEmpty()) {
-          break;
-        }
-      }
-    } catch (InterruptedException e) {
-      LOG.error("the audit log ends, because its thread was interrupted");
-    }
-    write(List.of()); // Says what was lost since the last record.
+  private void writeLast() {
+    writeWaiting(true);
     closeFile();
   }
 
-  private void write(List<AuditedAction> actions) {
+  private void writeWaiting(boolean isLast) {
+    List<AuditedAction> actions = new ArrayList<>();
+    waiting.drainTo(actions);
+    try {
+      write(actions, isLast);
+    } finally {
+      waitingBytes.addAndGet(-actions.stream().mapToLong(AuditLog::bytesOf).sum());
+      isDue.set(false);
+      scheduleWrite();
+    }
+  }
+
+  private void write(List<AuditedAction> actions, boolean isLast) {
     boolean tellsOfStrangers =
-        closing.getCount() == 0
-            || actions.stream().anyMatch(each -> each.kind() == AuditedAction.Kind.STRANGER);
+        isLast || actions.stream().anyMatch(each -> each.kind() == AuditedAction.Kind.STRANGER);
     long unrecorded = tellsOfStrangers ? strangers.takeUnrecorded() : 0;
     if (actions.isEmpty() && unrecorded == 0 && lost.get() == 0) {
       return;
@@ -180,10 +171,12 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       put(into, lines);
       into.force(false);
       failures = 0;
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | RuntimeException e) {
       lost.addAndGet(missing + unrecorded + actions.size());
       closeFile();
-      if (Long.bitCount(++failures) == 1) { // The log of the node may be on the same full disk.
+      if (!(e instanceof IOException || e instanceof UncheckedIOException)) {
+        writing.failed(e);
+      } else if (Long.bitCount(++failures) == 1) { // The node's log may be on the same disk.
         LOG.atError()
             .log(
                 "cannot write the audit log in {}: {}; {} records are lost", folder, e, lost.get());

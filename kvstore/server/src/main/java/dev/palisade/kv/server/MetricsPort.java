@@ -13,6 +13,7 @@ import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.etcd.EtcdProbes;
 import dev.palisade.kv.server.port.ShownCertificate;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class MetricsPort implements AutoCloseable {
   private final boolean needsCertificate;
   private final @Nullable Scrapes scrapes;
 
-  MetricsPort(ServerConfig config, @Nullable Scrapes scrapes) throws IOException {
+  MetricsPort(ServerConfig config, @Nullable Scrapes scrapes, Jobs jobs) throws IOException {
     this.scrapes = scrapes;
     List<PortUrl> urls = config.listen().metrics();
     needsCertificate = config.security().clients() == SecurityConfig.Clients.CERTIFICATE;
@@ -43,7 +44,8 @@ public final class MetricsPort implements AutoCloseable {
         listeners.add(
             new HttpListener(
                 url.address(),
-                tls != null && url.hasTls() ? tls.acceptingVisitors(config.clusterId()) : null));
+                tls != null && url.hasTls() ? tls.acceptingVisitors(config.clusterId()) : null,
+                jobs));
       }
     } catch (IOException e) {
       close();
@@ -57,7 +59,7 @@ public final class MetricsPort implements AutoCloseable {
 
   /** For the time before a node starts: it answers that the node is alive, and not ready. */
   public static MetricsPort open(ServerConfig config) throws IOException {
-    return new MetricsPort(config, null);
+    return new MetricsPort(config, null, Jobs.withoutNode());
   }
 
   void show(Probes probes) {

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.HALT;
+
 import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.rocks.LastMembership;
@@ -16,6 +18,10 @@ import dev.palisade.kv.state.store.StateFormatException;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.jobs.Halt;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.LoggedMembership;
 import dev.palisade.raft.replica.ForeignLogException;
 import dev.palisade.raft.replica.NewerFeatureLevelException;
@@ -45,6 +51,8 @@ public final class NodeSupervisor {
 
   private static final long WITHIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+  private static final Job REPAIR = Job.queue("repair", 1, HALT).atStop(Stop.finish(0));
+
   /** How a node ended. */
   public enum End {
     STOPPED,
@@ -54,7 +62,8 @@ public final class NodeSupervisor {
   private record Running(PalisadeServer server, RocksState state) {}
 
   private final ServerConfig config;
-  private final Halt halt;
+  private final Jobs jobs;
+  private final Worker repairer;
   private final Path stateFolder;
   private final CompletableFuture<End> ended = new CompletableFuture<>();
   private final ArrayDeque<Long> repairs = new ArrayDeque<>();
@@ -79,9 +88,15 @@ public final class NodeSupervisor {
    */
   public NodeSupervisor(ServerConfig config, Halt halt) {
     this.config = config;
-    this.halt = halt;
+    jobs = new Jobs(halt);
+    repairer = jobs.start(REPAIR);
     this.stateFolder = config.data().resolve("state");
-    diagnostics = Diagnostics.of(config);
+    diagnostics = Diagnostics.of(config, jobs);
+  }
+
+  /** All background work of the node, also across repairs. */
+  public Jobs jobs() {
+    return jobs;
   }
 
   /**
@@ -141,7 +156,7 @@ public final class NodeSupervisor {
   private void openOperatorPort() throws IOException {
     if (log == null && !isStopped) {
       log = LogTail.into(diagnostics.events());
-      operators = OperatorPort.open(config, diagnostics.keys());
+      operators = OperatorPort.open(config, diagnostics.keys(), jobs);
     }
   }
 
@@ -203,6 +218,7 @@ public final class NodeSupervisor {
       LOG.error("did not stop cleanly: {}", e.getMessage());
     } finally {
       closeOperatorPort();
+      jobs.close();
       ended.complete(End.STOPPED);
     }
   }
@@ -210,10 +226,10 @@ public final class NodeSupervisor {
   private void run() throws IOException {
     long spareFiles = ClientCapacity.spareFiles(config.memory().clientLimits());
     RocksState state =
-        RocksState.open(stateFolder, config.memory().storeSizes().withSpareFiles(spareFiles));
+        RocksState.open(stateFolder, config.memory().storeSizes().withSpareFiles(spareFiles), jobs);
     PalisadeServer server = null;
     try {
-      server = PalisadeServer.start(config, new NodeStorage(state, state), halt, diagnostics);
+      server = PalisadeServer.start(config, new NodeStorage(state, state), jobs, diagnostics);
       running = new Running(server, state);
       show(running);
     } finally {
@@ -223,9 +239,7 @@ public final class NodeSupervisor {
     }
     server.removed().thenRun(() -> ended.complete(End.REMOVED));
     server.refused().thenAccept(e -> ended.completeExceptionally(refusal(e)));
-    server
-        .damaged()
-        .thenAccept(damage -> Thread.ofPlatform().name("repair").start(() -> repair(damage)));
+    server.damaged().thenAccept(damage -> repairer.execute(() -> repair(damage)));
   }
 
   private NodeFailedException refusal(IdHasRunException e) {

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.AdminPort;
 import dev.palisade.kv.admin.HttpListener;
@@ -14,6 +16,9 @@ import dev.palisade.kv.server.observe.ConsoleKeys;
 import dev.palisade.kv.server.port.ConsoleHeader;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NegotiationType;
@@ -35,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OperatorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.admin");
+  private static final Job CONSOLE = Job.parallel("console", REPORT).atStop(Stop.interrupt(0));
 
   private final @Nullable AdminPort port;
   private final Scrapes scrapes;
@@ -44,7 +50,7 @@ final class OperatorPort implements AutoCloseable {
   private final String reachedAt;
   private volatile @Nullable ServedNode shown;
 
-  private OperatorPort(ServerConfig config, ConsoleKeys keys) throws IOException {
+  private OperatorPort(ServerConfig config, ConsoleKeys keys, Jobs jobs) throws IOException {
     InetSocketAddress listen = config.listen().admin();
     tls = NodeTls.forClients(config);
     Set<String> hosts = new TreeSet<>(Set.of("localhost"));
@@ -56,6 +62,7 @@ final class OperatorPort implements AutoCloseable {
         new Console(
             MemberEndpoints.show(config.own().clients()),
             endpoint -> connect(endpoint, config.isNativeApiEncrypted()),
+            jobs.start(CONSOLE),
             new ConsoleAccess(
                 hosts,
                 keys.areNeeded()
@@ -65,15 +72,16 @@ final class OperatorPort implements AutoCloseable {
         listen == null
             ? null
             : new HttpListener(
-                listen, tls == null ? null : tls.acceptingVisitors(config.clusterId()));
-    scrapes = new Scrapes(ErrorStatus::codeName, listener == null ? List::of : listener::queues);
+                listen, tls == null ? null : tls.acceptingVisitors(config.clusterId()), jobs);
+    scrapes =
+        new Scrapes(ErrorStatus::codeName, listener == null ? List::of : listener::queues, jobs);
     port =
         listener == null
             ? null
             : new AdminPort(
                 listener, scrapes, new CertifiedVisitors(this::policy, config.security()));
     try {
-      metrics = new MetricsPort(config, scrapes);
+      metrics = new MetricsPort(config, scrapes, jobs);
     } catch (IOException e) {
       closeAdminPort();
       throw e;
@@ -88,8 +96,8 @@ final class OperatorPort implements AutoCloseable {
   }
 
   /** Opens it at the addresses in the settings, which may be none. */
-  static OperatorPort open(ServerConfig config, ConsoleKeys keys) throws IOException {
-    OperatorPort opened = new OperatorPort(config, keys);
+  static OperatorPort open(ServerConfig config, ConsoleKeys keys, Jobs jobs) throws IOException {
+    OperatorPort opened = new OperatorPort(config, keys, jobs);
     config
         .listen()
         .metrics()

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.admin.EventCounts;
 import dev.palisade.kv.admin.Scrapes;
@@ -33,7 +35,6 @@ import dev.palisade.kv.server.observe.Canary;
 import dev.palisade.kv.server.observe.CertificateWatch;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.HeadroomWatch;
-import dev.palisade.kv.server.observe.LoopProbe;
 import dev.palisade.kv.server.observe.NodeEvents;
 import dev.palisade.kv.server.observe.Observers;
 import dev.palisade.kv.server.observe.ServerFigures;
@@ -65,8 +66,11 @@ import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.kv.trace.Tracing;
 import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.clock.TimeSource;
-import dev.palisade.raft.jobs.EventLoops;
 import dev.palisade.raft.jobs.Halt;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.LoopProbe;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.roster.IdHasRunException;
 import dev.palisade.raft.runtime.RaftNode;
@@ -74,7 +78,6 @@ import dev.palisade.raft.runtime.SystemTime;
 import dev.palisade.raft.transport.PeerSecurity;
 import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -98,27 +101,31 @@ public final class PalisadeServer implements AutoCloseable {
   private static final long DRAIN_POLL_MILLIS = 10;
   private static final long HAND_OVER_MILLIS = 2_000;
   private static final long DRAIN_MILLIS = 1_000;
-  private static final long HEALTH_MILLIS = 1_000;
-  private static final long SUSPICION_MILLIS = 250;
   private static final long CURRENT_ENTRIES = 100;
+  private static final Job HEALTH = Job.periodic("health", 1_000, REPORT).on(EdgeTimer.THREAD);
+  private static final Job SUSPICIONS =
+      Job.periodic("suspicions", 250, REPORT).on(EdgeTimer.THREAD);
 
   private final ServerConfig config;
   private final NodeTls tls;
-  private final Tracing tracing;
   private final Halt halt;
   private final Leadership leadership;
   private final StateStorage storage;
   private final RestorableStateMachine state;
   private final RaftNode<Outcome> node;
   private final TimeSource time = new SystemTime();
-  private final EdgeTimer timer = new EdgeTimer("clients-timer", this::halted);
-  private final EdgeTimer canaryTimer = new EdgeTimer("canary", this::halted);
-  private final EdgeTimer choreTimer = new EdgeTimer("chores", this::halted);
-  private final EventLoopGroup eventLoops = EventLoops.single("clients-0");
+
+  /** These use the replica, and stop before it. */
+  private final Jobs upkeep;
+
+  /** These stop after the replica, so that its last answers reach their clients. */
+  private final Jobs jobs;
+
+  private final Worker clientThread;
+  private final Worker timer;
   private final Connections connections = new Connections(time);
-  private final ClientLoop clients = new ClientLoop(eventLoops.next(), e -> halted("clients", e));
-  private final LongReads longReads = new LongReads(e -> halted("reader", e));
-  private final AuditLog audit;
+  private final ClientLoop clients;
+  private final LongReads longReads;
   private final Passwords passwords;
   private final Edge edge;
   private final SpaceWatch space;
@@ -128,7 +135,6 @@ public final class PalisadeServer implements AutoCloseable {
   private final EtcdProbes probes;
   private final @Nullable EtcdPort etcd;
   private final ServerFigures figures;
-  private final AnomalyWatch anomalies;
   private final Canary canary;
   private final @Nullable ContinuousBackup backup;
   private final EvictionHook evictions;
@@ -140,12 +146,19 @@ public final class PalisadeServer implements AutoCloseable {
   private boolean closed;
 
   private PalisadeServer(
-      ServerConfig config, NodeStorage nodeStorage, Halt halt, Diagnostics diagnostics)
+      ServerConfig config, NodeStorage nodeStorage, Jobs ofProcess, Diagnostics diagnostics)
       throws IOException {
     this.config = config;
-    this.halt = halt;
+    halt = ofProcess::halt;
+    upkeep = ofProcess.group(this::halted);
+    jobs = ofProcess.group(this::halted);
     tls = NodeTls.open(config);
-    backup = config.backup() == null ? null : new ContinuousBackup(config, config.backup());
+    tls.all().forEach(each -> jobs.atStop(each::close));
+    backup = config.backup() == null ? null : new ContinuousBackup(upkeep, config, config.backup());
+    AuditLog audit = config.security().audit().open(jobs, config.data());
+    clientThread = jobs.start(ClientScheduler.JOB);
+    clients = new ClientLoop(clientThread.loop(), e -> halted("clients", e));
+    passwords = new Passwords(jobs, this::policy, clients::run, config.etcd().bcryptCost());
     leadership =
         new Leadership(
             config.cluster().initialMembership().addresses(),
@@ -153,27 +166,20 @@ public final class PalisadeServer implements AutoCloseable {
             time.monotonicNanos());
     EventCounts events = new EventCounts();
     double share = config.traces().percent() / 100.0;
-    tracing = new Tracing(config.self(), config.traces().collector(), share, events::tracesDropped);
+    Tracing tracing =
+        new Tracing(jobs, config.self(), config.traces().collector(), share, events::tracesDropped);
     Observers observers = new Observers(events, diagnostics.events(), tracing);
+    timer = jobs.start(EdgeTimer.CALL_TIMERS);
+    longReads = new LongReads(jobs);
     storage = nodeStorage.storage();
     state = new RestorableStateMachine(storage, config.memory().stateSizes());
-    node =
-        RaftNode.start(
-            NodeConfigs.of(config, new PeerSecurity(tls.peers(), config.clusterId())),
-            new RaftNode.Parts<>(
-                state,
-                nodeStorage.snapshots(),
-                config.storage().snapshots(),
-                new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
-                this::halted));
-    audit = config.security().audit().open(config.data()); // Not before: a start may fail.
-    passwords = new Passwords(this::policy, clients::run, config.etcd().bcryptCost());
+    node = startReplica(nodeStorage, observers);
     node.answerNewcomers(config.cluster().charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     members = new MemberUpkeep(config, node);
-    PeerCalls peers = new PeerCalls(node.calls(), eventLoops.next(), clients);
-    edge = openEdge(new CallEvents(observers), peers);
+    PeerCalls peers = new PeerCalls(node.calls(), clientThread.loop(), clients);
+    edge = openEdge(new CallEvents(observers), peers, audit);
     Rehearsals.removeScratch(config.data()); // The log is locked, so no other process uses it.
     space = measureSpace();
     peers.serve(edge);
@@ -193,12 +199,10 @@ public final class PalisadeServer implements AutoCloseable {
             state,
             edge,
             events,
-            List.of(
-                new LoopProbe("clients", eventLoops.next()),
-                new LoopProbe("clients-timer", timer.thread())),
+            List.of(new LoopProbe("clients", clientThread), new LoopProbe(EdgeTimer.THREAD, timer)),
+            jobs,
             capacity::traffic);
-    anomalies = new AnomalyWatch(figures::readings, diagnostics.events());
-    snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients);
+    snapshots = new SnapshotService(config, replica, nodeStorage, leadership, clients, jobs);
     AccessGuard access = new AccessGuard(this::policy, audit);
     port = clientPort(access, accepted, diagnostics);
     ServerConfig.Etcd ofEtcd = config.listen().etcd();
@@ -206,18 +210,36 @@ public final class PalisadeServer implements AutoCloseable {
     etcd = ofEtcd == null ? null : etcdPort(ofEtcd, access, accepted);
   }
 
+  private RaftNode<Outcome> startReplica(NodeStorage nodeStorage, Observers observers)
+      throws IOException {
+    try {
+      return RaftNode.start(
+          NodeConfigs.of(config, new PeerSecurity(tls.peers(), config.clusterId())),
+          new RaftNode.Parts<>(
+              state,
+              nodeStorage.snapshots(),
+              config.storage().snapshots(),
+              new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
+              jobs));
+    } catch (IOException | RuntimeException e) {
+      upkeep.close();
+      jobs.close();
+      throw e;
+    }
+  }
+
   private ClientPort clientPort(
       AccessGuard access, ClientConnections accepted, Diagnostics diagnostics) {
     return new ClientPort(
         config.listen().clients(),
         ClientSecurity.of(tls.clients(), config),
-        eventLoops,
+        new ClientScheduler(clientThread),
         accepted,
         new ClientPort.Served(
             services(node.replica(), diagnostics),
             new NativeAccess(access, passwords, this::isCurrent)),
         edge.limits(),
-        e -> halted("clients", e));
+        jobs);
   }
 
   private EtcdProbes etcdProbes(StartGate gate) {
@@ -229,7 +251,7 @@ public final class PalisadeServer implements AutoCloseable {
             edge,
             state::machine,
             leadership,
-            new ClientScheduler(eventLoops.next()));
+            new ClientScheduler(clientThread));
     return new EtcdProbes(served, node.replica(), figures, gate);
   }
 
@@ -254,11 +276,11 @@ public final class PalisadeServer implements AutoCloseable {
         settings.hasAllPages() ? probes() : probes.basic(),
         probes.gate(),
         edge.limits(),
-        e -> halted("clients", e));
+        jobs);
   }
 
-  private Edge openEdge(CallEvents calls, PeerCalls peers) {
-    node.gatherCallsOf(eventLoops.next());
+  private Edge openEdge(CallEvents calls, PeerCalls peers, AuditLog audit) {
+    node.gatherCallsOf(clientThread.loop());
     Ports ports = new Ports(time, connections, clients, longReads, audit, calls, peers);
     return new Edge(node.replica(), state::machine, leadership, ports, config.edge());
   }
@@ -294,19 +316,14 @@ public final class PalisadeServer implements AutoCloseable {
             state,
             leadership,
             new NodeService.Helpers(
-                timer.thread(),
-                clients,
-                longReads,
-                figures,
-                edge.adminRequests(),
-                evictions.evictions())));
+                timer, clients, longReads, figures, edge.adminRequests(), evictions.evictions())));
     services.add(snapshots);
     services.add(
         new DiagnosticsService(
             config.self().value(),
             diagnostics,
             figures,
-            timer.thread(),
+            jobs,
             clients,
             new ActivityCalls(edge, replica, state::machine, longReads, clients),
             new PrefixesCall(
@@ -325,15 +342,16 @@ public final class PalisadeServer implements AutoCloseable {
    */
   public static PalisadeServer start(ServerConfig config, NodeStorage state, Halt halt)
       throws IOException {
-    return start(config, state, halt, Diagnostics.of(config));
+    Jobs jobs = new Jobs(halt);
+    return start(config, state, jobs, Diagnostics.of(config, jobs));
   }
 
   /** The same, with what the process remembers for operators. */
   static PalisadeServer start(
-      ServerConfig config, NodeStorage state, Halt halt, Diagnostics diagnostics)
+      ServerConfig config, NodeStorage state, Jobs jobs, Diagnostics diagnostics)
       throws IOException {
     Exposure.check(config);
-    PalisadeServer started = new PalisadeServer(config, state, halt, diagnostics);
+    PalisadeServer started = new PalisadeServer(config, state, jobs, diagnostics);
     try {
       started.startBackup(state);
       started.serve(diagnostics);
@@ -411,15 +429,9 @@ public final class PalisadeServer implements AutoCloseable {
 
   /** How full the queues are that limit the number of their elements. */
   List<QueueUse> queues() {
-    List<QueueUse> all = new ArrayList<>(node.queues());
-    all.addAll(snapshots.queues());
-    all.addAll(List.of(port.queue(), longReads.queue(), passwords.queue()));
+    List<QueueUse> all = new ArrayList<>(jobs.queues());
     EdgeFigures.Share inPieces = edge.longAnswers().share();
     all.add(new QueueUse("long_answers", inPieces.used(), inPieces.limit()));
-    if (etcd != null) {
-      all.addAll(etcd.queues());
-    }
-    all.addAll(List.of(audit.queue(), tracing.queue()));
     return all;
   }
 
@@ -501,25 +513,10 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private void end() throws IOException {
-    canaryTimer.close();
-    choreTimer.close();
-    evictions.close();
-    if (backup != null) {
-      backup.close();
-    }
+    upkeep.close();
     node.close();
     clients.run();
-    port.close();
-    if (etcd != null) {
-      etcd.close();
-    }
-    longReads.close();
-    timer.close();
-    tracing.close();
-    passwords.close();
-    EventLoops.end(eventLoops);
-    audit.close();
-    tls.all().forEach(Tls::close);
+    jobs.close();
     if (longReads.hasEnded()) {
       edge.close();
     }
@@ -534,7 +531,7 @@ public final class PalisadeServer implements AutoCloseable {
               () -> !node.replica().membership().members().equals(List.of(config.self())),
               figures::certificateChecked);
       certificate.look();
-      timer.every(HEALTH_MILLIS, certificate::look);
+      jobs.repeat(CertificateWatch.JOB, certificate::look);
     }
     port.start();
     if (etcd != null) {
@@ -545,26 +542,7 @@ public final class PalisadeServer implements AutoCloseable {
       }
       LOG.info("serves etcd's API at {}", EtcdServices.urlOf(config));
     }
-    timer.start(edge, connections, leadership, port);
-    evictions.start();
-    timer.every(MemberUpkeep.EVERY_MILLIS, members::look);
-    timer.every(
-        HEALTH_MILLIS,
-        () -> {
-          var readings = figures.readings();
-          port.says(readings);
-          diagnostics.figures().add(WireFigures.of(readings));
-        });
-    timer.every(SUSPICION_MILLIS, () -> leadership.suspected(node.monitor().health().mayLag()));
-    if (config.failures().canarySeconds() > 0) {
-      canaryTimer.every(
-          1_000 * config.failures().canarySeconds(),
-          () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
-    }
-    timer.every(SpaceWatch.EVERY_MILLIS, space::look);
-    choreTimer.every(Chores.EVERY_MILLIS, new Chores(node.replica(), storage)::look);
-    timer.every(AnomalyWatch.EVERY_MILLIS, anomalies::look);
-    timer.every(HeadroomWatch.EVERY_MILLIS, new HeadroomWatch(figures, edge.space())::look);
+    startJobs(diagnostics);
     LOG.atInfo()
         .addKeyValue("node", config.self().value())
         .addKeyValue("cluster", config.clusterId())
@@ -578,6 +556,29 @@ public final class PalisadeServer implements AutoCloseable {
                     ? List.of(own)
                     : config.listen().etcdUrls().stream().map(PortUrl::address).toList()),
             reachedAt(config.own().peers(), config.listen().peers()));
+  }
+
+  private void startJobs(Diagnostics diagnostics) {
+    new EdgeTimer().start(jobs, edge, connections, leadership, port);
+    jobs.repeat(MemberUpkeep.JOB, members::look);
+    jobs.repeat(
+        HEALTH,
+        () -> {
+          var readings = figures.readings();
+          port.says(readings);
+          diagnostics.figures().add(WireFigures.of(readings));
+        });
+    jobs.repeat(SUSPICIONS, () -> leadership.suspected(node.monitor().health().mayLag()));
+    jobs.repeat(SpaceWatch.JOB, space::look);
+    jobs.repeat(AnomalyWatch.JOB, new AnomalyWatch(figures::readings, diagnostics.events())::look);
+    jobs.repeat(HeadroomWatch.JOB, new HeadroomWatch(figures, edge.space())::look);
+    evictions.start(upkeep);
+    upkeep.repeat(Chores.JOB, new Chores(node.replica(), storage)::look);
+    if (config.failures().canarySeconds() > 0) {
+      upkeep.repeat(
+          Canary.JOB.every(1_000 * config.failures().canarySeconds()),
+          () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
+    }
   }
 
   private void startBackup(NodeStorage nodeStorage) {

@@ -1,5 +1,11 @@
 package dev.palisade.kv.trace;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -11,8 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -24,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * trace. It drops traces beyond a limit, and those that the collector does not take, and reports
  * both. Thread-safe.
  */
-final class Spans implements AutoCloseable {
+final class Spans {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   static final int MOST_WAITING = 1_024;
@@ -35,8 +39,7 @@ final class Spans implements AutoCloseable {
   /** A request costs more than many spans, so they wait this long unless they are many. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final long EVERY_MILLIS = 250;
-  private static final long LAST_MILLIS = 2_000;
+  private static final Job JOB = Job.periodic("traces", 250, REPORT).atStop(Stop.finish(2_000));
 
   /** Longer than the exporter's own timeout. */
   private static final long EXPORT_SECONDS = 60;
@@ -46,10 +49,6 @@ final class Spans implements AutoCloseable {
   private final Resource resource;
   private final SpanExporter exporter;
   private final BlockingQueue<Runnable> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("traces").factory());
-
   private final List<SpanData> batch = new ArrayList<>();
   private long sentNanos = System.nanoTime() - PAUSE_NANOS;
 
@@ -60,7 +59,7 @@ final class Spans implements AutoCloseable {
    * @param instance names this node
    * @param dropped gets the number of traces that were lost, on the thread of the spans
    */
-  Spans(Collector collector, String instance, LongConsumer dropped) {
+  Spans(Jobs jobs, Collector collector, String instance, LongConsumer dropped) {
     this.dropped = dropped;
     resource =
         Resource.create(
@@ -73,9 +72,10 @@ final class Spans implements AutoCloseable {
             .setEndpoint(collector.endpoint())
             .setHeaders(collector::headers)
             .build();
-    var unused =
-        thread.scheduleWithFixedDelay(
-            this::sendIfDue, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    jobs.atStop(exporter::shutdown);
+    Worker thread = jobs.start(JOB);
+    thread.repeat(this::sendIfDue);
+    jobs.atStop(() -> thread.execute(this::sendAll));
   }
 
   /** Runs a task that calls {@link #add}, on this thread; drops it if too many wait. */
@@ -99,12 +99,13 @@ final class Spans implements AutoCloseable {
     return span;
   }
 
-  private void sendIfDue() {
+  private boolean sendIfDue() {
     int enough = System.nanoTime() - sentNanos < PAUSE_NANOS ? MOST_WAITING / 2 : 1;
     if (waiting.size() >= enough) {
       sentNanos = System.nanoTime();
       sendAll();
     }
+    return false;
   }
 
   private void sendAll() {
@@ -127,9 +128,9 @@ final class Spans implements AutoCloseable {
   }
 
   private void export(int traces) {
-    CompletableResultCode result =
-        exporter.export(List.copyOf(batch)).join(EXPORT_SECONDS, TimeUnit.SECONDS);
-    batch.clear();
+    List<SpanData> spans = List.copyOf(batch);
+    batch.clear(); // First, so that a span which the exporter cannot encode fails only once.
+    CompletableResultCode result = exporter.export(spans).join(EXPORT_SECONDS, TimeUnit.SECONDS);
     if (!result.isSuccess()) {
       drop(traces, "the collector did not take them");
     }
@@ -138,22 +139,5 @@ final class Spans implements AutoCloseable {
   private void drop(long traces, String why) {
     dropped.accept(traces);
     LOG.warn("dropped {} traces: {}", traces, why);
-  }
-
-  /** Sends what is left, for at most two seconds. */
-  @Override
-  public synchronized void close() {
-    if (thread.isShutdown()) {
-      return;
-    }
-    thread.execute(this::sendAll);
-    thread.shutdown();
-    try {
-      boolean unused = thread.awaitTermination(LAST_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    thread.shutdownNow();
-    exporter.shutdown();
   }
 }

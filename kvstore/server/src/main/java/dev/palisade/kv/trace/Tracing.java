@@ -8,6 +8,7 @@ import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.ProposalStages;
 import dev.palisade.raft.replica.spi.TracedEntry;
 import io.opentelemetry.api.trace.SpanContext;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-public final class Tracing implements AutoCloseable {
+public final class Tracing {
   private static final int MOST_SYNCS = 64;
   private static final IdGenerator IDS = IdGenerator.random();
 
@@ -51,10 +52,12 @@ public final class Tracing implements AutoCloseable {
    * @param share of the calls to trace whose client does not say whether it traces them; 0 to 1
    * @param dropped gets the number of traces that did not reach the collector
    */
-  public Tracing(NodeId self, @Nullable Collector collector, double share, LongConsumer dropped) {
+  public Tracing(
+      Jobs jobs, NodeId self, @Nullable Collector collector, double share, LongConsumer dropped) {
     this.self = self;
     this.share = share;
-    spans = collector == null ? null : new Spans(collector, self.toString(), dropped);
+    spans = collector == null ? null : new Spans(jobs, collector, self.toString(), dropped);
+    jobs.measure(() -> List.of(queue()));
   }
 
   /**
@@ -76,7 +79,7 @@ public final class Tracing implements AutoCloseable {
   }
 
   /** The calls that wait for their spans. */
-  public QueueUse queue() {
+  private QueueUse queue() {
     return new QueueUse("traces", spans == null ? 0 : spans.waiting(), Spans.MOST_WAITING);
   }
 
@@ -194,13 +197,5 @@ public final class Tracing implements AutoCloseable {
             to.add("durable on follower", childOf(parent), now - tookNanos, now).by(self.value());
           }
         });
-  }
-
-  /** Sends what is left, with a limit of time. */
-  @Override
-  public void close() {
-    if (spans != null) {
-      spans.close();
-    }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.http.Page;
 import dev.palisade.kv.http.Routes;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -45,8 +46,9 @@ class AdminPortTest {
   @BeforeEach
   void open() throws IOException {
     HttpListener listener =
-        new HttpListener(InetSocketAddress.createUnresolved("127.0.0.1", 0), null);
-    scrapes = new Scrapes(Enum::name, listener::queues);
+        new HttpListener(
+            InetSocketAddress.createUnresolved("127.0.0.1", 0), null, Jobs.withoutNode());
+    scrapes = new Scrapes(Enum::name, listener::queues, Jobs.withoutNode());
     port = new AdminPort(listener, scrapes, _ -> Optional.empty());
     port.start(this::addStreams);
     scrapes.show(node);

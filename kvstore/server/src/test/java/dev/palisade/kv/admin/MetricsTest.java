@@ -50,6 +50,11 @@ class MetricsTest {
   }
 
   @Test
+  void theFailuresOfAllJobsAreCounted() throws IOException {
+    assertThat(text()).contains("\npalisade_job_failures_total 3.0\n");
+  }
+
+  @Test
   void aFigureThatFailsDoesNotCostTheOthers() throws IOException {
     node.failState();
 

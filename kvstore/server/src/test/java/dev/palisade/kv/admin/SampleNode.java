@@ -17,6 +17,7 @@ import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Health;
 import dev.palisade.raft.detect.Report;
 import dev.palisade.raft.detect.Verdict;
+import dev.palisade.raft.jobs.JobFigures;
 import dev.palisade.raft.jobs.LoopFigures;
 import dev.palisade.raft.replica.ReplicaFigures;
 import dev.palisade.raft.runtime.NodeFigures;
@@ -88,6 +89,7 @@ public final class SampleNode implements ObservedNode {
         BusyClients.counts(),
         events,
         List.of(new LoopFigures("clients", true, 0, 0)),
+        List.of(new JobFigures("audit", 1_000, 2, ""), new JobFigures("chores", 1_000, 1, "")),
         new ClientTraffic(new Share(3, 1_000), new Share(5, 8_192), 123_456, 654_321),
         new ForwardedCalls(12, 34),
         certificate);

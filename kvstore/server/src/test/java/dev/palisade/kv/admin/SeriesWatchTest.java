@@ -109,6 +109,7 @@ class SeriesWatchTest {
         operations,
         events,
         sample.clientLoops(),
+        sample.jobs(),
         sample.traffic(),
         sample.forwarded(),
         Optional.empty());

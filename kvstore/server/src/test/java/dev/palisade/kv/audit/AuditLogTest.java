@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.edge.audit.AuditedAction;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,8 @@ class AuditLogTest {
   }
 
   private Path write(boolean hashesKeys, String... keys) {
-    try (AuditLog log = new AuditLog(folder(), AuditedAction.Kind.WRITE, hashesKeys)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      AuditLog log = new AuditLog(jobs, folder(), AuditedAction.Kind.WRITE, hashesKeys);
       for (String key : keys) {
         log.add(put(key));
       }
@@ -96,7 +98,8 @@ class AuditLogTest {
   void aFloodOfLongRecordsIsCountedInsteadOfKept() throws IOException {
     String longKey = "k".repeat(4_096);
     int refusals = 10_000;
-    try (AuditLog log = new AuditLog(folder(), AuditedAction.Kind.WRITE, false)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      AuditLog log = new AuditLog(jobs, folder(), AuditedAction.Kind.WRITE, false);
       for (int i = 0; i < refusals; i++) {
         log.add(put(longKey));
       }
@@ -137,7 +140,8 @@ class AuditLogTest {
             "",
             0,
             0);
-    try (AuditLog log = new AuditLog(folder(), AuditedAction.Kind.WRITE, false)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      AuditLog log = new AuditLog(jobs, folder(), AuditedAction.Kind.WRITE, false);
       for (int i = 0; i < 10_000; i++) {
         log.add(refusal);
       }

@@ -16,6 +16,7 @@ import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.KvGrpc;
 import dev.palisade.proto.kv.PrincipalCredential;
 import dev.palisade.proto.kv.PutRequest;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.tls.Tls;
@@ -64,7 +65,7 @@ class ConsoleLoginTest {
             .build();
     NodeStorage storage =
         new NodeStorage(new StoreWithoutSnapshots(new MemoryStore()), new NoSnapshots());
-    try (OperatorPort _ = OperatorPort.open(config, new ConsoleKeys(true));
+    try (OperatorPort _ = OperatorPort.open(config, new ConsoleKeys(true), Jobs.withoutNode());
         PalisadeServer _ = PalisadeServer.start(config, storage, (_, _) -> {})) {
       addSecretAndPrincipal(boss);
 

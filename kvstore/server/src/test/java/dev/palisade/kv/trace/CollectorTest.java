@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.palisade.raft.jobs.Jobs;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,8 @@ class CollectorTest {
         Collector.at("http://me:p%40ss@127.0.0.1:" + server.getAddress().getPort() + "/otlp/")
             .with("X-Api-Key = a+b/c== , tenant=one%2Ctwo,");
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(SPAN), TraceParent.parse(""));
-    try (Spans spans = new Spans(collector, "n1", _ -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      Spans spans = new Spans(jobs, collector, "n1", _ -> {});
       spans.later(() -> spans.add("applied", ids, 0, 1));
       HttpExchange request = received.get(60, TimeUnit.SECONDS);
 

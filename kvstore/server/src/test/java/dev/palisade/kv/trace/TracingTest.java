@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.palisade.proto.kv.Stage;
 import dev.palisade.proto.kv.StageTime;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -26,12 +27,14 @@ class TracingTest {
   /** Practically no call is among them, but each one is a candidate. */
   private static final double HARDLY_ANY = Double.MIN_VALUE;
 
+  private final Jobs ofTracing = Jobs.withoutNode();
   private final Tracing tracing =
-      new Tracing(new NodeId(1), Collector.at("http://127.0.0.1:9"), HARDLY_ANY, _ -> {});
+      new Tracing(
+          ofTracing, new NodeId(1), Collector.at("http://127.0.0.1:9"), HARDLY_ANY, _ -> {});
 
   @AfterEach
   void close() {
-    tracing.close();
+    ofTracing.close();
   }
 
   @Test
@@ -44,8 +47,9 @@ class TracingTest {
 
   @Test
   void aShareOfTheOtherCallsIsTraced() {
-    try (Tracing half =
-        new Tracing(new NodeId(1), Collector.at("http://127.0.0.1:9"), 0.5, _ -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      Tracing half =
+          new Tracing(jobs, new NodeId(1), Collector.at("http://127.0.0.1:9"), 0.5, _ -> {});
       int traced = 0;
       for (int i = 0; i < 1_000; i++) {
         traced += half.begin("").isEmpty() ? 0 : 1;
@@ -58,7 +62,8 @@ class TracingTest {
   void stagesKeepTheirLengthHoweverShortTheyAre() {
     CompletableFuture<EndedSpan> made = new CompletableFuture<>();
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
-    try (Spans spans = new Spans(Collector.at("http://127.0.0.1:9"), "n1", _ -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      Spans spans = new Spans(jobs, Collector.at("http://127.0.0.1:9"), "n1", _ -> {});
       spans.later(() -> made.complete(spans.add("applied", ids, 5, 20_005)));
       assertThat(made.join().getEndEpochNanos() - made.join().getStartEpochNanos())
           .isEqualTo(20_000);
@@ -72,7 +77,8 @@ class TracingTest {
     String address = "http://127.0.0.1:" + collector.getAddress().getPort();
     EndedSpan.Ids ids = new EndedSpan.Ids(TraceParent.parse(CLIENT + "01"), TraceParent.parse(""));
     AtomicLong dropped = new AtomicLong();
-    try (Spans spans = new Spans(Collector.at(address), "n1", dropped::addAndGet)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      Spans spans = new Spans(jobs, Collector.at(address), "n1", dropped::addAndGet);
       for (int i = 0; i < 5_000; i++) {
         spans.later(() -> spans.add("applied", ids, 0, 1));
       }

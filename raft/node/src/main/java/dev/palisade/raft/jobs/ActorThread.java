@@ -1,20 +1,14 @@
 package dev.palisade.raft.jobs;
 
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The thread of a passive actor. It runs turns while there is something to do, then sleeps until it
  * gets a signal or the deadline passes. If a turn fails, it halts the process.
  */
 public final class ActorThread {
-  /** One turn. */
-  @FunctionalInterface
-  public interface Turn {
-    /** Whether there was anything to do. */
-    boolean run() throws Exception;
-  }
 
   /** When the next turn is due without a signal, in monotonic nanoseconds. */
   @FunctionalInterface
@@ -25,28 +19,23 @@ public final class ActorThread {
     long nanos();
   }
 
-  private static final long IDLE = Long.MIN_VALUE;
-
-  private final String name;
-  private final Halt halt;
+  private final Worker worker;
   private final AtomicBoolean signalled = new AtomicBoolean();
-
-  /** When the current turn began; {@link #IDLE} between turns. */
-  private final AtomicLong turnNanos = new AtomicLong(IDLE);
-
-  private final AtomicLong busyNanos = new AtomicLong();
   private volatile boolean stopping;
-  private volatile Thread thread = Thread.currentThread();
+  private volatile @Nullable Thread thread;
 
-  public ActorThread(String name, Halt halt) {
-    this.name = name;
-    this.halt = halt;
+  /** Only that thread uses it. */
+  private long deadlineNanos;
+
+  /** The thread ends with these jobs, after its current turn. */
+  public ActorThread(Jobs jobs, Job job) {
+    worker = jobs.start(job);
+    jobs.atStop(this::stop);
   }
 
   public void start(Turn turn, Deadline deadline) {
-    Thread started = Thread.ofPlatform().name(name).daemon().unstarted(() -> loop(turn, deadline));
-    thread = started;
-    started.start();
+    worker.turn = turn;
+    worker.threads().execute(() -> loop(() -> runTurn(deadline)));
   }
 
   /**
@@ -59,44 +48,37 @@ public final class ActorThread {
     }
   }
 
-  /** Ends the thread after the current turn. */
-  public void stop() throws InterruptedException {
+  private void stop() {
     stopping = true;
     LockSupport.unpark(thread);
-    if (thread != Thread.currentThread()) {
-      thread.join();
-    }
   }
 
   /** What this thread does now, and how busy it was. Any thread. */
   public LoopFigures figures() {
-    long began = turnNanos.get();
-    long turn = began == IDLE ? 0 : Math.max(0, System.nanoTime() - began);
-    return new LoopFigures(name, thread.isAlive(), turn, busyNanos.get());
+    return worker.figures();
   }
 
-  private void loop(Turn turn, Deadline deadline) {
-    try {
-      long began = System.nanoTime();
-      while (!stopping) {
-        signalled.set(false);
-        turnNanos.lazySet(began);
-        boolean worked = turn.run();
-        long ended = System.nanoTime();
-        busyNanos.lazySet(busyNanos.get() + ended - began);
-        began = ended;
-        if (!worked) {
-          turnNanos.lazySet(IDLE);
-          sleep(deadline.nanos());
-          began = System.nanoTime();
-        }
+  private void loop(Turn turn) {
+    thread = Thread.currentThread();
+    while (!stopping) {
+      signalled.set(false);
+      switch (worker.run(turn)) {
+        case HAS_MORE -> {}
+        case DONE -> sleep();
+        case FAILED -> stopping = true;
       }
-    } catch (Throwable e) { // The process ends here.
-      halt.halt(name, e);
     }
   }
 
-  private void sleep(long deadlineNanos) {
+  private boolean runTurn(Deadline deadline) throws Exception {
+    if (worker.turn.run()) {
+      return true;
+    }
+    deadlineNanos = deadline.nanos();
+    return false;
+  }
+
+  private void sleep() {
     if (signalled.get() || stopping) {
       return;
     }

@@ -1,13 +1,11 @@
 package dev.palisade.raft.jobs;
 
 import dev.palisade.raft.jobs.ActorThread.Deadline;
-import dev.palisade.raft.jobs.ActorThread.Turn;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,20 +16,13 @@ public final class EventLoopActor {
   /** After this many turns, the thread reads its sockets before the actor continues. */
   private static final int MOST_TURNS_IN_A_ROW = 3;
 
-  private static final long IDLE = Long.MIN_VALUE;
-
-  private final String name;
+  private final Worker worker;
   private final EventExecutor loop;
-  private final Halt halt;
+  private final Turn pass = this::pass;
   private final Runnable run = this::run;
 
   /** Whether a run is queued or under way. Set from the outset, since the start queues one. */
   private final AtomicBoolean isDue = new AtomicBoolean(true);
-
-  /** When the current run began; {@link #IDLE} between runs. */
-  private final AtomicLong runNanos = new AtomicLong(IDLE);
-
-  private final AtomicLong busyNanos = new AtomicLong();
 
   /** Whether a signal has come since the last turn began. */
   private volatile boolean isSignalled;
@@ -39,19 +30,17 @@ public final class EventLoopActor {
   private volatile boolean hasEnded;
 
   // After the start, only the loop touches them.
-  private Turn turn = () -> false;
   private Deadline deadline = Deadline.NEVER;
   private @Nullable Future<?> timer;
   private long timerNanos;
 
-  public EventLoopActor(String name, EventExecutor loop, Halt halt) {
-    this.name = name;
-    this.loop = loop;
-    this.halt = halt;
+  public EventLoopActor(Worker worker) {
+    this.worker = worker;
+    loop = worker.loop();
   }
 
   public void start(Turn turn, Deadline deadline) {
-    this.turn = turn;
+    worker.turn = turn;
     this.deadline = deadline;
     loop.execute(run);
   }
@@ -69,44 +58,38 @@ public final class EventLoopActor {
   }
 
   /** Returns after the last turn. Call it before the loop ends. */
-  public void stop() throws InterruptedException {
+  public void stop() {
     hasEnded = true;
     if (!loop.inEventLoop()) {
-      var _ = loop.submit(() -> {}).await();
+      var _ = loop.submit(() -> {}).awaitUninterruptibly();
     }
   }
 
   /** What this actor does now, and how busy it was. Any thread. */
   public LoopFigures figures() {
-    long began = runNanos.get();
-    long running = began == IDLE ? 0 : Math.max(0, System.nanoTime() - began);
-    return new LoopFigures(name, !hasEnded && !loop.isShuttingDown(), running, busyNanos.get());
+    return worker.figures();
   }
 
   private void run() {
-    if (hasEnded) {
-      return;
+    if (!hasEnded) {
+      worker.run(pass);
     }
-    long began = System.nanoTime();
-    runNanos.lazySet(began);
-    try {
-      if (runTurns() || !sleep()) {
-        // Netty runs a plain task before it reads again, and a scheduled one afterwards.
-        var _ = loop.schedule(run, 0, TimeUnit.NANOSECONDS);
-      }
-    } catch (Throwable e) { // The process ends here.
-      hasEnded = true;
-      halt.halt(name, e);
+  }
+
+  private boolean pass() throws Exception {
+    boolean hasMore = runTurns() || !sleep();
+    if (hasMore) {
+      // Netty runs a plain task before it reads again, and a scheduled one afterwards.
+      var _ = loop.schedule(run, 0, TimeUnit.NANOSECONDS);
     }
-    busyNanos.lazySet(busyNanos.get() + System.nanoTime() - began);
-    runNanos.lazySet(IDLE);
+    return hasMore;
   }
 
   /** Returns whether work may be left. */
   private boolean runTurns() throws Exception {
     for (int turns = 0; turns < MOST_TURNS_IN_A_ROW && !hasEnded; turns++) {
       isSignalled = false;
-      if (!turn.run()) {
+      if (!worker.turn.run()) {
         return false;
       }
     }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Gives a thread a lower priority than the other threads of this process. On Linux it sets the nice
  * value, which Java's thread priorities do not change. On other systems it does nothing.
  */
-public final class LowPriority {
+final class LowPriority {
   private static final Logger LOG = LoggerFactory.getLogger(LowPriority.class);
   private static final int PRIO_PROCESS = 0;
   private static final int THIS_THREAD = 0;
@@ -26,7 +26,7 @@ public final class LowPriority {
   private LowPriority() {}
 
   /** Runs the work after lowering the priority of its thread. */
-  public static Runnable of(Runnable work) {
+  static Runnable of(Runnable work) {
     return () -> {
       stepBack();
       work.run();

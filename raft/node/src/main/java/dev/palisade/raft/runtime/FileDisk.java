@@ -1,6 +1,12 @@
 package dev.palisade.raft.runtime;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.raft.DurationCounts;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.Disk;
 import dev.palisade.raft.log.DiskFile;
 import java.io.IOException;
@@ -15,10 +21,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -31,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * every sync of the current file, and on all replicas at the same entry. Thread-safe.
  */
 public final class FileDisk implements Disk, AutoCloseable {
+  private static final Job ZERO_WRITER =
+      Job.queue("zero-writer", 1, REPORT).atStop(Stop.finish(Stop.FOREVER));
+
   private static final String LOCK = "lock";
   private static final String SPARE = "spare.tmp";
 
@@ -55,14 +63,16 @@ public final class FileDisk implements Disk, AutoCloseable {
   private final Path directory;
   private final FileChannel lockChannel;
   private final DurationCounts syncs = new DurationCounts();
-  private final ExecutorService zeroWriter =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("zero-writer").factory());
+  private final Jobs jobs;
+  private final Worker zeroWriter;
   private @Nullable Future<Long> spare;
 
   /** The spare file is needed now, so the rest is written without pauses. */
   private volatile boolean isSpareWaitedFor;
 
-  private FileDisk(Path directory, FileChannel lockChannel) {
+  private FileDisk(Path directory, FileChannel lockChannel, Jobs jobs) {
+    this.jobs = jobs;
+    zeroWriter = jobs.start(ZERO_WRITER);
     this.directory = directory;
     this.lockChannel = lockChannel;
   }
@@ -73,6 +83,10 @@ public final class FileDisk implements Disk, AutoCloseable {
    * @throws IOException if it cannot be used, or another process uses it
    */
   public static FileDisk open(Path directory) throws IOException {
+    return open(directory, Jobs.withoutNode());
+  }
+
+  static FileDisk open(Path directory, Jobs jobs) throws IOException {
     createDurably(directory.toAbsolutePath());
     FileChannel channel =
         FileChannel.open(
@@ -82,7 +96,7 @@ public final class FileDisk implements Disk, AutoCloseable {
           directory + " is in use by another process; stop it, or choose another directory");
     }
     Files.deleteIfExists(directory.resolve(SPARE));
-    return new FileDisk(directory, channel);
+    return new FileDisk(directory, channel, jobs.group());
   }
 
   /** How long the syncs of its files took. */
@@ -119,14 +133,21 @@ public final class FileDisk implements Disk, AutoCloseable {
   public synchronized void prepare(long bytes) {
     if (spare == null) {
       isSpareWaitedFor = false;
-      spare =
-          zeroWriter.submit(
-              () -> {
-                Path file = directory.resolve(SPARE);
-                Files.deleteIfExists(file);
-                writeZeros(file, bytes, this::pause);
-                return bytes;
-              });
+      CompletableFuture<Long> written = new CompletableFuture<>();
+      spare = zeroWriter.offer(() -> writeSpare(bytes, written)) ? written : null;
+    }
+  }
+
+  private void writeSpare(long bytes, CompletableFuture<Long> written) {
+    try {
+      Path file = directory.resolve(SPARE);
+      Files.deleteIfExists(file);
+      writeZeros(file, bytes, this::pause);
+      written.complete(bytes);
+    } catch (IOException e) {
+      written.completeExceptionally(e);
+    } finally {
+      written.complete(-1L); // After any other failure, the log must not wait for ever.
     }
   }
 
@@ -148,7 +169,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   @Override
   public void close() throws IOException {
     isSpareWaitedFor = true;
-    zeroWriter.close();
+    jobs.close();
     lockChannel.close();
   }
 

@@ -1,5 +1,7 @@
 package dev.palisade.raft.runtime;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.HALT;
+
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
@@ -12,8 +14,9 @@ import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.jobs.ActorThread;
 import dev.palisade.raft.jobs.EventLoopActor;
-import dev.palisade.raft.jobs.EventLoops;
-import dev.palisade.raft.jobs.Halt;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.RosterFile;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.WalOptions;
@@ -79,23 +82,29 @@ public final class RaftNode<R> implements AutoCloseable {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
+  private static final Job REPLICA = Job.network("replica", HALT).on("peers-0");
+  private static final Job LOG_WRITER = Job.actor("log-writer");
+  private static final Job APPLIER = Job.actor("applier");
+  private static final Job SNAPSHOTS = Job.actor("snapshots");
+  private static final Job DETECTORS = Job.actor("detectors");
+
   /**
    * The parts that the caller provides and closes, after the node.
    *
    * @param snapshots the snapshots of this state machine
-   * @param halt is called when the replica can no longer be trusted; must not return in production
+   * @param jobs runs the threads, which stop with the node
    */
   public record Parts<R>(
       StateMachine<R> stateMachine,
       SnapshotStore snapshots,
       SnapshotOptions snapshotOptions,
       ReplicaListener listener,
-      Halt halt) {}
+      Jobs jobs) {}
 
   /** The log and the directory below it. */
   private record Storage(FileDisk disk, Wal wal) {
-    static Storage open(NodeConfig config) throws IOException {
-      FileDisk disk = FileDisk.open(config.log().directory());
+    static Storage open(NodeConfig config, Jobs jobs) throws IOException {
+      FileDisk disk = FileDisk.open(config.log().directory(), jobs);
       LogIdentity identity = new LogIdentity(config.clusterId(), config.self());
       WalOptions options =
           new WalOptions(
@@ -121,7 +130,9 @@ public final class RaftNode<R> implements AutoCloseable {
   private final NodeConfig config;
   private final FileDisk disk;
   private final Wal wal;
-  private final EventLoopGroup eventLoops = EventLoops.single("peers-0");
+  private final Jobs network;
+  private final Jobs actors;
+  private final EventLoopGroup eventLoops;
   private final GrpcTransport transport;
   private final PeerAddresses addresses;
   private final Replica<R> replica;
@@ -142,16 +153,21 @@ public final class RaftNode<R> implements AutoCloseable {
     this.config = config;
     disk = storage.disk();
     wal = storage.wal();
-    transport = new GrpcTransport(addressesOf(config), wal, eventLoops, config.security());
+    network = parts.jobs().group();
+    actors = parts.jobs().group();
+    Worker peers = network.start(REPLICA);
+    eventLoops = peers.loop();
+    transport = new GrpcTransport(addressesOf(config), wal, eventLoops, config.security(), network);
     Transport held = new HeldTransport(transport, this::takesPart);
-    wal.onDamage(damage -> parts.halt().halt("log", damage));
+    wal.onDamage(damage -> parts.jobs().halt("log", damage));
     addresses = new PeerAddresses(config.self(), config.peerAddresses());
-    replicaTurns = new EventLoopActor("replica", eventLoops.next(), parts.halt());
+    snapshotThread = new ActorThread(actors, SNAPSHOTS);
+    applyThread = new ActorThread(actors, APPLIER);
+    logThread = new ActorThread(actors, LOG_WRITER);
+    replicaTurns = new EventLoopActor(peers);
+    actors.atStop(replicaTurns::stop);
     replicaSignal = new GatheredSignal(replicaTurns::signal);
-    logThread = new ActorThread("log-writer", parts.halt());
-    applyThread = new ActorThread("applier", parts.halt());
-    snapshotThread = new ActorThread("snapshots", parts.halt());
-    monitorThread = new ActorThread("detectors", parts.halt());
+    monitorThread = new ActorThread(actors, DETECTORS);
     ReplicaListener listener = new GuardedListener(parts.listener(), this::reach);
     CoreConfig coreConfig =
         new CoreConfig(
@@ -181,6 +197,7 @@ public final class RaftNode<R> implements AutoCloseable {
     transport.folder(roster.folder());
     reach(replica.membership());
     server = buildServer();
+    parts.jobs().measure(this::queues);
   }
 
   private static GrpcTransport.Addresses addressesOf(NodeConfig config) {
@@ -222,7 +239,7 @@ public final class RaftNode<R> implements AutoCloseable {
    * @throws IOException if the disk or the port cannot be used
    */
   public static <R> RaftNode<R> start(NodeConfig config, Parts<R> parts) throws IOException {
-    Storage storage = Storage.open(config);
+    Storage storage = Storage.open(config, parts.jobs());
     try {
       RaftNode<R> node = new RaftNode<>(config, storage, parts);
       node.run();
@@ -306,7 +323,7 @@ public final class RaftNode<R> implements AutoCloseable {
   }
 
   /** How full the queues for snapshots, for the detectors and of the fullest link are. */
-  public List<QueueUse> queues() {
+  private List<QueueUse> queues() {
     int waiting =
         figures().peers().values().stream().mapToInt(PeerFigures::waiting).max().orElse(0);
     return List.of(
@@ -349,19 +366,11 @@ public final class RaftNode<R> implements AutoCloseable {
     closed = true;
     server.shutdownNow();
     transport.close();
-    try {
-      monitorThread.stop();
-      replicaTurns.stop();
-      logThread.stop();
-      applyThread.stop();
-      snapshotThread.stop();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    actors.close();
     replica.stopped();
     wal.close();
     disk.close();
-    EventLoops.end(eventLoops);
+    network.close();
   }
 
   private void run() throws IOException {

@@ -1,33 +1,37 @@
 package dev.palisade.raft.transport;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the log from disk for followers that are far behind, one read at a time and with pauses, so
  * that the log writer of this node keeps most of the disk. Thread-safe.
  */
-final class CatchUpReads implements AutoCloseable {
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("catch-up").factory());
+final class CatchUpReads {
+  /** An interrupt would close the log's file under a read. */
+  private static final Job JOB = Job.timer("catch-up", REPORT).atStop(Stop.finish(Stop.FOREVER));
+
+  private final Worker thread;
 
   /** Only that thread uses it. */
   private final CatchUpPace pace = new CatchUpPace();
 
-  /** Runs this read when its time has come; drops it if this is closed first. */
+  CatchUpReads(Jobs jobs) {
+    thread = jobs.start(JOB);
+  }
+
+  /** Runs this read when its time has come; drops it if the job stops first. */
   void run(Runnable read) {
     schedule(read, 0);
   }
 
   private void schedule(Runnable read, long pauseNanos) {
-    try {
-      thread.schedule(() -> runOrWait(read), pauseNanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
-      // The links are closed too.
-    }
+    var _ = thread.schedule(() -> runOrWait(read), pauseNanos, TimeUnit.NANOSECONDS);
   }
 
   private void runOrWait(Runnable read) {
@@ -39,11 +43,5 @@ final class CatchUpReads implements AutoCloseable {
     }
     read.run();
     pace.read(begunNanos, System.nanoTime());
-  }
-
-  /** Waits for the current read: interrupting it would close the log's file under it. */
-  @Override
-  public void close() {
-    thread.close();
   }
 }

@@ -1,6 +1,12 @@
 package dev.palisade.raft.transport;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -21,8 +27,11 @@ import org.slf4j.LoggerFactory;
  * a broken network link give no such sign; only a timeout detects them. A port may also refuse
  * connections for other reasons, so the result is only a hint. Thread-safe.
  */
-final class EndedPeers implements AutoCloseable {
+final class EndedPeers {
   private static final Logger LOG = LoggerFactory.getLogger(EndedPeers.class);
+
+  /** Resolving a name may take seconds, and connecting may take until the timeout. */
+  private static final Job JOB = Job.parallel("suspect", REPORT).atStop(Stop.interrupt(0));
 
   /**
    * Pauses between attempts, in ms: the connections and the port of a process close one after the
@@ -40,7 +49,7 @@ final class EndedPeers implements AutoCloseable {
   private final Predicate<NodeId> hasStreams;
   private final Consumer<NodeId> gone;
   private final Set<NodeId> suspected = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
+  private final Worker threads;
 
   /**
    * @param addresses where a peer listens; null if it is no longer a peer
@@ -48,29 +57,30 @@ final class EndedPeers implements AutoCloseable {
    * @param gone gets the peer, on a thread of this object
    */
   EndedPeers(
+      Jobs jobs,
       Function<NodeId, @Nullable InetSocketAddress> addresses,
       Predicate<NodeId> hasStreams,
       Consumer<NodeId> gone) {
     this.addresses = addresses;
     this.hasStreams = hasStreams;
     this.gone = gone;
+    threads = jobs.start(JOB);
   }
 
   /** A link to this peer broke: starts to look for the other two signs. Does not wait. */
   void suspect(NodeId peer) {
-    if (!closed && suspected.add(peer)) {
-      // A thread of its own: resolving a name may take seconds, and connecting may take until the
-      // timeout.
-      Thread.ofVirtual().name("suspect-" + peer).start(() -> look(peer));
+    if (suspected.add(peer)) {
+      threads.execute(() -> look(peer));
     }
   }
 
   private void look(NodeId peer) {
+    Thread.currentThread().setName("suspect-" + peer);
     try {
       for (int pause : PAUSES_MILLIS) {
         Thread.sleep(pause);
         InetSocketAddress address = addresses.apply(peer);
-        if (closed || address == null) {
+        if (address == null) {
           return;
         }
         if (refuses(address) && streamsEnd(peer)) {
@@ -88,7 +98,7 @@ final class EndedPeers implements AutoCloseable {
 
   /** A node that is catching up reads much before it finds the end of a stream. */
   private boolean streamsEnd(NodeId peer) throws InterruptedException {
-    for (int look = 0; look < LOOKS_AT_STREAMS && !closed; look++) {
+    for (int look = 0; look < LOOKS_AT_STREAMS; look++) {
       if (!hasStreams.test(peer)) {
         return true;
       }
@@ -107,10 +117,5 @@ final class EndedPeers implements AutoCloseable {
     } catch (IOException e) {
       return false; // A timeout or an unreachable host: the process may still run.
     }
-  }
-
-  @Override
-  public void close() {
-    closed = true;
   }
 }

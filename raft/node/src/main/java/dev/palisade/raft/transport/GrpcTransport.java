@@ -1,11 +1,17 @@
 package dev.palisade.raft.transport;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.detect.LinkErrors;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.roster.RosterMessage;
 import dev.palisade.raft.replica.spi.SnapshotMessage;
@@ -22,8 +28,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -40,6 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrpcTransport implements Transport, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcTransport.class);
+  static final Job LINKS = Job.periodic("links", 500, REPORT).atStop(Stop.interrupt(0));
 
   /** The largest frame: one entry of the largest size, with some room. */
   public static final int MAX_FRAME_BYTES = 16 << 20;
@@ -81,8 +86,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** Gets the peers whose processes have ended; unset before {@link #service}. */
   private volatile Consumer<NodeId> gone = _ -> {};
 
-  private final EndedPeers endedPeers =
-      new EndedPeers(this::addressOf, inbound::isOpenOf, peer -> gone.accept(peer));
   private final ConcurrentSkipListMap<NodeId, PeerLinks> peers = new ConcurrentSkipListMap<>();
 
   private final CallLinks calls = new CallLinks(peers::get);
@@ -99,8 +102,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** Guarded by this. */
   private boolean isClosed;
 
-  private final ScheduledExecutorService timer = executor("links");
-  private final CatchUpReads catchUp = new CatchUpReads();
+  private final Jobs jobs;
+  private final Worker timer;
 
   /**
    * Creates links that are not connected yet.
@@ -108,7 +111,12 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    * @param eventLoops the network threads to use; the caller ends them
    */
   public GrpcTransport(
-      Addresses addresses, Wal wal, EventLoopGroup eventLoops, PeerSecurity security) {
+      Addresses addresses, Wal wal, EventLoopGroup eventLoops, PeerSecurity security, Jobs ofNode) {
+    jobs = ofNode.group();
+    CatchUpReads catchUp = new CatchUpReads(jobs);
+    timer = jobs.start(LINKS);
+    EndedPeers endedPeers =
+        new EndedPeers(jobs, this::addressOf, inbound::isOpenOf, peer -> gone.accept(peer));
     channels = new PeerChannels(security, eventLoops);
     identity =
         new LinkIdentity(
@@ -333,7 +341,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public synchronized void connect() {
     isConnecting = true;
     peers.values().forEach(PeerLinks::connect);
-    timer.scheduleWithFixedDelay(this::resetSilent, 500, 500, TimeUnit.MILLISECONDS);
+    timer.repeat(
+        () -> {
+          resetSilent();
+          return false;
+        });
   }
 
   @Override
@@ -417,10 +429,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     synchronized (this) {
       isClosed = true;
     }
-    endedPeers.close();
     peers.values().forEach(PeerLinks::close);
-    timer.shutdownNow(); // After the links, which ask it for attempts.
-    catchUp.close();
+    jobs.close();
   }
 
   /**
@@ -450,7 +460,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       peer.heartbeat().reset(SILENCE_NANOS, reason);
       peer.calls().link().reset(SILENCE_NANOS, reason);
     } catch (RuntimeException e) {
-      // Catch everything: if this threw, it would never run again for any peer.
+      // The other peers still get their turn.
       LOG.warn("could not make new connections to {}, {}", node, reason, e);
     }
   }
@@ -482,10 +492,5 @@ public final class GrpcTransport implements Transport, AutoCloseable {
               }
               return isOver;
             });
-  }
-
-  private static ScheduledExecutorService executor(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        Thread.ofPlatform().daemon().name(name).factory());
   }
 }

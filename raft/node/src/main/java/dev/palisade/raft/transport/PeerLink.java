@@ -8,6 +8,7 @@ import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.LinkErrors;
 import dev.palisade.raft.detect.LinkErrors.Cause;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.format.EntryBatch;
 import dev.palisade.raft.replica.roster.RosterMessage;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -52,7 +52,7 @@ final class PeerLink {
   record Shared(
       LinkIdentity identity,
       Wal wal,
-      ScheduledExecutorService timer,
+      Worker timer,
       CatchUpReads catchUp,
       Consumer<NodeId> broken,
       boolean hasTls) {}

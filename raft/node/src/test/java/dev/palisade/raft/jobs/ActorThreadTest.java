@@ -13,9 +13,8 @@ class ActorThreadTest {
   @Test
   void aTurnThatFailsHaltsTheProcessAndIsTheLast() throws Exception {
     CompletableFuture<String> halted = new CompletableFuture<>();
-    ActorThread actor =
-        new ActorThread(
-            "log-writer", (name, cause) -> halted.complete(name + ": " + cause.getMessage()));
+    Jobs jobs = new Jobs((name, cause) -> halted.complete(name + ": " + cause.getMessage()));
+    ActorThread actor = new ActorThread(jobs, Job.actor("log-writer"));
     CountDownLatch turns = new CountDownLatch(2);
     actor.start(
         () -> {
@@ -25,7 +24,7 @@ class ActorThreadTest {
         ActorThread.Deadline.NEVER);
     assertThat(halted.get(60, TimeUnit.SECONDS)).isEqualTo("log-writer: fsync failed");
     actor.signal();
-    actor.stop();
+    jobs.close();
     assertThat(turns.getCount()).as("turns left of two").isEqualTo(1);
   }
 
@@ -33,7 +32,8 @@ class ActorThreadTest {
   void noSignalIsLost() throws Exception {
     ConcurrentLinkedQueue<Integer> inbox = new ConcurrentLinkedQueue<>();
     CountDownLatch taken = new CountDownLatch(200_000);
-    ActorThread actor = new ActorThread("taker", (name, cause) -> {});
+    Jobs jobs = new Jobs((name, cause) -> {});
+    ActorThread actor = new ActorThread(jobs, Job.actor("taker"));
     actor.start(
         () -> {
           boolean worked = false;
@@ -49,13 +49,14 @@ class ActorThreadTest {
       actor.signal();
     }
     assertThat(taken.await(60, TimeUnit.SECONDS)).as("everything was taken").isTrue();
-    actor.stop();
+    jobs.close();
   }
 
   @Test
   void aDeadlineBringsATurnWithoutASignal() throws Exception {
     CountDownLatch turns = new CountDownLatch(5);
-    ActorThread actor = new ActorThread("timer", (name, cause) -> {});
+    Jobs jobs = new Jobs((name, cause) -> {});
+    ActorThread actor = new ActorThread(jobs, Job.actor("timer"));
     actor.start(
         () -> {
           turns.countDown();
@@ -63,6 +64,6 @@ class ActorThreadTest {
         },
         () -> System.nanoTime() + 1_000_000);
     assertThat(turns.await(60, TimeUnit.SECONDS)).isTrue();
-    actor.stop();
+    jobs.close();
   }
 }

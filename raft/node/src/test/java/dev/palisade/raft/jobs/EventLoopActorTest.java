@@ -7,8 +7,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -23,16 +21,18 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class EventLoopActorTest {
-  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
   private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
-  private final EventLoopActor actor =
-      new EventLoopActor("actor", loop.next(), (_, cause) -> halted.complete(cause));
+  private final Jobs jobs = new Jobs((_, cause) -> halted.complete(cause));
+  private final Worker worker = jobs.start(Job.network("actor", Job.OnFailure.HALT));
+  private final EventLoopGroup loop = worker.loop();
+  private final EventLoopActor actor = new EventLoopActor(worker);
   private final AtomicInteger turns = new AtomicInteger();
 
   @AfterEach
-  void end() throws InterruptedException {
+  void end() {
     actor.stop();
-    EventLoops.end(loop);
+    jobs.close();
   }
 
   @Test

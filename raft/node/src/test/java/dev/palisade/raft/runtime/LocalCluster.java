@@ -8,6 +8,7 @@ import dev.palisade.raft.core.Effect.Refusal;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.raft.jobs.Halt;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.WalOptions.WhenEmpty;
 import dev.palisade.raft.replica.NoSnapshots;
 import dev.palisade.raft.replica.PendingProposal;
@@ -74,7 +75,7 @@ final class LocalCluster implements AutoCloseable {
   static <R> RaftNode.Parts<R> withoutSnapshots(
       StateMachine<R> stateMachine, ReplicaListener listener, Halt halt) {
     SnapshotOptions never = new SnapshotOptions(Long.MAX_VALUE, 0, 1);
-    return new RaftNode.Parts<>(stateMachine, new NoSnapshots(), never, listener, halt);
+    return new RaftNode.Parts<>(stateMachine, new NoSnapshots(), never, listener, new Jobs(halt));
   }
 
   NodeConfig config(NodeId id, long clusterId) {

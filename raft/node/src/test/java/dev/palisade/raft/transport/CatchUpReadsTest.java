@@ -2,6 +2,7 @@ package dev.palisade.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.jobs.Jobs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,8 @@ class CatchUpReadsTest {
   void theNextReadWaitsAtLeastAsLongAsTheLastOneTook() throws Exception {
     AtomicLong firstEnded = new AtomicLong();
     CompletableFuture<Long> secondBegan = new CompletableFuture<>();
-    try (CatchUpReads reads = new CatchUpReads()) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      CatchUpReads reads = new CatchUpReads(jobs);
       reads.run(
           () -> {
             long began = System.nanoTime();

@@ -8,6 +8,7 @@ import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -67,7 +68,8 @@ class EarlyPeerTest {
             new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),
             wal,
             eventLoops,
-            PeerSecurity.NONE);
+            PeerSecurity.NONE,
+            Jobs.withoutNode());
     PeerListener listener =
         new PeerListener() {
           @Override

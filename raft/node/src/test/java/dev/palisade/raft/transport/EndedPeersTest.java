@@ -3,6 +3,7 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.jobs.Jobs;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -20,7 +21,8 @@ class EndedPeersTest {
   @Test
   void aPortThatRefusesWithoutAnyStreamLeftIsEvidence() throws Exception {
     InetSocketAddress address = portThatRefuses();
-    try (EndedPeers peers = new EndedPeers(_ -> address, _ -> false, gone::add)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      EndedPeers peers = new EndedPeers(jobs, _ -> address, _ -> false, gone::add);
       peers.suspect(PEER);
       assertThat(gone.poll(10, TimeUnit.SECONDS)).isEqualTo(PEER);
     }
@@ -44,8 +46,9 @@ class EndedPeersTest {
   void streamsThatEndALittleLaterAreWaitedFor() throws Exception {
     InetSocketAddress address = portThatRefuses();
     AtomicInteger asked = new AtomicInteger();
-    try (EndedPeers peers =
-        new EndedPeers(_ -> address, _ -> asked.incrementAndGet() < 3, gone::add)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      EndedPeers peers =
+          new EndedPeers(jobs, _ -> address, _ -> asked.incrementAndGet() < 3, gone::add);
       peers.suspect(PEER);
       assertThat(gone.poll(10, TimeUnit.SECONDS)).isEqualTo(PEER);
     }
@@ -54,14 +57,16 @@ class EndedPeersTest {
   /** Searches for evidence until it gives up. */
   private void assertThatNothingIsTold(
       InetSocketAddress address, AtomicInteger asked, boolean hasStreams) throws Exception {
-    try (EndedPeers peers =
-        new EndedPeers(
-            _ -> {
-              asked.incrementAndGet();
-              return address;
-            },
-            _ -> hasStreams,
-            gone::add)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      EndedPeers peers =
+          new EndedPeers(
+              jobs,
+              _ -> {
+                asked.incrementAndGet();
+                return address;
+              },
+              _ -> hasStreams,
+              gone::add);
       peers.suspect(PEER);
       assertThat(gone.poll(1, TimeUnit.SECONDS)).isNull();
       assertThat(asked.get()).isGreaterThan(1);

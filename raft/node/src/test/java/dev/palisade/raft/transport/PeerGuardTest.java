@@ -7,6 +7,7 @@ import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.runtime.FileDisk;
@@ -74,7 +75,8 @@ class PeerGuardTest {
             new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of()),
             wal,
             eventLoops,
-            PeerSecurity.NONE);
+            PeerSecurity.NONE,
+            Jobs.withoutNode());
     server =
         NettyServerBuilder.forPort(0)
             .executor(this::run)

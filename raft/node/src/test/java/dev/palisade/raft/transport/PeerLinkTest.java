@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.runtime.FileDisk;
@@ -23,8 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,8 +43,9 @@ class PeerLinkTest {
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
 
   @TempDir Path directory;
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final CatchUpReads catchUp = new CatchUpReads();
+  private final Jobs jobs = Jobs.withoutNode();
+  private final CatchUpReads catchUp = new CatchUpReads(jobs);
+  private final Worker timer = jobs.start(GrpcTransport.LINKS);
   private SwallowingPeer peer;
   private FileDisk disk;
   private Wal wal;
@@ -58,8 +59,7 @@ class PeerLinkTest {
 
   @AfterEach
   void stop() throws Exception {
-    timer.shutdownNow();
-    catchUp.close();
+    jobs.close();
     peer.close();
     wal.close();
     disk.close();

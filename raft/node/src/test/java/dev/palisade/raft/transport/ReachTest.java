@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.runtime.FileDisk;
@@ -63,7 +64,8 @@ class ReachTest {
         new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", peers),
         wal,
         eventLoops,
-        PeerSecurity.NONE);
+        PeerSecurity.NONE,
+        Jobs.withoutNode());
   }
 
   @Test

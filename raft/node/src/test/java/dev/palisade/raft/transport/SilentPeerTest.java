@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Message;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.log.format.EntryBatch;
@@ -63,7 +64,8 @@ class SilentPeerTest {
                     Map.of(PEER, new InetSocketAddress("127.0.0.1", mute.getLocalPort()))),
                 wal,
                 eventLoops,
-                PeerSecurity.NONE)) {
+                PeerSecurity.NONE,
+                Jobs.withoutNode())) {
       Thread accepting = Thread.ofVirtual().start(() -> acceptAll(mute, accepted));
       transport.connect();
       Awaitility.await("another connection for each of the two links")
@@ -98,7 +100,8 @@ class SilentPeerTest {
                 new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),
                 wal,
                 eventLoops,
-                PeerSecurity.NONE)) {
+                PeerSecurity.NONE,
+                Jobs.withoutNode())) {
       transport.connect();
       AtomicInteger round = new AtomicInteger();
       Awaitility.await("a second connection that carries heartbeats, too")
@@ -137,7 +140,8 @@ class SilentPeerTest {
                 new GrpcTransport.Addresses(CLUSTER, SELF, 1, "", Map.of(PEER, peer.address())),
                 wal,
                 eventLoops,
-                PeerSecurity.NONE)) {
+                PeerSecurity.NONE,
+                Jobs.withoutNode())) {
       Server server =
           NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
               .directExecutor()
@@ -150,7 +154,8 @@ class SilentPeerTest {
               new GrpcTransport.Addresses(CLUSTER, PEER, 1, "", Map.of(SELF, self)),
               peersWal,
               eventLoops,
-              PeerSecurity.NONE)) {
+              PeerSecurity.NONE,
+              Jobs.withoutNode())) {
         transport.connect();
         back.connect();
         Awaitility.await("a second connection for heartbeats, and a third")

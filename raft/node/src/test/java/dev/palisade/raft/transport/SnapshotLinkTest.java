@@ -3,6 +3,7 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
 import dev.palisade.raft.replica.spi.SnapshotMessage;
@@ -189,7 +190,8 @@ class SnapshotLinkTest {
               new GrpcTransport.Addresses(cluster, self, 1, "", Map.of(peer, address)),
               wal,
               eventLoops,
-              PeerSecurity.NONE);
+              PeerSecurity.NONE,
+              Jobs.withoutNode());
       server = listen(0);
     }
 

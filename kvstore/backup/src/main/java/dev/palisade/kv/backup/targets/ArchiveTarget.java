@@ -1,6 +1,7 @@
 package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,8 +32,13 @@ public interface ArchiveTarget extends Archive {
    *     CA
    */
   static ArchiveTarget open(String target, Map<String, String> variables) {
+    return open(target, variables, Jobs.withoutNode());
+  }
+
+  /** The same for a node. */
+  static ArchiveTarget open(String target, Map<String, String> variables, Jobs jobs) {
     return isAddress(target)
         ? new BucketTarget(S3Address.parse(target), variables)
-        : new FolderTarget(Path.of(target));
+        : new FolderTarget(Path.of(target), jobs);
   }
 }

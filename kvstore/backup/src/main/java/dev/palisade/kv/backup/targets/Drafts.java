@@ -1,5 +1,11 @@
 package dev.palisade.kv.backup.targets;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -20,12 +26,21 @@ import org.slf4j.LoggerFactory;
  */
 final class Drafts {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.backup");
+
+  /** A folder can hold millions of files, and a put must not wait for its sweep. */
+  private static final Job SWEEPS = Job.queue("backup-drafts", 16, REPORT).atStop(Stop.finish(0));
+
   private static final Pattern NAME = Pattern.compile(".+\\.[0-9a-f-]{36}\\.tmp");
 
   /** If a wrong clock makes a draft in use look so old, its put fails and is repeated. */
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
   private final Map<Path, Long> sweptNanos = new HashMap<>();
+  private final Worker sweeps;
+
+  Drafts(Jobs jobs) {
+    sweeps = jobs.start(SWEEPS);
+  }
 
   static boolean isDraft(String name) {
     return name.endsWith(".tmp") && NAME.matcher(name).matches();
@@ -37,8 +52,7 @@ final class Drafts {
     Long last = sweptNanos.get(folder);
     if (last == null || System.nanoTime() - last >= ABANDONED_AFTER.toNanos()) {
       sweptNanos.put(folder, System.nanoTime());
-      // A folder can hold millions of files, and the put must not wait.
-      Thread.ofPlatform().daemon().name("backup-drafts").start(() -> sweep(folder));
+      sweeps.execute(() -> sweep(folder));
     }
     return folder.resolve(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
   }

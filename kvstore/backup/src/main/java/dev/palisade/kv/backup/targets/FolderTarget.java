@@ -2,6 +2,7 @@ package dev.palisade.kv.backup.targets;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.rocks.DurableFiles;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -25,9 +26,10 @@ final class FolderTarget implements ArchiveTarget {
       Pattern.compile("No space left on device|[Qq]uota exceeded");
 
   private final Path root;
-  private final Drafts drafts = new Drafts();
+  private final Drafts drafts;
 
-  FolderTarget(Path root) {
+  FolderTarget(Path root, Jobs jobs) {
+    drafts = new Drafts(jobs);
     this.root = root;
   }
 

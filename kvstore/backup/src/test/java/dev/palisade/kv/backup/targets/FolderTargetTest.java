@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.backup.file.BackupKey;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class FolderTargetTest {
 
   @Test
   void aFileThatIsGoneIsNotListedAndTheNextTakesItsPlace() throws IOException {
-    FolderTarget target = new FolderTarget(root);
+    FolderTarget target = new FolderTarget(root, Jobs.withoutNode());
     for (String name : List.of("log/a", "log/c", "log/d")) {
       target.put(name, new byte[1]);
     }
@@ -42,7 +43,7 @@ class FolderTargetTest {
     Path old = Files.createFile(log.resolve("a." + UUID.randomUUID() + ".tmp"));
     Path inUse = Files.createFile(log.resolve("b." + UUID.randomUUID() + ".tmp"));
     Files.setLastModifiedTime(old, FileTime.from(Instant.now().minusSeconds(3_600)));
-    FolderTarget target = new FolderTarget(root);
+    FolderTarget target = new FolderTarget(root, Jobs.withoutNode());
     assertThat(target.list("log/", "log/", 9)).isEmpty();
     assertThat(old).exists();
 
@@ -54,7 +55,7 @@ class FolderTargetTest {
 
   @Test
   void aFullVolumeIsKnownByTheErrorOrByItsRoom() {
-    FolderTarget target = new FolderTarget(root);
+    FolderTarget target = new FolderTarget(root, Jobs.withoutNode());
 
     assertThat(target.isFull(new IOException("No space left on device"), 1)).isTrue();
     assertThat(target.isFull(new IOException("a (Disk quota exceeded)"), 1)).isTrue();
@@ -65,7 +66,7 @@ class FolderTargetTest {
   @Test
   void threeThreadsShareAnEncryptedArchive() throws Exception {
     BackupKey key = BackupKey.read(Files.writeString(root.resolve("key"), "ab".repeat(32)));
-    Archive archive = ClusterArchive.of(new FolderTarget(root), 1, 1, key);
+    Archive archive = ClusterArchive.of(new FolderTarget(root, Jobs.withoutNode()), 1, 1, key);
     try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
       List<Future<?>> all = new ArrayList<>();
       for (int size : new int[] {0, 1, 15, 1_023, 1_024, 1_025, 2_048, 70_001, 300_000}) {

@@ -19,6 +19,7 @@ import dev.palisade.proto.etcd.AlarmType;
 import dev.palisade.proto.etcd.log.LoggedRequest;
 import dev.palisade.proto.etcd.takeover.LogEnd;
 import dev.palisade.proto.etcd.takeover.StateCopy;
+import dev.palisade.raft.jobs.Jobs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ public record Conversion(EtcdFolder folder, EtcdLog log, LogEnd end) {
   public StateCopy run(StoreSizes sizes) throws IOException {
     Path scratch = folder.own().resolve("state");
     try (EtcdDatabase database = openDatabase();
-        RocksState state = RocksState.open(scratch, sizes)) {
+        RocksState state = RocksState.open(scratch, sizes, Jobs.withoutNode())) {
       EtcdImport data =
           new EtcdImport(
               database, LOG::info, each -> LOG.warn("etcd's data needs attention: {}", each));

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.backup;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.ship.Keeper;
 import dev.palisade.kv.backup.ship.LagWatch;
@@ -20,6 +22,11 @@ import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.proto.kv.BackupState;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.clock.TimeSource;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Turn;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.SystemTime;
 import java.io.ByteArrayInputStream;
@@ -30,55 +37,70 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs each actor of the backup on a thread of its own, and says how it fares. Thread-safe. */
-public final class ContinuousBackup implements AutoCloseable {
+public final class ContinuousBackup {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.backup");
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final Duration LAST_TURN = Duration.ofSeconds(5);
+
+  /** A stopping node waits a moment for the last entries to be sent. */
+  private static final Job SHIPPER = actor("backup", 5_000);
+
+  private static final Job KEEPER = actor("backup-keeper", 0);
+  private static final Job LAG = actor("backup-lag", 0);
 
   /** A rehearsal closes its database at its next pause, unless it waits for the target. */
-  private static final Duration LAST_PAUSE = Duration.ofMillis(200);
+  private static final Job REHEARSAL = actor("backup-rehearsal", 200);
+
+  private static final Job WARM_UP = Job.queue("backup-warm-up", 1, REPORT).atStop(Stop.finish(0));
 
   private static final int SNAPSHOTS_OF_A_BASE = 4;
 
   private record Actors(Keeper keeper, LagWatch lag, Optional<Rehearsals> rehearsals) {}
 
-  private interface Turn {
-    /** Returns whether the next one is due at once. */
-    boolean run() throws IOException;
-  }
+  private record Workers(
+      Worker shipper, Worker keeper, Worker lag, Worker rehearsal, Worker warmUp) {}
 
   private final ServerConfig config;
   private final BackupSettings settings;
   private final @Nullable BackupKey key;
   private final ArchiveTarget target;
   private final long startedMillis = System.currentTimeMillis();
-  private volatile @Nullable Thread thread;
-  private volatile @Nullable Thread rehearsing;
+  private final Workers workers;
   private volatile @Nullable Actors actors;
   private final Map<Turn, String> crashes = new ConcurrentHashMap<>();
   private BackupState logged = BackupState.getDefaultInstance();
   private volatile boolean isClosing;
 
   /** Checks the key and that there are credentials, but does not use the target yet. */
-  public ContinuousBackup(ServerConfig config, BackupSettings settings) throws IOException {
+  public ContinuousBackup(Jobs jobs, ServerConfig config, BackupSettings settings)
+      throws IOException {
     this.config = config;
     this.settings = settings;
     key = settings.keyFile() == null ? null : readKey(settings.keyFile());
-    target = ArchiveTarget.open(settings.target(), System.getenv());
+    target = ArchiveTarget.open(settings.target(), System.getenv(), jobs);
+    Worker shipper = jobs.start(SHIPPER);
+    jobs.atStop(() -> shipper.execute(this::finish));
+    workers =
+        new Workers(
+            shipper,
+            jobs.start(KEEPER),
+            jobs.start(LAG),
+            jobs.start(REHEARSAL),
+            jobs.start(WARM_UP));
+    jobs.atStop(() -> isClosing = true);
+  }
+
+  /** No target may end a node, and an interrupt would close the log's files. */
+  private static Job actor(String name, long stopMillis) {
+    return Job.periodic(name, 100, REPORT).atStop(Stop.finish(stopMillis));
   }
 
   private static BackupKey readKey(Path file) throws IOException {
@@ -108,7 +130,7 @@ public final class ContinuousBackup implements AutoCloseable {
             replica, storage.snapshots(), state, snapshot -> hold(storage.storage(), snapshot));
     Rehearsals.Live live =
         new Rehearsals.Live(config.data(), replica, state, storage.storage(), () -> isClosing);
-    thread = startThread("backup", () -> run(source, live));
+    repeat(workers.shipper, () -> ship(source, live));
   }
 
   private static Optional<Source.Held> hold(StateStorage storage, Snapshot snapshot) {
@@ -132,36 +154,36 @@ public final class ContinuousBackup implements AutoCloseable {
     return now == null ? 0 : now.keeper.neededFrom();
   }
 
-  private void run(Source source, Rehearsals.Live live) {
-    LongSupplier identity = () -> live.state().get().lineage().identity();
+  /** The other actors begin once the state knows the identity of its cluster. */
+  private boolean ship(Source source, Rehearsals.Live live) {
+    if (actors instanceof Actors running) {
+      return running.keeper.shipper().runOnce();
+    }
+    long identity = live.state().get().lineage().identity();
+    if (identity == 0) {
+      return false;
+    }
+    Actors own = actorsOf(source, live, identity);
+    actors = own;
+    own.rehearsals.ifPresent(each -> repeat(workers.rehearsal, each::runOnce));
+    repeat(workers.keeper, own.keeper::runOnce);
+    repeat(
+        workers.lag,
+        () -> {
+          own.lag.runOnce();
+          return false;
+        });
+    return true;
+  }
+
+  private void finish() {
     try (target) {
-      while (identity.getAsLong() == 0) {
-        if (isClosing) {
-          return;
-        }
-        LockSupport.parkNanos(TURN_NANOS);
+      if (actors instanceof Actors running) {
+        running.keeper.shipper().finish();
+        workers.keeper.endsWithin(Stop.FOREVER);
       }
-      Actors own = actorsOf(source, live, identity.getAsLong());
-      actors = own;
-      own.rehearsals.ifPresent(
-          each -> rehearsing = startThread("backup-rehearsal", () -> repeat(each::runOnce)));
-      Thread keeping = startThread("backup-keeper", () -> repeat(own.keeper::runOnce));
-      startThread(
-          "backup-lag",
-          () ->
-              repeat(
-                  () -> {
-                    own.lag.runOnce();
-                    return false;
-                  }));
-      repeat(own.keeper.shipper()::runOnce);
-      LockSupport.unpark(keeping);
-      own.keeper.shipper().finish();
-      keeping.join();
     } catch (IOException | RuntimeException e) {
       LOG.info("this node could not send its last entries: {}", e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -175,7 +197,7 @@ public final class ContinuousBackup implements AutoCloseable {
             1_000 * settings.checkSeconds());
     String name = "%x-%x-%x".formatted(config.clusterId(), identity, settings.target().hashCode());
     ClusterArchive archive = ClusterArchive.of(target, config.clusterId(), identity, key);
-    startThread("backup-warm-up", archive::warmUp);
+    workers.warmUp.execute(archive::warmUp);
     Keeper keeper =
         new Keeper(
             source,
@@ -191,21 +213,21 @@ public final class ContinuousBackup implements AutoCloseable {
             : Optional.of(new Rehearsals(live, archive, keeper, settings.rehearseSeconds())));
   }
 
-  private static Thread startThread(String name, Runnable work) {
-    return Thread.ofPlatform().daemon().name(name).start(work);
+  private void repeat(Worker worker, Turn turn) {
+    worker.repeat(() -> !isClosing && run(turn));
   }
 
-  private void repeat(Turn turn) {
-    while (!isClosing) {
-      long pauseNanos = 10 * TURN_NANOS;
-      try {
-        pauseNanos = turn.run() ? 0 : TURN_NANOS;
-        crashes.remove(turn);
-      } catch (IOException | RuntimeException e) { // No target may end a node.
-        crashes.put(turn, e.toString());
-      }
+  /** A turn that fails is also a problem in the state of the backup. */
+  private boolean run(Turn turn) throws Exception {
+    try {
+      boolean hasMore = turn.run();
+      crashes.remove(turn);
+      return hasMore;
+    } catch (IOException | RuntimeException e) {
+      crashes.put(turn, e.toString());
+      throw e;
+    } finally {
       logChanges();
-      LockSupport.parkNanos(pauseNanos);
     }
   }
 
@@ -252,24 +274,5 @@ public final class ContinuousBackup implements AutoCloseable {
         .setProblem(crashes.values().stream().findAny().orElseGet(now.keeper::problem))
         .setRepairs(now.keeper.repairs())
         .build();
-  }
-
-  /** Waits a moment for the last entries to be sent. An interrupt would close the log's files. */
-  @Override
-  public void close() {
-    isClosing = true;
-    Thread running = thread;
-    LockSupport.unpark(running);
-    try {
-      if (rehearsing instanceof Thread other) {
-        LockSupport.unpark(other);
-        var _ = other.join(LAST_PAUSE);
-      }
-      if (running != null && !running.join(LAST_TURN)) {
-        LOG.info("stopping without waiting for the target of the continuous backup");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

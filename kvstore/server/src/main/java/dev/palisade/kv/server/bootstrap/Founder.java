@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.bootstrap;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.server.config.NodeTls;
@@ -10,6 +12,10 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.jobs.EventLoops;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.replica.bootstrap.Charter;
 import dev.palisade.raft.replica.bootstrap.Decision;
 import dev.palisade.raft.replica.bootstrap.Identity;
@@ -31,9 +37,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -48,6 +55,8 @@ import org.slf4j.LoggerFactory;
 public final class Founder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Job ASKERS =
+      Job.parallel("founding", REPORT).atStop(Stop.interrupt(Stop.FOREVER));
   private static final long ASK_MILLIS = 100;
   private static final long RETRY_MILLIS = 500;
   private static final long REPEAT_WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -158,16 +167,16 @@ public final class Founder implements AutoCloseable {
 
   private Identity await(Newcomer newcomer) throws IOException, InterruptedException {
     port.onCall(peer -> inputs.offer(it -> it.calledBy(peer, System.nanoTime())));
-    Map<String, Thread> askers = new TreeMap<>();
+    Set<String> asked = ConcurrentHashMap.newKeySet();
     long beganNanos = System.nanoTime();
-    try {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      Worker askers = jobs.start(ASKERS);
       while (true) {
-        newcomer
-            .peers()
-            .forEach(
-                peer ->
-                    askers.computeIfAbsent(
-                        peer, _ -> Thread.ofVirtual().start(() -> keepAsking(peer))));
+        for (String peer : newcomer.peers()) {
+          if (asked.add(peer)) {
+            askers.execute(() -> keepAsking(peer, asked));
+          }
+        }
         long now = System.nanoTime();
         if (port.wasDialled()) {
           newcomer.dialled();
@@ -188,11 +197,6 @@ public final class Founder implements AutoCloseable {
       }
     } catch (UncheckedIOException e) {
       throw new IOException("cannot save this founder's vote: " + e.getMessage(), e);
-    } finally {
-      askers.values().forEach(Thread::interrupt);
-      for (Thread asker : askers.values()) {
-        asker.join();
-      }
     }
   }
 
@@ -205,7 +209,7 @@ public final class Founder implements AutoCloseable {
     }
   }
 
-  private void keepAsking(String peer) {
+  private void keepAsking(String peer, Set<String> asked) {
     boolean mayBeEtcd = true;
     try {
       while (true) {
@@ -217,6 +221,8 @@ public final class Founder implements AutoCloseable {
       }
     } catch (InterruptedException decided) {
       Thread.currentThread().interrupt();
+    } finally {
+      asked.remove(peer); // After a failure, another thread asks.
     }
   }
 

@@ -1,12 +1,16 @@
 package dev.palisade.kv.server.bootstrap;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.etcd.cluster.MemberIds;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.NamedMembers;
+import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.log.format.MembershipCodec;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
@@ -17,7 +21,7 @@ import java.nio.ByteBuffer;
  * Thread-safe.
  */
 public final class MemberUpkeep {
-  public static final long EVERY_MILLIS = 100;
+  public static final Job JOB = Job.periodic("members", 100, REPORT).on(EdgeTimer.THREAD);
 
   private final long clusterId;
   private final MemberAddress own;

@@ -10,6 +10,7 @@ import dev.palisade.kv.server.memory.ProcessMemory;
 import dev.palisade.kv.trace.Collector;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.CoreConfig.Timeouts;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -102,8 +103,8 @@ public record ServerConfig(
     }
 
     /** Opens the log of a node with this folder for data. */
-    public AuditLog open(Path data) {
-      return new AuditLog(data.resolve("audit"), most, hashesKeys);
+    public AuditLog open(Jobs jobs, Path data) {
+      return new AuditLog(jobs, data.resolve("audit"), most, hashesKeys);
     }
   }
 

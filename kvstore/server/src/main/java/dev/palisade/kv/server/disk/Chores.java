@@ -1,7 +1,10 @@
 package dev.palisade.kv.server.disk;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.kv.state.store.StoreException;
+import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.replica.Replica;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Turns go by the wall clock; a wrong one costs only speed. One caller at a time.
  */
 public final class Chores {
-  public static final long EVERY_MILLIS = 500;
+  public static final Job JOB = Job.periodic("chores", 500, REPORT);
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final long TURN_MILLIS = 3_000;
@@ -25,7 +28,7 @@ public final class Chores {
   private static final int TURNS_A_MERGE = 4;
 
   /** For so long, the replay and the first clients need the processors. */
-  private static final long LOOKS_OF_A_START = 20_000 / EVERY_MILLIS;
+  private static final long LOOKS_OF_A_START = 20_000 / JOB.periodMillis();
 
   private final Replica<?> replica;
   private final StateStorage storage;

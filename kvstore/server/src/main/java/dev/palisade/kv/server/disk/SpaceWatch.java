@@ -1,17 +1,21 @@
 package dev.palisade.kv.server.disk;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.Space.Level;
 import dev.palisade.kv.edge.admission.Space.Usage;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.RoleName;
+import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
 import java.util.List;
@@ -25,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * space of what was deleted. One caller at a time.
  */
 public final class SpaceWatch {
-  public static final long EVERY_MILLIS = 500;
+  public static final Job JOB = Job.periodic("space", 500, REPORT).on(EdgeTimer.THREAD);
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 

@@ -13,8 +13,8 @@ import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.LongMessages;
 import dev.palisade.kv.server.port.MessageBytes;
 import dev.palisade.kv.server.port.PartialMessages;
-import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.Jobs;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -26,7 +26,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** The port that serves etcd's API, as gRPC and as JSON, with the guards of the native port. */
 public final class EtcdPort {
@@ -55,7 +54,7 @@ public final class EtcdPort {
 
   /**
    * @param beside shares its thread, its health checks and its budget for partial messages
-   * @param broken gets a broken invariant, after which this node must stop
+   * @param jobs halts the node after a broken invariant, and closes this port
    */
   public EtcdPort(
       List<Listener> listeners,
@@ -65,10 +64,10 @@ public final class EtcdPort {
       Probes probes,
       StartGate gate,
       ClientLimits limits,
-      Consumer<Invariant.Violation> broken) {
+      Jobs jobs) {
 
     access = served.access();
-    guard = new CallGuard(connections, Api.ETCD, limits.requests(), broken);
+    guard = new CallGuard(connections, Api.ETCD, limits.requests(), e -> jobs.halt("clients", e));
     longMessages = new LongMessages(connections, served.thread());
     PartialMessages partial = beside.partialMessages().alsoOf(connections);
     Gateway gateway =
@@ -92,6 +91,8 @@ public final class EtcdPort {
       builder.addService(guarded(beside.health().bindService()));
       servers.add(builder.addServices(beside.sharedServices()).build());
     }
+    jobs.measure(this::queues);
+    jobs.atStop(this::close);
   }
 
   public void start() throws IOException {
@@ -101,7 +102,7 @@ public final class EtcdPort {
   }
 
   /** The open calls, and the bytes of their requests. */
-  public List<QueueUse> queues() {
+  List<QueueUse> queues() {
     QueueUse calls = guard.queue();
     return List.of(
         new QueueUse("etcd_open_calls", calls.length(), calls.limit()), guard.requests());
@@ -111,7 +112,7 @@ public final class EtcdPort {
    * Accepts no more calls. The open ones end with their connections, when the thread ends. Clients
    * then try another node, which they would not do for a call that was cancelled.
    */
-  public void close() {
+  private void close() {
     servers.forEach(Server::shutdown);
   }
 

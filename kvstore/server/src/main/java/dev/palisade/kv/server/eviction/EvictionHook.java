@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.eviction;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.admission.AnnouncedEviction;
 import dev.palisade.kv.edge.node.Leadership;
@@ -16,6 +18,9 @@ import dev.palisade.raft.Eviction;
 import dev.palisade.raft.MemberAddress;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Effect.Outcome;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.health.FencePolicy;
 import dev.palisade.raft.replica.health.FencePolicy.Result;
@@ -46,9 +51,12 @@ import org.slf4j.LoggerFactory;
  * {@code palisade/evictions/ID}, as soon as the store takes it. Operators and programs of 0.1.0
  * read that key; no node does.
  */
-public final class EvictionHook implements AutoCloseable {
+public final class EvictionHook {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
-  private static final long PAUSE_MILLIS = 500;
+
+  /** A stopping node does not wait for a call that runs: its answer is unknown. */
+  private static final Job JOB = Job.periodic("evictions", 500, REPORT).atStop(Stop.interrupt(0));
+
   private static final long CALL_SECONDS = 5;
 
   /** More than a call may take. */
@@ -63,12 +71,9 @@ public final class EvictionHook implements AutoCloseable {
   private final FencePolicy policy;
   private final SpareReplacement spares;
   private final @Nullable Tls tls;
-  private final Thread thread = Thread.ofPlatform().daemon().name("evictions").unstarted(this::run);
 
   /** The values that the keys still lack, by evicted node. */
   private final TreeMap<NodeId, String> uncopied = new TreeMap<>();
-
-  private volatile boolean isClosed;
 
   /**
    * @param revision of the state; only the applying thread calls it
@@ -94,34 +99,23 @@ public final class EvictionHook implements AutoCloseable {
     return evictions;
   }
 
-  public void start() {
+  public void start(Jobs jobs) {
     if (command.isGiven() || spares.isOn()) {
-      thread.start();
+      jobs.start(JOB).repeat(this::runOnce);
     }
   }
 
-  /** Does not wait for a call that runs: its answer is unknown. */
-  @Override
-  public void close() {
-    isClosed = true;
-    thread.interrupt();
-  }
-
-  private void run() {
-    while (!isClosed) {
-      try {
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        spares.replaceIfDue();
-        for (Eviction each : command.isGiven() ? evictions.all() : List.<Eviction>of()) {
-          advance(each);
-        }
-        copyToKeys();
-      } catch (IllegalArgumentException e) {
-        LOG.debug("evictions are not handled now", e); // An address that cannot be dialled.
-      } catch (InterruptedException e) {
-        return;
+  private boolean runOnce() throws InterruptedException {
+    try {
+      spares.replaceIfDue();
+      for (Eviction each : command.isGiven() ? evictions.all() : List.<Eviction>of()) {
+        advance(each);
       }
+      copyToKeys();
+    } catch (IllegalArgumentException e) {
+      LOG.debug("evictions are not handled now", e); // An address that cannot be dialled.
     }
+    return false;
   }
 
   /** Takes steps until the eviction has to wait. A call that failed waits for the next pause. */

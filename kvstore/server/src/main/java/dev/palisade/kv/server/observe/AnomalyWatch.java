@@ -1,15 +1,20 @@
 package dev.palisade.kv.server.observe;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.SeriesWatch;
+import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.raft.detect.Series.Anomaly;
+import dev.palisade.raft.jobs.Job;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells operators when a figure of this node leaves its own baseline. One caller at a time. */
 public final class AnomalyWatch {
-  public static final long EVERY_MILLIS = SeriesWatch.WINDOW_MILLIS;
+  public static final Job JOB =
+      Job.periodic("anomalies", SeriesWatch.WINDOW_MILLIS, REPORT).on(EdgeTimer.THREAD);
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 

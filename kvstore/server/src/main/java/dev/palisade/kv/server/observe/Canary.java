@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.observe;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.admin.HealthCheck;
@@ -17,6 +19,7 @@ import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnPut;
 import dev.palisade.proto.kv.TxnRequest;
 import dev.palisade.raft.DurationCounts;
+import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.replica.health.HealthMonitor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Canary {
+  public static final Job JOB = Job.periodic("canary", 1_000, REPORT);
+
   private static final ByteString KEY = ByteString.copyFromUtf8("palisade/canary");
   private static final int TIMEOUT_MILLIS = 2_000;
   private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,7 +1,11 @@
 package dev.palisade.kv.server.observe;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.server.config.NodeTls;
+import dev.palisade.kv.server.port.EdgeTimer;
+import dev.palisade.raft.jobs.Job;
 import dev.palisade.tls.Tls;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * callers would refuse it. One caller at a time.
  */
 public final class CertificateWatch {
+  public static final Job JOB =
+      Job.periodic("certificate-check", 1_000, REPORT).on(EdgeTimer.THREAD);
+
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   private final NodeTls tls;

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.observe;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import dev.palisade.kv.admin.Health;
@@ -13,7 +15,11 @@ import dev.palisade.proto.kv.LogLine;
 import dev.palisade.proto.kv.NodeEvent;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.detect.Verdict;
-import dev.palisade.raft.jobs.LowPriority;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.JobFigures;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -21,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +48,9 @@ public final class DebugReport implements AutoCloseable {
    */
   private static final long RECORDER_MILLIS = 120_000;
 
+  private static final Job RECORDER =
+      Job.timer("flight-recorder", REPORT).atLowPriority().atStop(Stop.interrupt(0));
+
   private static final JsonFormat.Printer JSON =
       JsonFormat.printer().omittingInsignificantWhitespace();
 
@@ -51,44 +61,35 @@ public final class DebugReport implements AutoCloseable {
   private final String settings;
   private final RecentEvents events;
   private final FlightRecording flight;
+  private final Worker recorder;
   private volatile @Nullable ObservedNode node;
 
   /** Created when first needed. Guarded by this. */
   private @Nullable Metrics metrics;
 
   /** Starts the flight recorder. Guarded by this. */
-  private @Nullable Thread starting;
+  private @Nullable Future<?> starting;
 
   /**
    * @param settings of the node, without secrets
    */
-  public DebugReport(String settings, RecentEvents events, FlightRecording flight) {
+  public DebugReport(Jobs jobs, String settings, RecentEvents events, FlightRecording flight) {
     this.settings = settings;
     this.events = events;
     this.flight = flight;
+    recorder = jobs.start(RECORDER);
   }
 
   /**
-   * Describes this node from now on; null while there is none. Ten seconds after the first one, the
+   * Describes this node from now on; null while there is none. Two minutes after the first one, the
    * flight recording starts.
    */
   public synchronized void show(@Nullable ObservedNode now) {
     node = now;
     if (now != null && starting == null) {
       starting =
-          Thread.ofPlatform()
-              .daemon()
-              .name("flight-recorder")
-              .start(LowPriority.of(this::startRecording));
-    }
-  }
-
-  private void startRecording() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(RECORDER_MILLIS);
-      flight.start(events.after(0));
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
+          recorder.schedule(
+              () -> flight.start(events.after(0)), RECORDER_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -100,7 +101,7 @@ public final class DebugReport implements AutoCloseable {
   public synchronized void close() {
     node = null;
     if (starting != null) {
-      starting.interrupt();
+      starting.cancel(true);
       starting = null;
     }
     flight.close();
@@ -209,6 +210,12 @@ public final class DebugReport implements AutoCloseable {
     text.append("\nwhat the nodes observe:\n");
     text.append(verdicts.isEmpty() ? "no failure\n" : "");
     verdicts.forEach(verdict -> text.append(verdict.sentence()).append('\n'));
+    text.append("\nbackground jobs:\n");
+    for (JobFigures job : readings.jobs()) {
+      text.append(
+          "%s: busy for %,d ms, %,d failures\n"
+              .formatted(job.name(), job.busyNanos() / 1_000_000, job.failures()));
+    }
     return text.toString();
   }
 

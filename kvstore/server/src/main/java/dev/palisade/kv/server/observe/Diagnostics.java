@@ -3,6 +3,7 @@ package dev.palisade.kv.server.observe;
 import dev.palisade.kv.console.RecentFigures;
 import dev.palisade.kv.flight.FlightRecording;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.raft.jobs.Jobs;
 
 /**
  * What a process remembers for operators, however often its node restarts.
@@ -13,7 +14,7 @@ import dev.palisade.kv.server.config.ServerConfig;
 public record Diagnostics(
     RecentEvents events, RecentFigures figures, ConsoleKeys keys, DebugReport report) {
   /** Creates them for a node with these settings; they are still empty. */
-  public static Diagnostics of(ServerConfig config) {
+  public static Diagnostics of(ServerConfig config, Jobs jobs) {
     FlightRecording flight =
         new FlightRecording(config.self().value(), config.data().resolve("flight"));
     RecentEvents events = new RecentEvents(flight::add);
@@ -21,6 +22,6 @@ public record Diagnostics(
         events,
         new RecentFigures(),
         new ConsoleKeys(config.security().hasClientTls()),
-        new DebugReport(config.shown(), events, flight));
+        new DebugReport(jobs, config.shown(), events, flight));
   }
 }

@@ -1,11 +1,15 @@
 package dev.palisade.kv.server.observe;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.sun.management.OperatingSystemMXBean;
 import dev.palisade.kv.admin.HeadroomSeries;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.observe.EdgeFigures.Share;
+import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.proto.kv.Headroom;
+import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.jobs.LoopFigures;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -13,7 +17,7 @@ import java.lang.management.ThreadMXBean;
 
 /** Measures how much of what this node needs is used. One caller at a time. */
 public final class HeadroomWatch {
-  public static final long EVERY_MILLIS = 10_000;
+  public static final Job JOB = Job.periodic("headroom", 10_000, REPORT).on(EdgeTimer.THREAD);
 
   private final ServerFigures figures;
   private final Space space;

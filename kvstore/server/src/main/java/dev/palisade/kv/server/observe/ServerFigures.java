@@ -16,6 +16,8 @@ import dev.palisade.proto.kv.BackupState;
 import dev.palisade.proto.kv.Headroom;
 import dev.palisade.proto.kv.LimitUse;
 import dev.palisade.proto.kv.OpenWatch;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.LoopProbe;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
 import java.util.List;
@@ -38,6 +40,7 @@ public final class ServerFigures {
   private final Edge edge;
   private final EventCounts events;
   private final List<LoopProbe> loops;
+  private final Jobs jobs;
   private final Supplier<ClientTraffic> traffic;
   private volatile String adminEndpoint = "";
   private volatile Optional<Supplier<BackupState>> backup = Optional.empty();
@@ -51,12 +54,14 @@ public final class ServerFigures {
       Edge edge,
       EventCounts events,
       List<LoopProbe> loops,
+      Jobs jobs,
       Supplier<ClientTraffic> traffic) {
     this.node = node;
     this.state = state;
     this.edge = edge;
     this.events = events;
     this.loops = loops;
+    this.jobs = jobs;
     this.traffic = traffic;
   }
 
@@ -95,7 +100,7 @@ public final class ServerFigures {
     node.replica()
         .readForObserver(
             new ObserverRead(
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.EVERY_MILLIS),
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.JOB.periodMillis()),
                 () ->
                     limits =
                         LimitUses.all(
@@ -135,6 +140,7 @@ public final class ServerFigures {
         edge.counts(),
         events,
         loops.stream().map(LoopProbe::figures).toList(),
+        jobs.figures(),
         traffic.get(),
         new ForwardedCalls(edge.forwardedCalls(), edge.callsOfFollowers()),
         certificate);

@@ -46,10 +46,6 @@ public final class ClientConnections {
   }
 
   /** Prepares a port that uses these connections. */
-  NioServerSocketChannel listen(ClientSecurity security) {
-    return listen(security, new WriteHelper());
-  }
-
   NioServerSocketChannel listen(ClientSecurity security, WriteHelper helper) {
     Listening port = new Listening(security, helper);
     security.pace(port);

@@ -5,8 +5,7 @@ import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.proto.kv.WatchesGrpc;
-import dev.palisade.raft.Invariant;
-import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.Jobs;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -21,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +42,7 @@ public final class ClientPort {
   private final NativeAccess access;
   private final HealthStatusManager health = new HealthStatusManager();
   private final EventLoopGroup eventLoops;
+  private final Jobs jobs;
   private final PartialMessages partial;
   private final CallGuard guard;
   private final List<ServerServiceDefinition> api = new ArrayList<>();
@@ -60,24 +59,25 @@ public final class ClientPort {
 
   /**
    * @param listen null if the etcd port serves this API, with the same connections
-   * @param broken gets a broken invariant, after which this node must stop
+   * @param jobs halts the node after a broken invariant, and ends all calls at the stop
    */
   public ClientPort(
       @Nullable InetSocketAddress listen,
       ClientSecurity security,
-      EventLoopGroup eventLoops,
+      ClientScheduler thread,
       ClientConnections connections,
       Served served,
       ClientLimits limits,
-      Consumer<Invariant.Violation> broken) {
+      Jobs jobs) {
     services = served.services();
     access = served.access();
-    this.eventLoops = eventLoops;
+    this.jobs = jobs;
+    eventLoops = thread.thread().loop();
     partial = new PartialMessages(connections, limits.requests().openBytes());
 
-    guard = new CallGuard(connections, Api.NATIVE, limits.requests(), broken);
-    LongMessages longMessages =
-        new LongMessages(connections, new ClientScheduler(eventLoops.next()));
+    guard = new CallGuard(connections, Api.NATIVE, limits.requests(), e -> jobs.halt("clients", e));
+    jobs.measure(() -> List.of(guard.queue()));
+    LongMessages longMessages = new LongMessages(connections, thread);
     for (BindableService service : services) {
       ServerServiceDefinition guarded = guarded(service);
       boolean isWatches = guarded.getServiceDescriptor().getName().equals(WatchesGrpc.SERVICE_NAME);
@@ -94,6 +94,7 @@ public final class ClientPort {
             .maxConcurrentCallsPerConnection(MAX_CALLS_OF_CONNECTION);
     security.listening(builder);
     server = builder.addServices(api).addService(healthChecks).build();
+    jobs.atStop(server::shutdownNow);
   }
 
   /** The thread and the limits that every port for clients has. */
@@ -102,11 +103,12 @@ public final class ClientPort {
       ClientSecurity security,
       ClientConnections connections,
       PartialMessages partial) {
+    WriteHelper helper = new WriteHelper(jobs.start(WriteHelper.JOB));
     return NettyServerBuilder.forAddress(
             new InetSocketAddress(listen.getHostString(), listen.getPort()))
         .bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
-        .channelFactory(() -> connections.listen(security))
+        .channelFactory(() -> connections.listen(security, helper))
         .directExecutor()
         .permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)
@@ -144,11 +146,6 @@ public final class ClientPort {
           service ->
               health.setStatus(service.bindService().getServiceDescriptor().getName(), serving));
     }
-  }
-
-  /** The open calls and streams. */
-  public QueueUse queue() {
-    return guard.queue();
   }
 
   /** Ends running streams whose callers have lost their right. */
@@ -192,13 +189,6 @@ public final class ClientPort {
   /** Tells health checks that this node has stopped serving permanently. */
   public void stopping() {
     health.enterTerminalState();
-  }
-
-  /** Ends all calls. */
-  public void close() {
-    if (server != null) {
-      server.shutdownNow();
-    }
   }
 
   /** The last interceptor is the first that gets a call. */

@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.port;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
@@ -9,18 +11,19 @@ import dev.palisade.kv.etcd.auth.LoginTokens;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import dev.palisade.kv.etcd.auth.PasswordChecks;
 import dev.palisade.kv.server.port.PasswordQueue.Check;
-import dev.palisade.raft.QueueUse;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * {@link PasswordQueue}, and the node remembers the results: equal logins cost one hash, however
  * many wait at once. Thread-safe.
  */
-public final class Passwords implements PasswordChecks, AutoCloseable {
+public final class Passwords implements PasswordChecks {
+  /** A task empties the queue of passwords, so one more is enough. */
+  private static final Job JOB = Job.queue("passwords", 1, REPORT).atStop(Stop.interrupt(0));
+
   private static final int MOST_REMEMBERED = 4_096;
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -46,17 +52,7 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
   private final int bcryptCost;
   private final SecretKeySpec key = new SecretKeySpec(randomBytes(32), "HmacSHA256");
   private final PasswordQueue waiting = new PasswordQueue();
-
-  /** A task empties the queue of passwords, so one more is enough. */
-  private final ThreadPoolExecutor thread =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          1,
-          TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(1),
-          Thread.ofPlatform().daemon().name("passwords").factory(),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread;
 
   // Digests of checked logins, the last used at the end. Guesses never displace a right one.
   private final LinkedHashSet<String> right = new LinkedHashSet<>();
@@ -64,16 +60,14 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
 
   /**
    * @param clients the thread that gets the results
+   * @param bcryptCost if it is not 0, new passwords are hashed by bcrypt
    */
-  public Passwords(Supplier<Policy> policy, Executor clients) {
-    this(policy, clients, 0);
-  }
-
-  /** The same, but new passwords are hashed by bcrypt if its cost is not 0. */
-  public Passwords(Supplier<Policy> policy, Executor clients, int bcryptCost) {
+  public Passwords(Jobs jobs, Supplier<Policy> policy, Executor clients, int bcryptCost) {
     this.bcryptCost = bcryptCost;
     this.policy = policy;
     this.clients = clients;
+    thread = jobs.start(JOB);
+    jobs.measure(() -> List.of(waiting.use()));
   }
 
   /**
@@ -128,11 +122,6 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
         0, NOBODY.iterations(), salt, Pbkdf2.hash(password, salt, NOBODY.iterations()));
   }
 
-  /** The checks that wait. */
-  public QueueUse queue() {
-    return waiting.use();
-  }
-
   private void deliver(Connection to, Proof proof, Consumer<@Nullable Proof> then) {
     if (to instanceof ClientConnection client && AccessGuard.isLogin(policy.get(), proof)) {
       client.loggedIn();
@@ -150,8 +139,13 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
   }
 
   private void drain() {
-    while (!thread.isShutdown() && waiting.next(System.nanoTime()) instanceof Check next) {
-      next.work().run();
+    while (!thread.isStopping() && waiting.next(System.nanoTime()) instanceof Check next) {
+      try {
+        next.work().run();
+      } catch (RuntimeException e) {
+        thread.failed(e);
+        clients.execute(next.refusal());
+      }
     }
   }
 
@@ -223,10 +217,5 @@ public final class Passwords implements PasswordChecks, AutoCloseable {
     byte[] bytes = new byte[count];
     RANDOM.nextBytes(bytes);
     return bytes;
-  }
-
-  @Override
-  public void close() {
-    thread.shutdownNow();
   }
 }

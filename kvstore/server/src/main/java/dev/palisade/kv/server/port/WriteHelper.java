@@ -1,6 +1,10 @@
 package dev.palisade.kv.server.port;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.internals.Internals;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.AbstractNioChannel;
@@ -12,9 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,24 +36,10 @@ final class WriteHelper {
   /** So many offers are taken back in one task; between tasks, the thread may read sockets. */
   private static final int TAKEN_AT_ONCE = 256;
 
-  private static final int MOST_QUEUED = 16_384;
-  private static final long IDLE_SECONDS = 10;
+  static final Job JOB = Job.queue("clients-writer", 16_384, REPORT).atStop(Stop.finish(0));
 
   private final Executor helper;
   private final ArrayDeque<AbstractNioChannel> offering = new ArrayDeque<>();
-
-  /** Its thread exists only while it is needed. */
-  WriteHelper() {
-    this(
-        new ThreadPoolExecutor(
-            0,
-            1,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MOST_QUEUED),
-            Thread.ofPlatform().daemon().name("clients-writer").factory(),
-            new ThreadPoolExecutor.DiscardPolicy()));
-  }
 
   WriteHelper(Executor helper) {
     this.helper = helper;

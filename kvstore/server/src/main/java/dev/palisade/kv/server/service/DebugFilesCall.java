@@ -1,18 +1,23 @@
 package dev.palisade.kv.server.service;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.observe.DebugReport;
 import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.proto.kv.CollectResponse;
 import dev.palisade.proto.kv.Error;
-import dev.palisade.raft.jobs.LowPriority;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -23,21 +28,26 @@ import org.jspecify.annotations.Nullable;
  * time costs little. Thread-safe.
  */
 final class DebugFilesCall {
+  private static final Job JOB =
+      Job.parallel("debug-files", REPORT).atLowPriority().atStop(Stop.finish(0));
+
   private static final int PIECE_BYTES = 256 << 10;
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long PATIENCE_SECONDS = 60;
 
   private final int node;
   private final DebugReport report;
-  private final ScheduledExecutorService timer;
+  private final Worker timer;
+  private final Worker collector;
   private final ClientLoop clients;
   private final AtomicReference<@Nullable Sending> current = new AtomicReference<>();
   private volatile long notBeforeNanos = System.nanoTime();
 
-  DebugFilesCall(int node, DebugReport report, ScheduledExecutorService timer, ClientLoop clients) {
+  DebugFilesCall(int node, DebugReport report, Jobs jobs, ClientLoop clients) {
     this.node = node;
     this.report = report;
-    this.timer = timer;
+    timer = jobs.start(EdgeTimer.CALL_TIMERS);
+    collector = jobs.start(JOB);
     this.clients = clients;
   }
 
@@ -54,7 +64,7 @@ final class DebugFilesCall {
     caller.setOnReadyHandler(() -> clients.run(sending::send));
     caller.setOnCancelHandler(() -> clients.run(sending::end));
     timer.schedule(() -> clients.run(sending::giveUp), PATIENCE_SECONDS, TimeUnit.SECONDS);
-    Thread.ofPlatform().daemon().name("debug-files").start(LowPriority.of(sending::collect));
+    collector.execute(sending::collect);
   }
 
   /** One call; everything but its start happens on the thread that serves clients. */

@@ -9,6 +9,7 @@ import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.proto.kv.ClientsRequest;
 import dev.palisade.proto.kv.ClientsResponse;
@@ -27,11 +28,11 @@ import dev.palisade.proto.kv.OpenConsoleResponse;
 import dev.palisade.proto.kv.PrefixesRequest;
 import dev.palisade.proto.kv.PrefixesResponse;
 import dev.palisade.raft.Shares;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Tells operators what this node does now and did lately. */
@@ -46,7 +47,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
   private final ServerFigures figures;
   private final RecentFigures earlier;
   private final ConsoleKeys keys;
-  private final ScheduledExecutorService timer;
+  private final Worker timer;
   private final ClientLoop clients;
   private final DebugFilesCall debugFiles;
   private final ActivityCalls activity;
@@ -59,7 +60,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
       int node,
       Diagnostics memory,
       ServerFigures figures,
-      ScheduledExecutorService timer,
+      Jobs jobs,
       ClientLoop clients,
       ActivityCalls activity,
       PrefixesCall prefixes) {
@@ -68,10 +69,10 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
     this.earlier = memory.figures();
     this.keys = memory.keys();
     this.figures = figures;
-    this.timer = timer;
+    timer = jobs.start(EdgeTimer.CALL_TIMERS);
     this.clients = clients;
     this.prefixes = prefixes;
-    debugFiles = new DebugFilesCall(node, memory.report(), timer, clients);
+    debugFiles = new DebugFilesCall(node, memory.report(), jobs, clients);
   }
 
   @Override
@@ -138,21 +139,23 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
     }
 
     void start(Runnable ended) {
-      Future<?> started =
-          timer.scheduleWithFixedDelay(
-              () -> clients.run(this::round), 0, EVENTS_MILLIS, TimeUnit.MILLISECONDS);
-      caller.setOnCancelHandler(
-          () -> {
-            started.cancel(false);
-            ended.run();
-          });
+      caller.setOnCancelHandler(ended);
+      roundAfter(0);
+    }
+
+    private void roundAfter(long millis) {
+      var _ = timer.schedule(() -> clients.run(this::round), millis, TimeUnit.MILLISECONDS);
     }
 
     /**
      * Sends what is new. A caller that reads nothing gets nothing, and what it missed may be gone.
      */
     private void round() {
-      if (caller.isCancelled() || !caller.isReady()) {
+      if (caller.isCancelled()) {
+        return;
+      }
+      roundAfter(EVENTS_MILLIS);
+      if (!caller.isReady()) {
         return;
       }
       FollowResponse.Builder response = FollowResponse.newBuilder();

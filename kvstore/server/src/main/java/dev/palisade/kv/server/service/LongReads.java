@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.service;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.read.RangeReader;
 import dev.palisade.kv.state.StateView;
@@ -8,15 +10,14 @@ import dev.palisade.kv.state.store.ScratchFullException;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.QueueUse;
-import dev.palisade.raft.jobs.LowPriority;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * total and for each connection, so that no client keeps the others from reading. A third thread
  * runs the steps of long answers and of watches that catch up. Thread-safe.
  */
-public final class LongReads implements RangeReader, AutoCloseable {
+public final class LongReads implements RangeReader {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
   private static final int WAITING = 64;
   private static final int OF_ONE_CONNECTION = 8;
@@ -37,39 +38,37 @@ public final class LongReads implements RangeReader, AutoCloseable {
   /** The waiting reads share this for the parts of answers that they have read so far. */
   private static final long INTERRUPTED_BYTES = Limits.ANSWER_BYTES;
 
-  private static final long JOIN_SECONDS = 10;
+  private static final Job FIRST = reader("reader", WAITING + 1);
+  private static final Job SECOND = reader("long-reader", WAITING + 1).atLowPriority();
 
-  private final Consumer<RuntimeException> broken;
+  /** At a low priority, a busy machine would starve clients that hold views and have deadlines. */
+  private static final Job STEPS = reader("piece-reader", Job.LIMITED_BY_CALLERS);
+
+  /** An operator must not wait behind the reads that cause the trouble. */
+  private static final Job INSPECTOR = reader("inspector", Job.LIMITED_BY_CALLERS);
+
+  private final Jobs jobs;
 
   /** Waiting and running reads on both threads. */
   private final AtomicInteger underWay = new AtomicInteger();
 
-  private final ExecutorService first =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("reader").factory());
-  private final ExecutorService second =
-      Executors.newSingleThreadExecutor(
-          work -> Thread.ofPlatform().daemon().name("long-reader").unstarted(LowPriority.of(work)));
+  private final Worker first;
+  private final Worker second;
+  private final Worker steps;
+  private final Worker inspector;
 
-  /** At a low priority, a busy machine would starve clients that hold views and have deadlines. */
-  private final ExecutorService steps =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("piece-reader").factory());
+  public LongReads(Jobs jobs) {
+    this.jobs = jobs;
+    second = jobs.start(SECOND); // It stops last, because the first hands reads to it.
+    inspector = jobs.start(INSPECTOR);
+    steps = jobs.start(STEPS);
+    first = jobs.start(FIRST);
+    jobs.measure(() -> List.of(new QueueUse("long_reads", underWay.get(), WAITING + 1)));
+  }
 
-  /** An operator must not wait behind the reads that cause the trouble. It ends when idle. */
-  private final ExecutorService inspector =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          5,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          Thread.ofPlatform().daemon().name("inspector").factory());
-
-  /**
-   * @param broken gets damage that a read finds, or a broken invariant
-   */
-  public LongReads(Consumer<RuntimeException> broken) {
-    this.broken = broken;
+  /** A read that waits holds a view of the state, so it must still run at a stop. */
+  private static Job reader(String name, int mostWaiting) {
+    return Job.queue(name, mostWaiting, REPORT).atStop(Stop.finish(Stop.USUAL_MILLIS));
   }
 
   @Override
@@ -88,14 +87,14 @@ public final class LongReads implements RangeReader, AutoCloseable {
     runOn(inspector, view, search);
   }
 
-  private void runOn(ExecutorService thread, StateView view, LongRead step) {
+  private void runOn(Worker thread, StateView view, LongRead step) {
     Runnable work =
         () -> {
           try (view) {
             runGuarded(view, step, () -> {});
           }
         };
-    if (!hand(thread, work)) {
+    if (!thread.offer(work)) {
       view.close();
       step.failed("this node stops");
     }
@@ -107,24 +106,14 @@ public final class LongReads implements RangeReader, AutoCloseable {
     run(waiting, second, waiting::runRest);
   }
 
-  private void run(Waiting waiting, ExecutorService thread, Runnable work) {
+  private void run(Waiting waiting, Worker thread, Runnable work) {
     int all = underWay.incrementAndGet();
     if (waiting.connection.addLongReads(1) > OF_ONE_CONNECTION) {
       waiting.end();
       waiting.read.failed("too many long reads of this connection wait");
-    } else if (all > WAITING + 1 || !hand(thread, work)) {
+    } else if (all > WAITING + 1 || !thread.offer(work)) {
       waiting.end();
       waiting.read.failed("too many long reads wait on this node");
-    }
-  }
-
-  /** Returns false if the thread has ended, because the node stops. */
-  private static boolean hand(ExecutorService thread, Runnable work) {
-    try {
-      thread.execute(work);
-      return true;
-    } catch (RejectedExecutionException stopped) {
-      return false;
     }
   }
 
@@ -135,10 +124,10 @@ public final class LongReads implements RangeReader, AutoCloseable {
     } catch (TakesLong later) {
       throw later;
     } catch (StateDamagedException e) {
-      broken.accept(e);
+      jobs.halt("reader", e);
       read.failed("the state of this node is damaged");
     } catch (Invariant.Violation e) {
-      broken.accept(e);
+      jobs.halt("reader", e);
     } catch (ScratchFullException e) {
       read.failed(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
@@ -170,7 +159,7 @@ public final class LongReads implements RangeReader, AutoCloseable {
             });
       } catch (TakesLong later) {
         view.holdAtMost(INTERRUPTED_BYTES / underWay.get());
-        if (!hand(second, this::runRest)) {
+        if (!second.offer(this::runRest)) {
           end();
           read.failed("this node stops");
         }
@@ -212,36 +201,8 @@ public final class LongReads implements RangeReader, AutoCloseable {
     }
   }
 
-  /** The reads that wait or run. */
-  public QueueUse queue() {
-    return new QueueUse("long_reads", underWay.get(), WAITING + 1);
-  }
-
   /** Whether no read runs here or will run. */
   public boolean hasEnded() {
-    return first.isTerminated()
-        && second.isTerminated()
-        && steps.isTerminated()
-        && inspector.isTerminated();
-  }
-
-  /** Refuses new reads, and waits at most ten seconds for the others to end. */
-  @Override
-  public void close() {
-    first.shutdown();
-    steps.shutdown();
-    inspector.shutdown();
-    try {
-      boolean ended = first.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS);
-      second.shutdown();
-      if (!ended
-          || !steps.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)
-          || !inspector.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)
-          || !second.awaitTermination(JOIN_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("a long read did not end within {} s", JOIN_SECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    return Stream.of(first, second, steps, inspector).allMatch(each -> each.endsWithin(0));
   }
 }

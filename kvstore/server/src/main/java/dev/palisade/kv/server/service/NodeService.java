@@ -42,13 +42,13 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Shares;
 import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.snapshot.SentSnapshots;
 import dev.palisade.raft.replica.spi.StateComparison;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -64,7 +64,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   private final Replica<Outcome> replica;
   private final RestorableStateMachine state;
   private final Leadership leadership;
-  private final ScheduledExecutorService timer;
+  private final Worker timer;
   private final ClientLoop clients;
   private final LongReads longReads;
 
@@ -81,7 +81,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
 
   /** The running parts. */
   public record Helpers(
-      ScheduledExecutorService timer,
+      Worker timer,
       ClientLoop clients,
       LongReads longReads,
       ServerFigures figures,

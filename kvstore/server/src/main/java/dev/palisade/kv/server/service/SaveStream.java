@@ -1,5 +1,7 @@
 package dev.palisade.kv.server.service;
 
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -9,7 +11,8 @@ import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.SaveSnapshotHeader;
-import dev.palisade.raft.jobs.LowPriority;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.replica.spi.SnapshotStore;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import io.grpc.Status;
@@ -19,6 +22,7 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -31,6 +35,9 @@ final class SaveStream<R> {
       ServerConfig config, String reference, StateStorage storage, SnapshotStore snapshots) {}
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.snapshots");
+  static final Job FILES = Job.parallel("save-files", REPORT).atStop(Stop.finish(0));
+  static final Job STATE =
+      Job.parallel("save-state", REPORT).atLowPriority().atStop(Stop.finish(0));
   private static final int CHUNK_BYTES = 256 << 10;
 
   /** A client that reads more slowly than this, 1 Mbit/s, uses up its patience. */
@@ -81,20 +88,13 @@ final class SaveStream<R> {
   }
 
   /** Sends the files of a snapshot, and then closes the pin. */
-  void start(Source source, SnapshotFormat<R> format, StateStorage.Pin pin) {
-    Thread.ofVirtual()
-        .name("save-" + source.reference())
-        .start(() -> run(source.reference(), () -> send(source, format), pin::close));
+  void start(Executor thread, Source source, SnapshotFormat<R> format, StateStorage.Pin pin) {
+    thread.execute(() -> run(source.reference(), () -> send(source, format), pin::close));
   }
 
   /** Sends what the encoder makes of a snapshot of the store, and then closes that. */
-  void start(Store snapshot, StateEncoder<R> encoder) {
-    Thread.ofPlatform()
-        .daemon()
-        .name("save-state")
-        .start(
-            LowPriority.of(
-                () -> run("for etcd", () -> encode(snapshot, encoder), snapshot::close)));
+  void start(Executor thread, Store snapshot, StateEncoder<R> encoder) {
+    thread.execute(() -> run("for etcd", () -> encode(snapshot, encoder), snapshot::close));
   }
 
   @FunctionalInterface
@@ -148,6 +148,7 @@ final class SaveStream<R> {
 
   private void send(Source source, SnapshotFormat<R> format) throws IOException {
     String reference = source.reference();
+    Thread.currentThread().setName("save-" + reference);
     List<Part> parts =
         source
             .snapshots()

@@ -18,6 +18,8 @@ import dev.palisade.raft.QueueUse;
 import dev.palisade.raft.Shares;
 import dev.palisade.raft.Snapshot;
 import dev.palisade.raft.core.Effect.Refusal;
+import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.jobs.Worker;
 import dev.palisade.raft.replica.PendingRead;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.replica.spi.SnapshotStore;
@@ -46,6 +48,8 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
   private final NodeStorage state;
   private final Leadership leadership;
   private final ClientLoop clients;
+  private final Worker fileSender;
+  private final Worker stateSender;
 
   /** By the network that the calls come from. */
   private final Shares<String> takes = new Shares<>(MOST_TAKES);
@@ -58,12 +62,16 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
       Replica<Outcome> replica,
       NodeStorage state,
       Leadership leadership,
-      ClientLoop clients) {
+      ClientLoop clients,
+      Jobs jobs) {
     this.config = config;
     this.replica = replica;
     this.state = state;
     this.leadership = leadership;
     this.clients = clients;
+    fileSender = jobs.start(SaveStream.FILES);
+    stateSender = jobs.start(SaveStream.STATE);
+    jobs.measure(this::queues);
   }
 
   @Override
@@ -118,7 +126,7 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
    */
   public <R> void save(StreamObserver<R> observer, StateEncoder<R> encoder) {
     if (begin(observer) instanceof SaveStream<R> stream) {
-      Runnable start = () -> stream.start(state.storage().store().snapshot(), encoder);
+      Runnable start = () -> stream.start(stateSender, state.storage().store().snapshot(), encoder);
       Runnable startStale =
           () -> {
             LOG.warn("saving a snapshot without a quorum; it may lack the latest writes");
@@ -145,7 +153,7 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
   }
 
   /** The calls that wait for a snapshot, and those that save one. */
-  public List<QueueUse> queues() {
+  private List<QueueUse> queues() {
     synchronized (saving) {
       return List.of(
           new QueueUse("snapshot_takes", takes.taken(), MOST_TAKES),
@@ -172,6 +180,7 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
     StateStorage.Pin pin = state.storage().pin(snapshot.reference());
     SnapshotStore snapshots = state.snapshots();
     stream.start(
+        fileSender,
         new SaveStream.Source(config, snapshot.reference(), state.storage(), snapshots),
         format,
         pin);

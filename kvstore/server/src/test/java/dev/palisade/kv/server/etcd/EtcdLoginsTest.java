@@ -10,6 +10,7 @@ import dev.palisade.kv.etcd.auth.LoginTokens;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.Passwords;
+import dev.palisade.raft.jobs.Jobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,12 +27,13 @@ class EtcdLoginsTest {
   private volatile Policy policy = Policy.OPEN;
   private volatile Instant now = Instant.ofEpochSecond(1_800_000_000);
   private final ClientConnection connection = new ClientConnection(null, 0);
-  private final Passwords passwords = new Passwords(() -> policy, Runnable::run);
+  private final Jobs jobs = Jobs.withoutNode();
+  private final Passwords passwords = new Passwords(jobs, () -> policy, Runnable::run, 0);
   private final EtcdLogins logins = new EtcdLogins(() -> policy, passwords, () -> now);
 
   @AfterEach
   void stop() {
-    passwords.close();
+    jobs.close();
   }
 
   private void giveAnn(String password) throws Exception {

@@ -15,7 +15,7 @@ import dev.palisade.kv.server.port.ClientScheduler;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
-import dev.palisade.raft.jobs.EventLoops;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.runtime.LoopbackPorts;
 import dev.palisade.raft.runtime.SystemTime;
 import dev.palisade.tls.Tls;
@@ -24,7 +24,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -39,9 +38,9 @@ final class PlayedPort implements Scheduler, AutoCloseable {
   private record Due(long nanos, Runnable task) {}
 
   final int port = LoopbackPorts.next();
-  private final EventLoopGroup loop = EventLoops.single("clients");
-  private final Scheduler thread = new ClientScheduler(loop.next());
-  private final Passwords passwords = new Passwords(() -> Policy.OPEN, Runnable::run);
+  private final Jobs jobs = Jobs.withoutNode();
+  private final ClientScheduler thread = new ClientScheduler(jobs.start(ClientScheduler.JOB));
+  private final Passwords passwords = new Passwords(jobs, () -> Policy.OPEN, Runnable::run, 0);
   private final List<Due> timers = new ArrayList<>();
   private final EtcdPort etcd;
   private long nowNanos;
@@ -68,11 +67,11 @@ final class PlayedPort implements Scheduler, AutoCloseable {
         new ClientPort(
             address,
             ClientSecurity.NONE,
-            loop,
+            thread,
             connections,
             new ClientPort.Served(List.of(), new NativeAccess(guard, passwords, () -> true)),
             ClientLimits.STANDARD,
-            _ -> {});
+            jobs);
     ServerInterceptor everybody =
         new ServerInterceptor() {
           @Override
@@ -91,7 +90,7 @@ final class PlayedPort implements Scheduler, AutoCloseable {
             probes,
             new StartGate(true),
             ClientLimits.STANDARD,
-            _ -> {});
+            jobs);
     etcd.start();
   }
 
@@ -132,8 +131,6 @@ final class PlayedPort implements Scheduler, AutoCloseable {
 
   @Override
   public void close() {
-    etcd.close();
-    passwords.close();
-    EventLoops.end(loop);
+    jobs.close();
   }
 }

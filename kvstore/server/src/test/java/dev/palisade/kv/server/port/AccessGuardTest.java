@@ -9,6 +9,7 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.proto.kv.DiagnosticsGrpc;
 import dev.palisade.proto.kv.WatchesGrpc;
+import dev.palisade.raft.jobs.Jobs;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -78,7 +79,8 @@ class AccessGuardTest {
     AtomicReference<Policy> policy = new AtomicReference<>(policyOf("root"));
     Policy later = policyOf();
     EmbeddedChannel socket = new EmbeddedChannel();
-    try (Passwords passwords = new Passwords(policy::get, Runnable::run)) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      Passwords passwords = new Passwords(jobs, policy::get, Runnable::run, 0);
 
       AccessGuard guard = new AccessGuard(policy::get, AuditTrail.NONE);
       Metadata headers = new Metadata();

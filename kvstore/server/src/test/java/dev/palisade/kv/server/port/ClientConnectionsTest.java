@@ -84,7 +84,8 @@ class ClientConnectionsTest {
     Channel listening =
         new ServerBootstrap()
             .group(loops)
-            .channelFactory(() -> connections.listen(ClientSecurity.NONE))
+            .channelFactory(
+                () -> connections.listen(ClientSecurity.NONE, new WriteHelper(Runnable::run)))
             .childHandler(new Noting())
             .bind(InetAddress.getLoopbackAddress(), 0)
             .sync()

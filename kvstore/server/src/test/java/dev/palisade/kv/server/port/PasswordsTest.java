@@ -7,6 +7,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
+import dev.palisade.raft.jobs.Jobs;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,12 @@ class PasswordsTest {
 
   private volatile Policy policy = Policy.OPEN;
   private final ClientConnection connection = new ClientConnection(null, 0);
-  private final Passwords passwords = new Passwords(() -> policy, Runnable::run);
+  private final Jobs jobs = Jobs.withoutNode();
+  private final Passwords passwords = new Passwords(jobs, () -> policy, Runnable::run, 0);
 
   @AfterEach
   void stop() {
-    passwords.close();
+    jobs.close();
   }
 
   @Test
@@ -89,15 +91,14 @@ class PasswordsTest {
 
   @Test
   void bcryptHashesOnlyPasswordsThatItReadsWhole() throws Exception {
-    try (Passwords cheap = new Passwords(() -> policy, Runnable::run, 4)) {
-      for (int bytes : List.of(72, 73)) {
-        Login login = new Login("ann", "x".repeat(bytes));
-        CompletableFuture<Credential.Hashed> hashed = new CompletableFuture<>();
-        cheap.hash(connection, login, hashed::complete);
-        assertThat(hashed.get() instanceof Credential.Bcrypt).isEqualTo(bytes == 72);
-        store(hashed.get());
-        assertThat(logIn(login).get()).isEqualTo(new Proof.Password("ann", 1));
-      }
+    Passwords cheap = new Passwords(jobs, () -> policy, Runnable::run, 4);
+    for (int bytes : List.of(72, 73)) {
+      Login login = new Login("ann", "x".repeat(bytes));
+      CompletableFuture<Credential.Hashed> hashed = new CompletableFuture<>();
+      cheap.hash(connection, login, hashed::complete);
+      assertThat(hashed.get() instanceof Credential.Bcrypt).isEqualTo(bytes == 72);
+      store(hashed.get());
+      assertThat(logIn(login).get()).isEqualTo(new Proof.Password("ann", 1));
     }
   }
 

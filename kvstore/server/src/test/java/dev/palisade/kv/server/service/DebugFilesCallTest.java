@@ -8,6 +8,7 @@ import dev.palisade.kv.server.observe.DebugReport;
 import dev.palisade.kv.server.observe.RecentEvents;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.proto.kv.CollectResponse;
+import dev.palisade.raft.jobs.Jobs;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.netty.util.concurrent.DefaultEventExecutor;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,12 +86,12 @@ class DebugFilesCallTest {
   @Test
   void oneCallerIsServedAsFastAsItReadsAndOthersAreRefusedUntilSomeTimeLater(@TempDir Path folder) {
     DefaultEventExecutor clients = new DefaultEventExecutor();
-    try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try (Jobs jobs = Jobs.withoutNode();
         DebugReport report =
             new DebugReport(
-                "node-id=1\n", new RecentEvents(_ -> {}), new FlightRecording(1, folder))) {
+                jobs, "node-id=1\n", new RecentEvents(_ -> {}), new FlightRecording(1, folder))) {
       DebugFilesCall files =
-          new DebugFilesCall(1, report, timer, new ClientLoop(clients, violation -> {}));
+          new DebugFilesCall(1, report, jobs, new ClientLoop(clients, violation -> {}));
       Caller first = new Caller();
       files.serve(first);
       Caller second = new Caller();
@@ -117,7 +116,7 @@ class DebugFilesCallTest {
       Caller third = new Caller();
       files.serve(third);
       assertOverloaded(third);
-      timer.shutdownNow();
+
     } finally {
       clients.shutdownGracefully();
     }

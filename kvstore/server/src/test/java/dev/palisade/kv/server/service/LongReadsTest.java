@@ -7,6 +7,7 @@ import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.store.MemoryStore;
+import dev.palisade.raft.jobs.Jobs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,8 @@ class LongReadsTest {
   @Test
   void aNinthReadOfAConnectionIsRefusedAndItsPlaceIsFreeAgainLater() throws Exception {
     ClientConnection connection = new ClientConnection(null, 0);
-    try (LongReads reads = new LongReads(damage -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      LongReads reads = new LongReads(jobs);
       for (int i = 0; i < 9; i++) {
         reads.run(connection, machine.view(), new Read());
       }
@@ -68,7 +70,8 @@ class LongReadsTest {
   @Test
   void readsBeyondThoseOfTheNodeAreRefusedAndOneIsUnderWay() throws Exception {
     List<ClientConnection> connections = new ArrayList<>();
-    try (LongReads reads = new LongReads(damage -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      LongReads reads = new LongReads(jobs);
       reads.run(new ClientConnection(null, 0), machine.view(), new Read());
       began.await(); // It does not wait in the queue.
       for (int i = 0; i < 64; i++) {
@@ -91,7 +94,8 @@ class LongReadsTest {
 
   @Test
   void aReadThatFailsEndsAloneAndSaysSo() throws Exception {
-    try (LongReads reads = new LongReads(damage -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      LongReads reads = new LongReads(jobs);
       goOn.countDown();
       reads.run(
           new ClientConnection(null, 0),
@@ -117,7 +121,8 @@ class LongReadsTest {
   void aShortReadDoesNotWaitForLongOnes() throws Exception {
     CountDownLatch shortOnesAreRead = new CountDownLatch(1);
     ClientConnection greedy = new ClientConnection(null, 0);
-    try (LongReads reads = new LongReads(damage -> {})) {
+    try (Jobs jobs = Jobs.withoutNode()) {
+      LongReads reads = new LongReads(jobs);
       for (int i = 0; i < 8; i++) {
         reads.run(greedy, machine.view(), new Scan(shortOnesAreRead));
       }

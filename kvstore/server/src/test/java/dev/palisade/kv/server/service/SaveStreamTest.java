@@ -45,6 +45,7 @@ class SaveStreamTest {
         new SaveStream<>(new SilentClient(), clients, 20, () -> ended.complete(null));
     ServerConfig config = ServerConfig.load(CONFIG, Map.of(), Optional.empty());
     stream.start(
+        Thread::startVirtualThread,
         new SaveStream.Source(config, "5-1", new OneSnapshot(), new OnePart()),
         SnapshotFormat.NATIVE,
         () -> isPinned.set(false));
@@ -65,6 +66,7 @@ class SaveStreamTest {
         new SaveStream<>(new SlowClient(), clients, 200, () -> ended.complete(null));
     ServerConfig config = ServerConfig.load(CONFIG, Map.of(), Optional.empty());
     stream.start(
+        Thread::startVirtualThread,
         new SaveStream.Source(config, "5-1", new OneSnapshot(), new OnePart()),
         SnapshotFormat.NATIVE,
         () -> isPinned.set(false));

@@ -1,6 +1,5 @@
-package dev.palisade.kv.server.observe;
+package dev.palisade.raft.jobs;
 
-import dev.palisade.raft.jobs.LoopFigures;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -16,15 +15,15 @@ public final class LoopProbe {
   /** When the task was given that has not run yet; null if there is none. */
   private @Nullable Long waitsSince;
 
-  public LoopProbe(String name, ExecutorService loop) {
+  public LoopProbe(String name, Worker worker) {
     this.name = name;
-    this.loop = loop;
+    loop = worker.threads();
   }
 
   /**
    * How long the task waits. If the last one has run, gives the thread another for the next time.
    */
-  synchronized LoopFigures figures() {
+  public synchronized LoopFigures figures() {
     Long since = waitsSince;
     if (since == null) {
       ask();
