@@ -10,6 +10,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ValueDiffTest {
+  private static final int SEEDS = Boolean.getBoolean("tests.full") ? 300 : 75;
+
   @Test
   void jsonOnOneLineDiffersByMember() {
     String json = "{\"a\":\"x,\\\"{\",\"spec\":{\"replicas\":3,\"ports\":[]},\"z\":1}";
@@ -63,7 +65,7 @@ class ValueDiffTest {
 
   @Test
   void anyDifferenceShowsInFewPrintableLines() {
-    for (int seed = 0; seed < 300; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       String alphabet = List.of("a\n", "{}[],\"\\1", "abc\0\n", "€é\033", "\n").get(seed % 5);
       String before = "[" + text(random, alphabet) + "]";

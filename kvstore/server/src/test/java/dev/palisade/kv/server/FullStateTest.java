@@ -32,7 +32,11 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(
+    ExecutionMode.CONCURRENT) // The tests mostly wait for the periodic checks of their nodes.
 class FullStateTest {
   private static final int VALUE_BYTES = 512 << 10;
 
@@ -124,6 +128,7 @@ class FullStateTest {
 
   /** Only in a warm JVM does the put arrive before the first periodic measurement. */
   @RepeatedTest(3)
+  @Execution(ExecutionMode.SAME_THREAD)
   void theLimitHoldsFromTheFirstPutOn() throws IOException {
     NodeSupervisor node =
         new NodeSupervisor(config(VALUE_BYTES / 2), (_, cause) -> halts.add(cause));

@@ -123,6 +123,18 @@ public final class ServerCluster implements AutoCloseable {
     return new ServerCluster(directory, Map.of());
   }
 
+  /** One node starts at once and costs little, so prefer it unless the test needs a follower. */
+  public static ServerCluster ofOne(Path directory, Map<String, String> settings)
+      throws IOException {
+    return new ServerCluster(directory, _ -> settings, 1, 0);
+  }
+
+  /** A leader and a follower, for a test that stops neither. */
+  public static ServerCluster ofTwo(Path directory, Map<String, String> settings)
+      throws IOException {
+    return new ServerCluster(directory, _ -> settings, 2, 0);
+  }
+
   public void startAll() throws IOException {
     for (NodeId id : clientPorts.keySet()) {
       if (!servers.containsKey(id)) {
@@ -168,11 +180,11 @@ public final class ServerCluster implements AutoCloseable {
 
   /** Stops a node without a leadership transfer, so that it looks like a crash to the others. */
   public void crash(NodeId id) throws IOException {
-    PalisadeServer server = servers.get(id);
+    PalisadeServer server = servers.remove(id);
     if (server != null) {
       server.node().close();
+      server.abandon();
     }
-    stop(id);
   }
 
   public List<NodeId> running() {
@@ -208,6 +220,10 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   public NodeId leader() {
+    return leaderNow().orElseGet(this::awaitLeader);
+  }
+
+  private NodeId awaitLeader() {
     return Awaitility.await("a leader among " + running())
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(5))

@@ -49,13 +49,17 @@ public final class EtcdCluster implements AutoCloseable {
     return channel(ports.size() == 1 ? nodes.leader() : nodes.follower());
   }
 
-  /** To the etcd port of this node, without TLS. It takes answers of any size. */
+  /**
+   * To the etcd port of this node, without TLS. It takes answers of any size, and 1 MiB without
+   * reading.
+   */
   public ManagedChannel channel(NodeId id) {
     return channels.computeIfAbsent(
         id,
         _ ->
             NettyChannelBuilder.forAddress("127.0.0.1", port(id))
                 .usePlaintext()
+                .flowControlWindow(1 << 20)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build());
   }

@@ -28,7 +28,7 @@ class EtcdLoginsTest {
   private volatile Instant now = Instant.ofEpochSecond(1_800_000_000);
   private final ClientConnection connection = new ClientConnection(null, 0);
   private final Jobs jobs = Jobs.withoutNode();
-  private final Passwords passwords = new Passwords(jobs, () -> policy, Runnable::run, 0);
+  private final Passwords passwords = new Passwords(jobs, () -> policy, Runnable::run, 4);
   private final EtcdLogins logins = new EtcdLogins(() -> policy, passwords, () -> now);
 
   @AfterEach

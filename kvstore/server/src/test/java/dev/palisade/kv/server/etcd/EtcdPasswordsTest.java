@@ -78,7 +78,7 @@ class EtcdPasswordsTest {
 
   @Test
   void aUserIsAddedWithAHashedPassword(@TempDir Path directory) throws Exception {
-    try (EtcdCluster cluster = EtcdCluster.ofOne(directory)) {
+    try (EtcdCluster cluster = new EtcdCluster(directory, 1, Map.of("bcrypt-cost", "4"))) {
       Channel channel = cluster.channel();
       AuthUserAddRequest.Builder root = AuthUserAddRequest.newBuilder().setName("root");
       assertThat(outcomeOf(() -> auth(channel).userAdd(root.setHashedPassword("$1$").build())))
@@ -97,7 +97,7 @@ class EtcdPasswordsTest {
   /** Go's client would end its watches for good after a text that begins with "etcdserver". */
   @Test
   void aStoppingNodeTellsALoginToTryAgain(@TempDir Path directory) throws Exception {
-    try (EtcdCluster cluster = EtcdCluster.ofOne(directory)) {
+    try (EtcdCluster cluster = new EtcdCluster(directory, 1, Map.of("bcrypt-cost", "4"))) {
       Channel channel = cluster.channel();
       add(channel, "root", "secret");
       enable(channel);

@@ -111,7 +111,7 @@ class EtcdRolesTest {
 
   EtcdRolesTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
-    cluster = EtcdCluster.ofThree(directory);
+    cluster = new EtcdCluster(directory, 2, Map.of());
     users = cluster.users();
     follower = cluster.nodes().follower();
     users.add("root");
@@ -167,7 +167,7 @@ class EtcdRolesTest {
     expect(OK, "idle", LeaseGrpc.getLeaseGrantMethod(), "{TTL: 600}");
     expect(DENIED, "idle", KVGrpc.getRangeMethod(), "{key: <app/1>, serializable: true}");
     expect(DENIED, "idle", KVGrpc.getCompactMethod(), "{revision: 2}");
-    expect(DENIED, "idle", ClusterGrpc.getMemberRemoveMethod(), "{ID: 3}");
+    expect(DENIED, "idle", ClusterGrpc.getMemberRemoveMethod(), "{ID: 1}");
     expect(DENIED, "idle", MaintenanceGrpc.getSnapshotMethod(), "{}");
     expect(DENIED, "idle", MaintenanceGrpc.getHashMethod(), "{}");
     expect(DENIED, "idle", MaintenanceGrpc.getHashKVMethod(), "{}");

@@ -35,13 +35,16 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdSnapshotFilesTest {
   private static final Map<String, String> SETTINGS = Map.of("etcd-snapshot-format", "etcd");
 
+  /** Several times what a client takes without reading. */
+  private static final int STATE_MIB = Boolean.getBoolean("tests.full") ? 24 : 8;
+
   @TempDir Path folder;
 
   @Test
   void aSaveShowsOneMomentAndAClientThatStallsOrLeavesHoldsNothingUp() throws Exception {
     try (EtcdCluster cluster = new EtcdCluster(folder, 1, SETTINGS)) {
       NodeId node = cluster.nodes().leader();
-      for (int i = 0; i < 24; i++) {
+      for (int i = 0; i < STATE_MIB; i++) {
         write(cluster, node, "v".repeat(1 << 20));
       }
       try (Context.CancellableContext leaving = Context.current().withCancellation()) {

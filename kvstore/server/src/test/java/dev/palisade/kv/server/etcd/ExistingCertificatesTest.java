@@ -63,7 +63,7 @@ class ExistingCertificatesTest {
     settings.putAll(
         Map.of(
             "peer-identity", "host", "common-name-is-user", "true", "tls-min-version", "TLS1.2"));
-    try (EtcdCluster cluster = new EtcdCluster(folder, 3, settings)) {
+    try (EtcdCluster cluster = new EtcdCluster(folder, 2, settings)) {
       String follower = cluster.endpoint(cluster.nodes().follower());
       Tls root = ofClients.client("CN=root,O=Example,C=DE");
       enableUsers(follower, root);

@@ -57,6 +57,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LongMessagesTest {
   private static final int NO_DEADLINE = 600;
+
+  /** Even at 1, the answers of a connection together exceed its window of 1 MiB. */
+  private static final int SCALE = Boolean.getBoolean("tests.full") ? 3 : 1;
+
   private static final ByteString ONE_PAIR = range(0, 1).toByteString();
   private static final StatusRuntimeException GONE =
       Status.OUT_OF_RANGE.withDescription("it is gone").asRuntimeException();
@@ -106,11 +110,11 @@ class LongMessagesTest {
     PausingClient client = client(protocol);
     List<Sent> calls = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
-      calls.add(ask(client, Source.of(range(i, 3 * i), 1 + 20_011 * i)));
+      calls.add(ask(client, Source.of(range(i, SCALE * i), 1 + 20_011 * i)));
     }
 
     for (int i = 0; i < 6; i++) {
-      assertThat(calls.get(i).read().call()).isEqualTo(json(range(i, 3 * i)));
+      assertThat(calls.get(i).read().call()).isEqualTo(json(range(i, SCALE * i)));
     }
   }
 
@@ -120,7 +124,12 @@ class LongMessagesTest {
       throws Exception {
     List<WatchResponse> all =
         List.of(
-            events(1, 15), events(2, 15), events(3, 0), events(4, 0), events(5, 1), events(6, 0));
+            events(1, 15),
+            events(2, 5 * SCALE),
+            events(3, 0),
+            events(4, 0),
+            events(5, 1),
+            events(6, 0));
     AtomicBoolean wasReadyMeanwhile = new AtomicBoolean();
     watch =
         out -> {

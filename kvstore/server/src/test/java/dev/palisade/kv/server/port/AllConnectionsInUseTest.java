@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class AllConnectionsInUseTest {
   private static final NodeId NODE = new NodeId(1);
+  private static final int CONNECTIONS = Boolean.getBoolean("tests.full") ? 2_000 : 64;
   private static final String WATCH = "{'create_request':{'key':'aw=='}}";
   private static final String FULL = "connections of this node are in use";
 
@@ -39,7 +41,7 @@ class AllConnectionsInUseTest {
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   AllConnectionsInUseTest(@TempDir Path directory) throws IOException {
-    cluster = EtcdCluster.ofOne(directory);
+    cluster = new EtcdCluster(directory, 1, Map.of("max-connections", "" + CONNECTIONS));
   }
 
   @AfterEach

@@ -54,18 +54,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class HostileClientsTest {
   private static final int VALUE_BYTES = 1 << 19;
+  private static final int ROUNDS = Boolean.getBoolean("tests.full") ? 20 : 5;
 
   @TempDir Path directory;
 
   private ServerCluster cluster(String maxAnswerBytes) throws IOException {
-    return new ServerCluster(directory, Map.of("max-answer-bytes", maxAnswerBytes));
+    return ServerCluster.ofOne(directory, Map.of("max-answer-bytes", maxAnswerBytes));
   }
 
   @Test
   void aBatchBeyondTheLimitEndsItsStreamWhileEarlierOnesAreAnswered() throws Exception {
     try (ServerCluster cluster = cluster("33554432")) {
       NodeId leader = cluster.leader();
-      for (int round = 0; round < 20; round++) {
+      for (int round = 0; round < ROUNDS; round++) {
         CompletableFuture<Status> end = new CompletableFuture<>();
         StreamObserver<OperationBatch> requests =
             KvGrpc.newStub(cluster.channel(leader)).execute(endOf(end));
@@ -177,7 +178,7 @@ class HostileClientsTest {
 
   @Test
   void callsThatAreKeptOpenLeaveRoomForThoseOfOthers() throws Exception {
-    try (ServerCluster cluster = cluster("33554432")) {
+    try (ServerCluster cluster = ServerCluster.ofOne(directory, Map.of("max-open-calls", "4096"))) {
       NodeId leader = cluster.leader();
       List<ManagedChannel> greedy = new ArrayList<>();
       try {

@@ -23,6 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -126,7 +127,7 @@ class OpenCallsTest {
 
   @Test
   void headersBeyondTheLimitEndOnlyTheirCall(@TempDir Path folder) throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(folder)) {
+    try (ServerCluster cluster = ServerCluster.ofOne(folder, Map.of())) {
       assertThat(getWithHeader(cluster, 4 << 10)).isNull();
       assertThat(getWithHeader(cluster, 9 << 10)).isInstanceOf(StatusRuntimeException.class);
       assertThat(getWithHeader(cluster, 4 << 10)).isNull();

@@ -50,7 +50,7 @@ class PasswordsTest {
 
   @Test
   void aThousandEqualLoginsAtOnceAllSucceed() throws Exception {
-    store(ofJdk(ANN.password(), new byte[16], 100_000));
+    store(ofJdk(ANN.password(), new byte[16], 1)); // The node makes every check equally slow.
 
     var logins = Stream.generate(this::logIn).limit(1_000).toList();
 

@@ -52,6 +52,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.SecretKeyFactory;
@@ -65,7 +66,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Roles on a cluster of three nodes. Some of the tests are holes that etcd had in 2026, and have
+ * Roles at a leader and a follower. Some of the tests are holes that etcd had in 2026, and have
  * their names.
  */
 class RolesOnEveryCallTest {
@@ -77,7 +78,7 @@ class RolesOnEveryCallTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = ServerCluster.of(directory);
+    cluster = ServerCluster.ofTwo(directory, Map.of());
     change(null, principal("root", "root"));
     change(null, token("root"));
     change("root", ChangeAccessRequest.newBuilder().setEnforce(true));

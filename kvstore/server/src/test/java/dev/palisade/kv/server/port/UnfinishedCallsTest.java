@@ -37,7 +37,7 @@ class UnfinishedCallsTest {
 
   @Test
   void aClientThatDoesNotEndItsCallsLosesItsConnection() throws Exception {
-    try (ServerCluster cluster = new ServerCluster(directory, Map.of())) {
+    try (ServerCluster cluster = ServerCluster.ofOne(directory, Map.of())) {
       NodeId leader = cluster.leader();
       PutRequest large =
           PutRequest.newBuilder()
@@ -70,7 +70,7 @@ class UnfinishedCallsTest {
 
   @Test
   void aRequestThatHoldsNoKeysAndValuesMustBeShort() throws Exception {
-    try (ServerCluster cluster = new ServerCluster(directory, Map.of())) {
+    try (ServerCluster cluster = ServerCluster.ofOne(directory, Map.of())) {
       NodeId leader = cluster.leader();
       HealthCheckRequest watch =
           HealthCheckRequest.newBuilder().setService("s".repeat(1 << 20)).build();

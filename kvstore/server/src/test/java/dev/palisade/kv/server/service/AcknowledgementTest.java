@@ -14,13 +14,30 @@ import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.raft.NodeId;
 import io.grpc.Status;
+import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A result on the stream says which node acknowledged it, and in which term that node led. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AcknowledgementTest {
-  @TempDir Path directory;
+  private static ServerCluster cluster;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    cluster = ServerCluster.of(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
 
   private static Operation.Builder put() {
     return Operation.newBuilder()
@@ -39,7 +56,7 @@ class AcknowledgementTest {
   }
 
   /** The result from the current leader. */
-  private static Result atLeader(ServerCluster cluster, Operation.Builder operation) {
+  private static Result atLeader(Operation.Builder operation) {
     return cluster.atLeader(
         leader -> {
           try (OperationStream stream = new OperationStream(cluster.channel(leader))) {
@@ -56,47 +73,41 @@ class AcknowledgementTest {
         });
   }
 
-  private static long term(ServerCluster cluster, int node) {
+  private static long term(int node) {
     return cluster.node(new NodeId(node)).status(StatusRequest.getDefaultInstance()).getTerm();
   }
 
   @Test
   void writesAndLinearizableReadsNameTheLeaderAndItsTerm() throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(directory)) {
-      Result written = atLeader(cluster, put());
-      assertThat(written.getTerm()).isPositive();
-      assertThat(new NodeId(written.getNode())).isEqualTo(cluster.leader());
-      assertThat(written.getTerm()).isEqualTo(term(cluster, written.getNode()));
-      Result read = atLeader(cluster, get(Consistency.LINEARIZABLE));
-      assertThat(read.getNode()).isEqualTo(written.getNode());
-      assertThat(read.getTerm()).isEqualTo(written.getTerm());
-      Result fenced = atLeader(cluster, fencedPut());
-      assertThat(fenced.hasError()).isTrue();
-      assertThat(fenced.getTerm()).as("refused in the log").isEqualTo(written.getTerm());
-    }
+    Result written = atLeader(put());
+    assertThat(written.getTerm()).isPositive();
+    assertThat(new NodeId(written.getNode())).isEqualTo(cluster.leader());
+    assertThat(written.getTerm()).isEqualTo(term(written.getNode()));
+    Result read = atLeader(get(Consistency.LINEARIZABLE));
+    assertThat(read.getNode()).isEqualTo(written.getNode());
+    assertThat(read.getTerm()).isEqualTo(written.getTerm());
+    Result fenced = atLeader(fencedPut());
+    assertThat(fenced.hasError()).isTrue();
+    assertThat(fenced.getTerm()).as("refused in the log").isEqualTo(written.getTerm());
   }
 
   @Test
+  @Order(Integer.MAX_VALUE) // It leaves two nodes.
   void afterAChangeOfLeadersAnotherNodeAcknowledgesInALaterTerm() throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(directory)) {
-      Result before = atLeader(cluster, put());
-      cluster.crash(new NodeId(before.getNode()));
-      Result after = atLeader(cluster, put());
-      assertThat(after.getNode()).isNotEqualTo(before.getNode());
-      assertThat(after.getTerm()).isGreaterThan(before.getTerm());
-    }
+    Result before = atLeader(put());
+    cluster.crash(new NodeId(before.getNode()));
+    Result after = atLeader(put());
+    assertThat(after.getNode()).isNotEqualTo(before.getNode());
+    assertThat(after.getTerm()).isGreaterThan(before.getTerm());
   }
 
   @Test
   void aStaleReadNamesNobody() throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(directory)) {
-      cluster.leader();
-      try (OperationStream stream = new OperationStream(cluster.channel(cluster.follower()))) {
-        Result read = stream.run(get(Consistency.STALE));
-        assertThat(read.hasGet()).isTrue();
-        assertThat(read.getNode()).isZero();
-        assertThat(read.getTerm()).isZero();
-      }
+    try (OperationStream stream = new OperationStream(cluster.channel(cluster.follower()))) {
+      Result read = stream.run(get(Consistency.STALE));
+      assertThat(read.hasGet()).isTrue();
+      assertThat(read.getNode()).isZero();
+      assertThat(read.getTerm()).isZero();
     }
   }
 }

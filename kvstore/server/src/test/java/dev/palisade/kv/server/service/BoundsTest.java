@@ -24,7 +24,7 @@ class BoundsTest {
   @Test
   void operationsBeyondTheBoundAreRefusedAndTheRoomIsGivenBack() throws Exception {
     try (ServerCluster cluster =
-            new ServerCluster(directory, Map.of("max-in-flight-operations", "8"));
+            ServerCluster.ofOne(directory, Map.of("max-in-flight-operations", "8"));
         OperationStream stream = new OperationStream(cluster.channel(cluster.leader()))) {
       List<Result> results = stream.runAll(puts(50));
       List<Result> refused = results.stream().filter(Result::hasError).toList();

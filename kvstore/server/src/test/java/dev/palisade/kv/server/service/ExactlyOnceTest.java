@@ -19,6 +19,7 @@ import dev.palisade.proto.kv.PutResponse;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +55,7 @@ class ExactlyOnceTest {
 
   @Test
   void aClosedSessionNeverRunsAgain() throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(directory)) {
+    try (ServerCluster cluster = ServerCluster.ofOne(directory, Map.of())) {
       long session = openSession(cluster, 60_000);
       put(cluster, once(session, 1), "a");
       CloseSessionRequest close = CloseSessionRequest.newBuilder().setSession(session).build();

@@ -9,7 +9,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.palisade.kv.server.ServerCluster;
-import dev.palisade.kv.server.etcd.EtcdCluster;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.raft.NodeId;
@@ -24,7 +23,9 @@ import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,8 @@ class ExtremeFieldsTest {
   /** Fields of messages within messages are tried down to this depth. */
   private static final int DEEPEST = 4;
 
+  private static final int NODES = Boolean.getBoolean("tests.full") ? 3 : 1;
+
   /**
    * With plausible values, these calls would change the leader or the voters, so they start from
    * empty messages.
@@ -56,8 +59,7 @@ class ExtremeFieldsTest {
   @Test
   void everyFieldMayHoldAnyValue() throws Exception {
     // It starts at the newest feature level; a lower one refuses new fields without reading them.
-    try (EtcdCluster newest = EtcdCluster.ofThree(directory)) {
-      ServerCluster cluster = newest.nodes();
+    try (ServerCluster cluster = new ServerCluster(directory, _ -> Map.of(), NODES, 0)) {
       NodeId leader = cluster.leader();
       List<String> wrong = new ArrayList<>();
       int calls = 0;
@@ -71,7 +73,7 @@ class ExtremeFieldsTest {
               CHANGE_THE_CLUSTER.contains(method.getName())
                   ? DynamicMessage.getDefaultInstance(input)
                   : plausible(input, DEEPEST);
-          for (DynamicMessage request : extremes(base, DEEPEST)) {
+          for (DynamicMessage request : new LinkedHashSet<>(extremes(base, DEEPEST))) {
             calls++;
             Status status = call(cluster.channel(leader), service.getFullName(), method, request);
             if (NO_ANSWERS.contains(status.getCode()) && !mayWait(method, status)) {

@@ -22,6 +22,7 @@ import dev.palisade.proto.kv.UnprotectRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,7 +36,7 @@ class FenceCallsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = ServerCluster.of(directory);
+    cluster = ServerCluster.ofOne(directory, Map.of());
   }
 
   @AfterAll

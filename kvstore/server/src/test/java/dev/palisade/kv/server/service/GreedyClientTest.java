@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +39,7 @@ class GreedyClientTest {
   private ManagedChannel other;
 
   GreedyClientTest(@TempDir Path folder) throws IOException {
-    cluster = ServerCluster.of(folder);
+    cluster = ServerCluster.ofOne(folder, Map.of());
   }
 
   @BeforeEach

@@ -30,7 +30,7 @@ class HistoryKeptTest {
   @Test
   void aClusterKeepsTheHistoryThatItIsToKeepAndNoMore() throws Exception {
     Map<String, String> settings = Map.of("keep-revisions", "20");
-    try (ServerCluster cluster = new ServerCluster(directory, settings)) {
+    try (ServerCluster cluster = ServerCluster.ofTwo(directory, settings)) {
       // A put that was applied is repeated if its answer was lost, so there may be gaps between
       // revisions.
       long[] revisions = new long[101];
@@ -58,7 +58,7 @@ class HistoryKeptTest {
   @Test
   void aClientsCompactionIsDoneInStepsSoThatWritesDoNotWaitForAllOfIt() throws Exception {
     Map<String, String> settings = Map.of("keep-revisions", "0");
-    try (ServerCluster cluster = new ServerCluster(directory, settings);
+    try (ServerCluster cluster = ServerCluster.ofOne(directory, settings);
         OperationStream stream = new OperationStream(cluster.channel(cluster.leader()))) {
       List<Operation.Builder> puts = new ArrayList<>();
       for (int i = 0; i < 500; i++) {

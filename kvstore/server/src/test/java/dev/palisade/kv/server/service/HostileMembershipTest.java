@@ -14,6 +14,7 @@ import dev.palisade.proto.kv.TransferLeadershipRequest;
 import dev.palisade.raft.NodeId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class HostileMembershipTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = ServerCluster.of(directory);
+    cluster = ServerCluster.ofOne(directory, Map.of());
   }
 
   @AfterAll
@@ -110,7 +111,7 @@ class HostileMembershipTest {
     assertThat(cluster.halts).isEmpty();
     NodeId leader = cluster.leader();
     assertThat(cluster.node(leader).status(StatusRequest.getDefaultInstance()).getMembersList())
-        .hasSize(3);
+        .hasSize(1);
   }
 
   private static ChangeMembershipRequest.Builder change() {

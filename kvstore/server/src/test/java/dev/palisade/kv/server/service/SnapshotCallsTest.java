@@ -72,7 +72,7 @@ class SnapshotCallsTest {
   @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs several loopback addresses")
   void callsThatWaitForSnapshotsAreLimitedAndCounted(@TempDir Path directory) throws Exception {
     Semaphore held = new Semaphore(0);
-    try (ServerCluster cluster = ServerCluster.of(directory)) {
+    try (ServerCluster cluster = ServerCluster.ofOne(directory, Map.of())) {
       NodeId node = cluster.leader();
       PalisadeServer server = cluster.server(node);
       try {

@@ -40,15 +40,17 @@ class WatchersTest {
   private static final Duration STALLED = Duration.ofSeconds(15);
 
   private static final int PUTS = 100;
+  private static final int UNREAD_PUTS = Boolean.getBoolean("tests.full") ? 100 : 50;
   private static final int VALUE_BYTES = 100_000;
 
   @TempDir private Path directory = Path.of("");
 
   @Test
   void aWatcherThatDoesNotReadCostsNobodyElseAnythingAndMissesNothing() throws Exception {
-    // 10 MB of changes: a queue of them would exceed the memory for one connection.
+    // At least 5 MB of changes, and their previous values: a queue of them would exceed the memory
+    // for one connection.
     try (ServerCluster cluster =
-        new ServerCluster(directory, Map.of("max-answer-bytes", "4194304"))) {
+        ServerCluster.ofTwo(directory, Map.of("max-answer-bytes", "4194304"))) {
       NodeId leader = cluster.leader();
       long began = System.nanoTime();
       try (Watcher slow = new Watcher(cluster, leader);
@@ -57,7 +59,7 @@ class WatchersTest {
         fast.call.request(Integer.MAX_VALUE);
         atFollower.call.request(Integer.MAX_VALUE);
         List<Long> revisions = new ArrayList<>();
-        for (int i = 0; i < PUTS; i++) {
+        for (int i = 0; i < UNREAD_PUTS; i++) {
           revisions.add(cluster.kv(leader).put(put()).getRevision());
         }
         fast.awaits(revisions);
@@ -65,15 +67,15 @@ class WatchersTest {
         assertThat(slow.revisions).isEmpty();
 
         slow.call.request(Integer.MAX_VALUE);
-        slow.awaitsEndOr(PUTS);
+        slow.awaitsEndOr(UNREAD_PUTS);
         int got = slow.revisions.size();
         assertThat(slow.revisions).isEqualTo(revisions.subList(0, got));
-        if (got < PUTS) { // On a busy machine, the puts outlast the node's patience.
+        if (got < UNREAD_PUTS) { // On a busy machine, the puts outlast the node's patience.
           assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(STALLED);
           assertThat(slow.end.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
           try (Watcher again = new Watcher(cluster, leader, revisions.get(got))) {
             again.call.request(Integer.MAX_VALUE);
-            again.awaits(revisions.subList(got, PUTS));
+            again.awaits(revisions.subList(got, UNREAD_PUTS));
           }
         }
       }

@@ -66,7 +66,7 @@ class WithoutQuorumTest {
 
   @Test
   void aFollowerNamesTheLeaderAndAnswersStaleReads() throws Exception {
-    try (ServerCluster cluster = ServerCluster.of(directory)) {
+    try (ServerCluster cluster = ServerCluster.ofTwo(directory, Map.of())) {
       cluster.atLeader(leader -> cluster.kv(leader).put(PUT));
       NodeId follower = cluster.follower();
       Awaitility.await("the follower serves, for it knows who leads")
