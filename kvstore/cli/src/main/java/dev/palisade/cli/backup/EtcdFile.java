@@ -6,6 +6,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.migration.database.EtcdDatabase;
 import dev.palisade.kv.migration.database.EtcdImport;
+import dev.palisade.kv.migration.database.KeyCensus;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
@@ -23,18 +24,7 @@ public final class EtcdFile implements AutoCloseable {
   public EtcdFile(Path file, GlobalOptions options) throws IOException {
     this.file = file;
     this.options = options;
-    database = EtcdDatabase.open(file);
-    if (!database.hasChecksum()) {
-      options.warn(
-          file
-              + " has no checksum, so damage within values goes unnoticed; if it is a member's database, the newest writes may be only in that member's log; prefer 'etcdctl snapshot save'");
-    }
-    if (database.hasDamagedMetaPage()) {
-      options.warn(
-          "one of the two meta pages of "
-              + file
-              + " is damaged, so the newest writes may be missing");
-    }
+    database = EtcdDatabase.open(file, options::warn);
   }
 
   /** A key says that the user expects an encrypted backup, which no other file may stand in for. */
@@ -70,8 +60,7 @@ public final class EtcdFile implements AutoCloseable {
       try (Store store = state.open()) {
         KeyCensus census = KeyCensus.of(store);
         return new Report(
-            census
-                .json()
+            jsonOf(census)
                 .put("file", file.toString())
                 .put("format", "etcd")
                 .put("content_hash", hash),
@@ -79,6 +68,16 @@ public final class EtcdFile implements AutoCloseable {
                 .formatted(file, hash, census.text()));
       }
     }
+  }
+
+  static Json jsonOf(KeyCensus census) {
+    return Json.object()
+        .put("revision", census.revision())
+        .put("keys", census.keys())
+        .put("leases", census.leases())
+        .put("sha256", census.sha256())
+        .put("users", census.users())
+        .put("auth_enabled", census.isProtected());
   }
 
   /** Whether Palisade may have issued tokens from this data. */

@@ -21,6 +21,7 @@ import dev.palisade.kv.backup.file.BackupKey;
 import dev.palisade.kv.backup.file.BackupWriter;
 import dev.palisade.kv.backup.recovery.FinalState;
 import dev.palisade.kv.backup.recovery.NewNode;
+import dev.palisade.kv.migration.live.LiveCopy;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.Continuation;
@@ -440,7 +441,7 @@ public final class SnapshotCommand implements Runnable {
       NewNode.Source source =
           empty -> {
             StateSummary found = backup.into(empty);
-            if (EtcdMove.needsJump(backup.header(), empty)) {
+            if (LiveCopy.needsJump(backup.header(), empty)) {
               revisions.requireJump();
             }
             return found;

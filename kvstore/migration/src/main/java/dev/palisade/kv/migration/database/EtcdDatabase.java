@@ -86,6 +86,23 @@ public final class EtcdDatabase implements AutoCloseable {
     }
   }
 
+  /** The same for a snapshot, with warnings if it may lack writes. */
+  public static EtcdDatabase open(Path file, Consumer<String> warnings) throws IOException {
+    EtcdDatabase database = open(file);
+    if (!database.hasChecksum()) {
+      warnings.accept(
+          file
+              + " has no checksum, so damage within values goes unnoticed; if it is a member's database, the newest writes may be only in that member's log; prefer 'etcdctl snapshot save'");
+    }
+    if (database.hasDamagedMetaPage()) {
+      warnings.accept(
+          "one of the two meta pages of "
+              + file
+              + " is damaged, so the newest writes may be missing");
+    }
+    return database;
+  }
+
   private static void verifyChecksum(Path path, long bytes) throws IOException {
     if (bytes % SECTOR_BYTES != CHECKSUM_BYTES) {
       throw new IOException(

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * The newest revision of an etcd, and the leases that it had then: all that a user gets who may
  * read keys, but not save a snapshot. Not thread-safe.
  */
-public final class EtcdRevision {
+final class EtcdRevision {
   private static final long UNKNOWN_TTL_MILLIS = 60_000;
 
   private final EtcdSource source;
@@ -32,7 +32,7 @@ public final class EtcdRevision {
    * Leases have no history, and end soon after their clients have stopped. So this reads their
    * times before it chooses the revision, and those of new leases right after.
    */
-  public EtcdRevision(EtcdSource source) {
+  EtcdRevision(EtcdSource source) {
     this.source = source;
     readLeases();
     count = source.count();
@@ -40,7 +40,7 @@ public final class EtcdRevision {
   }
 
   /** Reads every key once, into an empty store. */
-  public void read(Store empty, Policy policy, Consumer<String> warnings) throws IOException {
+  void read(Store empty, Policy policy, Consumer<String> warnings) throws IOException {
     long revision = count.getHeader().getRevision();
     ForeignState copy = new ForeignState(empty, revision, revision);
     HistorySurvey survey = new HistorySurvey(revision);

@@ -68,7 +68,7 @@ public final class EtcdSource implements AutoCloseable {
   }
 
   /** The newest revision, and the number of its keys. */
-  public RangeResponse count() {
+  RangeResponse count() {
     return range(
         RangeRequest.newBuilder()
             .setKey(EtcdPages.ZERO)
@@ -78,7 +78,7 @@ public final class EtcdSource implements AutoCloseable {
   }
 
   /** Writes the member's snapshot file, and reports how many bytes it has so far. */
-  public void save(Path file, LongConsumer progress) throws IOException {
+  void save(Path file, LongConsumer progress) throws IOException {
     try {
       var _ = call(() -> receive(file, progress));
     } catch (UncheckedIOException e) {
@@ -87,7 +87,7 @@ public final class EtcdSource implements AutoCloseable {
   }
 
   /** Passes on all keys of a revision, ascending. */
-  public void scan(long revision, Consumer<Version> each) {
+  void scan(long revision, Consumer<Version> each) {
     EtcdPages pages = new EtcdPages(revision);
     for (boolean more = true; more; ) {
       RangeResponse page = next(pages);
@@ -109,7 +109,7 @@ public final class EtcdSource implements AutoCloseable {
     }
   }
 
-  public List<Long> leases() {
+  List<Long> leases() {
     return call(() -> leaseCalls().leaseLeases(LeaseLeasesRequest.getDefaultInstance()))
         .getLeasesList()
         .stream()
@@ -118,7 +118,7 @@ public final class EtcdSource implements AutoCloseable {
   }
 
   /** With which it was granted; 0 once it has ended. */
-  public long ttlMillis(long lease) {
+  long ttlMillis(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     return 1_000 * call(() -> leaseCalls().leaseTimeToLive(request)).getGrantedTTL();
   }

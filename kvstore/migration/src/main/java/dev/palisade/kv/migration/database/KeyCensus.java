@@ -1,8 +1,7 @@
-package dev.palisade.cli.backup;
+package dev.palisade.kv.migration.database;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import dev.palisade.cli.output.Json;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome.KeyValue;
@@ -14,9 +13,9 @@ import dev.palisade.kv.state.store.Store;
  *
  * @param sha256 of all keys with their values and numbers
  */
-record KeyCensus(
+public record KeyCensus(
     long revision, long keys, int leases, int users, boolean isProtected, String sha256) {
-  static KeyCensus of(Store store) {
+  public static KeyCensus of(Store store) {
     Hasher hasher = Hashing.sha256().newHasher();
     long keys = 0;
     try (StoredKeys stored = new StoredKeys(store, new byte[0])) {
@@ -39,18 +38,8 @@ record KeyCensus(
         hasher.hash().toString());
   }
 
-  Json json() {
-    return Json.object()
-        .put("revision", revision)
-        .put("keys", keys)
-        .put("leases", leases)
-        .put("sha256", sha256)
-        .put("users", users)
-        .put("auth_enabled", isProtected);
-  }
-
   /** One line, and another if there are users. */
-  String text() {
+  public String text() {
     return "revision %d, %,d keys, %,d leases, SHA-256 %s%n"
             .formatted(revision, keys, leases, sha256)
         + (users == 0
