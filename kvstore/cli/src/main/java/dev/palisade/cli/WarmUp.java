@@ -1,9 +1,9 @@
 package dev.palisade.cli;
 
 import dev.palisade.cli.base.CommandEnvironment;
-import dev.palisade.cli.local.FileTree;
 import dev.palisade.cli.local.FreePorts;
 import dev.palisade.cli.local.LocalCertificates;
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.tls.Tls;
@@ -16,7 +16,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,10 +48,10 @@ public final class WarmUp {
     Path home = Path.of(args[0]);
     unpackNativeLibrary(home.resolve("native"));
     Path folder = home.resolve("warm-up");
-    FileTree.delete(folder);
+    DurableFiles.delete(folder);
     Files.createDirectories(folder);
     run(folder);
-    FileTree.delete(folder);
+    DurableFiles.delete(folder);
   }
 
   private static void unpackNativeLibrary(Path folder) throws IOException {
@@ -64,9 +63,7 @@ public final class WarmUp {
         return; // RocksDB has another way for this platform.
       }
       // In one step: a node that starts meanwhile sees the old library or the new one.
-      Path draft = folder.resolve(name + ".new");
-      Files.copy(packed, draft, StandardCopyOption.REPLACE_EXISTING);
-      Files.move(draft, library, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replace(library, folder.resolve(name + ".new"), packed::transferTo);
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.palisade.cli.rig;
 
-import dev.palisade.cli.local.FileTree;
+import dev.palisade.kv.rocks.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ public final class TemporaryFolder implements AutoCloseable {
       ends.pop().run();
     }
     try {
-      FileTree.delete(path);
+      DurableFiles.delete(path);
     } catch (IOException e) {
       throw new UncheckedIOException("could not remove " + path, e);
     }

@@ -4,12 +4,12 @@ import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Reasons;
-import dev.palisade.cli.local.FileTree;
 import dev.palisade.cli.local.ServerProgram;
 import dev.palisade.harness.cluster.Cluster;
 import dev.palisade.harness.cluster.ClusterShape;
 import dev.palisade.harness.net.NetKind;
 import dev.palisade.harness.palisade.PalisadeSystem;
+import dev.palisade.kv.rocks.DurableFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -65,7 +65,7 @@ public final class SteeredClusterCommand implements Callable<Integer> {
         Cluster cluster = Cluster.start(system, shape)) {
       obey(new Orders(cluster));
     } finally {
-      FileTree.delete(folder);
+      DurableFiles.delete(folder);
     }
     return ExitCode.OK;
   }

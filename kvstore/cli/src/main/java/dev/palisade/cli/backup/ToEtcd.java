@@ -14,14 +14,11 @@ import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.server.port.Bcrypt;
 import dev.palisade.kv.state.store.Store;
-import java.io.BufferedOutputStream;
 import java.io.Console;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -109,8 +106,7 @@ final class ToEtcd {
         boolean isFinal = data != null && !allowsLoss;
         try (EtcdExport export = new EtcdExport(snapshot, users.users(), isFinal, () -> {})) {
           options.progress("writing %,d bytes …".formatted(export.bytes()));
-          write(export, scratch.resolve("file"), file);
-          DurableFiles.sync(folder);
+          DurableFiles.replace(file, scratch.resolve("file"), export::writeTo);
           show(options, file, export, users);
         }
       }
@@ -138,14 +134,6 @@ final class ToEtcd {
     }
     Files.deleteIfExists(saved);
     return state;
-  }
-
-  private static void write(EtcdExport export, Path draft, Path file) throws IOException {
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft), 1 << 18)) {
-      export.writeTo(out);
-    }
-    DurableFiles.sync(draft);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static void show(

@@ -1,11 +1,12 @@
 package dev.palisade.cli.local;
 
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.processes.ProcessIdentity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -265,12 +266,6 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
                 text.append(prefix).append("birth=").append(process.birth()).append('\n');
               });
     }
-    Path draft = folder.resolve(NAME + ".new");
-    Files.writeString(draft, text);
-    Files.move(
-        draft,
-        folder.resolve(NAME),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.replace(folder.resolve(NAME), StandardCharsets.UTF_8.encode(text.toString()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.palisade.cli.local;
 
+import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.processes.ExitReason;
 import dev.palisade.processes.ProcessIdentity;
 import dev.palisade.processes.ProcessIdentity.Life;
@@ -119,7 +120,7 @@ public final class LocalCluster {
     if (life(node) != Life.GONE) {
       throw new IOException("node " + node + " is still running; stop it first");
     }
-    FileTree.delete(launch.nodeFolder(node));
+    DurableFiles.delete(launch.nodeFolder(node));
   }
 
   /** Waits until a node's process ends by itself; false if it does not in time. */
@@ -292,9 +293,9 @@ public final class LocalCluster {
       }
     }
     for (ClusterFile.Node node : file.nodes()) {
-      FileTree.delete(launch.nodeFolder(node.number()));
+      DurableFiles.delete(launch.nodeFolder(node.number()));
     }
-    FileTree.delete(LocalCertificates.folder(folder));
+    DurableFiles.delete(LocalCertificates.folder(folder));
     Files.deleteIfExists(folder.resolve(ClusterFile.NAME));
     Files.deleteIfExists(folder.resolve(FolderLock.NAME));
     try (Stream<Path> left = Files.list(folder)) {

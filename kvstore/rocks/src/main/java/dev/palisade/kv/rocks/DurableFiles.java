@@ -1,8 +1,11 @@
 package dev.palisade.kv.rocks;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -22,6 +25,11 @@ import java.util.zip.CRC32C;
  */
 public final class DurableFiles {
   private static final int CHUNK_BYTES = 1 << 20;
+
+  /** Writes the bytes of a file, and leaves the stream open. */
+  public interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
 
   private DurableFiles() {}
 
@@ -50,23 +58,31 @@ public final class DurableFiles {
   /** Writes a small file: a reader finds either the old or the new content, even after a crash. */
   public static void replace(Path file, ByteBuffer content) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".tmp");
-    try (FileChannel channel =
-        FileChannel.open(
-            draft,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      while (content.hasRemaining()) {
-        channel.write(content);
-      }
-      channel.force(true);
-    }
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    sync(parentOf(file));
+    replace(file, draft, out -> Channels.newChannel(out).write(content));
   }
 
-  /** Renames a folder to its final name in one step; its content must be durable already. */
-  static void rename(Path from, Path to) throws IOException {
+  /** The same for any size, through a draft in the same file system. A failure leaves no draft. */
+  public static void replace(Path file, Path draft, Content content) throws IOException {
+    try {
+      try (FileChannel channel =
+          FileChannel.open(
+              draft,
+              StandardOpenOption.CREATE,
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.WRITE)) {
+        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
+        content.writeTo(out);
+        out.flush();
+        channel.force(true); // NFS reports a quota only here.
+      }
+      rename(draft, file);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+
+  /** Gives a file or a folder its final name in one step; its content must be durable already. */
+  public static void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     sync(parentOf(to));
   }

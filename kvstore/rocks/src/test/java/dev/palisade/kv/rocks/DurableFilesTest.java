@@ -24,6 +24,21 @@ class DurableFilesTest {
   }
 
   @Test
+  void aWriteThatFailsKeepsTheOldFileAndLeavesNoDraft() throws IOException {
+    Path file = Files.writeString(folder.resolve("file"), "old");
+    DurableFiles.Content broken =
+        out -> {
+          out.write(new byte[1 << 20]);
+          throw new IOException("no space");
+        };
+
+    assertThatThrownBy(() -> DurableFiles.replace(file, folder.resolve("draft"), broken))
+        .hasMessage("no space");
+    assertThat(file).hasContent("old");
+    assertThat(DurableFiles.names(folder)).containsExactly("file");
+  }
+
+  @Test
   void aFileIsReplacedAtOnceAndLeavesNoDraft() throws IOException {
     Path file = folder.resolve("pointer");
     DurableFiles.replace(file, ByteBuffer.wrap("one".getBytes(StandardCharsets.UTF_8)));

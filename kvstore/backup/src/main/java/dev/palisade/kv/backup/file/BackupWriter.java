@@ -10,9 +10,7 @@ import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -99,11 +97,7 @@ public final class BackupWriter implements AutoCloseable {
     output.finish();
     channel.force(true);
     channel.close();
-    Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    Path folder = target.toAbsolutePath().getParent();
-    if (folder != null) {
-      DurableFiles.sync(folder);
-    }
+    DurableFiles.rename(draft, target);
     finished = true;
   }
 

@@ -166,10 +166,10 @@ final class FolderDraft implements AutoCloseable {
       Files.move(part, place, StandardCopyOption.ATOMIC_MOVE);
       placed.add(place);
     }
-    sync(folder);
+    DurableFiles.sync(folder);
     Path parent = folder.getParent();
     if (parent != null) {
-      sync(parent);
+      DurableFiles.sync(parent);
     }
     finished = true;
   }
@@ -208,12 +208,6 @@ final class FolderDraft implements AutoCloseable {
     }
     for (Path each : all) {
       DurableFiles.delete(each);
-    }
-  }
-
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

@@ -3,8 +3,8 @@ package dev.palisade.kv.backup.targets;
 import dev.palisade.kv.backup.archive.Archive;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.raft.jobs.Jobs;
+import java.io.ByteArrayInputStream;
 import java.io.File;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryIteratorException;
@@ -12,7 +12,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,8 +35,10 @@ final class FolderTarget implements ArchiveTarget {
   @Override
   public void put(String name, byte[] content) throws IOException {
     requireRoot();
+    Path file = root.resolve(name);
     try {
-      write(root.resolve(name), content);
+      DurableFiles.createFolder(Objects.requireNonNull(file.getParent()));
+      DurableFiles.replace(file, drafts.next(file), new ByteArrayInputStream(content)::transferTo);
     } catch (IOException e) {
       throw isFull(e, content.length) ? new Archive.FullException(root + ": " + e.getMessage()) : e;
     }
@@ -48,22 +49,6 @@ final class FolderTarget implements ArchiveTarget {
     File volume = root.toFile();
     return NO_ROOM.matcher(String.valueOf(failure.getMessage())).find()
         || (volume.getTotalSpace() > 0 && volume.getUsableSpace() <= wantedBytes);
-  }
-
-  private void write(Path file, byte[] content) throws IOException {
-    Path folder = Objects.requireNonNull(file.getParent());
-    DurableFiles.createFolder(folder);
-    Path draft = drafts.next(file);
-    try {
-      try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
-        out.write(content);
-        out.getChannel().force(true); // NFS reports a quota only here, and sync() hides the reason.
-      }
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
-    DurableFiles.sync(folder);
   }
 
   @Override
