@@ -4,8 +4,8 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.base.Steps;
-import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.local.ClusterFile;
 import dev.palisade.cli.local.FolderLock;
 import dev.palisade.cli.local.Lifetime;
@@ -32,10 +32,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs a cluster of real processes on this machine. */
 @Command(
@@ -48,21 +46,14 @@ import picocli.CommandLine.Spec;
           + " them. Their folder (--dir) contains the data, the logs, and cluster.properties with"
           + " ports and process ids."
     })
-final class ClusterCommand implements Runnable {
+final class ClusterCommand extends ParentCommand {
   private static final Duration CATCH_UP = Duration.ofMinutes(10);
   private static final long LEAVE_MILLIS = 5_000;
 
   private final GlobalOptions options;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   ClusterCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

@@ -8,7 +8,7 @@ import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.detect.DetectCommand;
 import dev.palisade.cli.evacuate.EvacuateCommand;
 import dev.palisade.cli.local.ServerProgram;
@@ -41,10 +41,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Tests clusters of real processes under faults, and judges what clients saw. */
 @Command(
@@ -69,14 +67,12 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes of run, check and storm: 0 verified, 7 violation, 8 undecided."
     })
-public final class ChaosCommand implements Runnable {
+public final class ChaosCommand extends ParentCommand {
   private static final String DIRECTORY_TEXT =
       "Directory of one run, for example store/register/2026….";
   private static final Duration STANDARD_BUDGET = Duration.ofSeconds(60);
 
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   private ChaosCommand(GlobalOptions options) {
     this.options = options;
@@ -89,11 +85,6 @@ public final class ChaosCommand implements Runnable {
     command.addSubcommand(new DetectCommand(options));
     command.addSubcommand(new EvacuateCommand(options));
     return command;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

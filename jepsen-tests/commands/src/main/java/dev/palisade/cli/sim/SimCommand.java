@@ -3,7 +3,7 @@ package dev.palisade.cli.sim;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.sim.Campaign;
@@ -26,9 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Simulates whole clusters in one thread each. */
 @Command(
@@ -41,21 +39,14 @@ import picocli.CommandLine.Spec;
           + " time, network, disks and clocks are simulated. The same seed gives the same run on"
           + " any machine. Exit code 7 if a guarantee does not hold."
     })
-public final class SimCommand implements Runnable {
+public final class SimCommand extends ParentCommand {
   private static final String SEED_TEXT = "Seed of the run.";
 
   private final GlobalOptions options;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   /** With the options of all commands. */
   public SimCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

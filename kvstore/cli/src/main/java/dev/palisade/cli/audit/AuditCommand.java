@@ -2,16 +2,14 @@ package dev.palisade.cli.audit;
 
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.audit.AuditReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The audit log of a node. */
 @Command(
@@ -22,19 +20,12 @@ import picocli.CommandLine.Spec;
       "",
       "The node may be running."
     })
-public final class AuditCommand implements Runnable {
+public final class AuditCommand extends ParentCommand {
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** With the options of all commands. */
   public AuditCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

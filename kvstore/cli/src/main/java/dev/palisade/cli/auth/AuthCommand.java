@@ -4,9 +4,9 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.base.SecretFile;
 import dev.palisade.cli.base.Steps;
-import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.Holding;
@@ -24,10 +24,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Roles and principals. */
 @Command(
@@ -44,19 +42,12 @@ import picocli.CommandLine.Spec;
       "Verbs: read, write, watch, lease, fence.grant, fence.release, protect, member, snapshot,"
           + " admin. The role 'root' exists always and allows everything."
     })
-public final class AuthCommand implements Runnable {
+public final class AuthCommand extends ParentCommand {
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** With the options of all commands. */
   public AuthCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

@@ -1,6 +1,7 @@
 package dev.palisade.cli.backup;
 
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.local.AtExit;
 import dev.palisade.kv.rocks.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +11,7 @@ import java.nio.file.Path;
 /** A temporary folder, which Ctrl-C removes too. */
 public final class Scratch implements AutoCloseable {
   private final Path folder;
-  private final Thread atExit = new Thread(this::remove, "scratch");
+  private final AtExit atExit;
 
   /** Creates one in $TMPDIR, or where the system keeps such folders. */
   public Scratch(GlobalOptions options) throws IOException {
@@ -24,7 +25,7 @@ public final class Scratch implements AutoCloseable {
 
   public Scratch(Path parent) throws IOException {
     folder = Files.createTempDirectory(parent, "palisade-");
-    Runtime.getRuntime().addShutdownHook(atExit);
+    atExit = new AtExit(this::remove);
   }
 
   public Path resolve(String name) {
@@ -41,7 +42,7 @@ public final class Scratch implements AutoCloseable {
 
   @Override
   public void close() {
-    Runtime.getRuntime().removeShutdownHook(atExit);
+    atExit.close();
     remove();
   }
 }

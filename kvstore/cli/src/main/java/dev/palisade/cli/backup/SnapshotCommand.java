@@ -4,7 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.kv.PastOptions;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.output.HlcText;
@@ -36,17 +36,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Snapshots of a running cluster, and backups. */
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description = "Take snapshots; save, verify and restore backups.")
-public final class SnapshotCommand implements Runnable {
+public final class SnapshotCommand extends ParentCommand {
   /** A snapshot of a large state takes long. */
   private static final Duration LEAST_TAKING = Duration.ofSeconds(60);
 
@@ -54,15 +52,8 @@ public final class SnapshotCommand implements Runnable {
 
   private final GlobalOptions options;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   public SnapshotCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

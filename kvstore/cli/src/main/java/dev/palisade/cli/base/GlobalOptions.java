@@ -128,15 +128,6 @@ public final class GlobalOptions {
         .or(() -> hasEndpointWith("https://") ? Optional.of(TlsFiles.NONE) : Optional.empty());
   }
 
-  /**
-   * The token or NAME:PASSWORD to show to the nodes; empty if the certificate is enough.
-   *
-   * @throws CommandFailed if the file cannot be read
-   */
-  public Optional<String> login() {
-    return loginLine().map(String::strip);
-  }
-
   /** The file with the login, if there is one. */
   public Optional<Path> loginFile() {
     String chosen = login != null ? login : environment.variables().get("PALISADE_LOGIN");

@@ -3,7 +3,7 @@ package dev.palisade.cli.certs;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
 import dev.palisade.tls.issue.CertificateFolder;
@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** Creates a CA, and issues certificates for nodes and clients. */
 @Command(
@@ -31,12 +29,10 @@ import picocli.CommandLine.Spec;
           + " the machine that needs it, and give it to the node or command with --tls. Keep"
           + " ca/ca.key away from the nodes: anyone who has it can issue certificates."
     })
-public final class CertsCommand implements Runnable {
+public final class CertsCommand extends ParentCommand {
   private static final int MOST_DAYS = 3_650;
 
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--days",
@@ -48,11 +44,6 @@ public final class CertsCommand implements Runnable {
   /** The command, with the options of all commands. */
   public CertsCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

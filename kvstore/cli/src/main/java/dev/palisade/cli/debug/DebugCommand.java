@@ -1,19 +1,16 @@
 package dev.palisade.cli.debug;
 
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Commands that help to find the cause of a past failure, also on another machine. */
 @Command(
     name = "debug",
     mixinStandardHelpOptions = true,
     description = "Collect diagnostic data from all nodes, and draw a timeline of events.")
-public final class DebugCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class DebugCommand extends ParentCommand {
 
   private DebugCommand() {}
 
@@ -23,10 +20,5 @@ public final class DebugCommand implements Runnable {
     command.addSubcommand(new BundleCommand(options));
     command.addSubcommand(new TimelineCommand(options));
     return command;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 }

@@ -5,6 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.local.AtExit;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.AcquireOptions;

@@ -5,7 +5,7 @@ import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.LeaseId;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.kv.FenceOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
@@ -15,9 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Grants, renews and ends leases. */
 @Command(
@@ -32,19 +30,12 @@ import picocli.CommandLine.Spec;
       "The key is deleted when the lease ends. To hold a lock, use 'palisade lock', which renews"
           + " its lease automatically."
     })
-public final class LeaseCommand implements Runnable {
+public final class LeaseCommand extends ParentCommand {
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** With the options of all commands. */
   public LeaseCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

@@ -2,6 +2,7 @@ package dev.palisade.cli.hold;
 
 import dev.palisade.cli.base.DurationText;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.local.AtExit;
 import dev.palisade.cli.watchdog.GuardedCommand;
 import dev.palisade.cli.watchdog.GuardedCommand.Detached;
 import dev.palisade.client.AcquireOptions;

@@ -4,7 +4,7 @@ import dev.palisade.cli.backup.EtcdFile;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.backup.file.BackupReport;
 import dev.palisade.kv.migration.database.EtcdDatabase;
@@ -20,10 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Inspects the files of a node. */
 @Command(
@@ -35,10 +33,8 @@ import picocli.CommandLine.Spec;
       "Changes nothing. Also reads damaged files: it reports where the damage is and continues"
           + " after it. Exits with 1 if it finds damage."
     })
-public final class InspectCommand implements Runnable {
+public final class InspectCommand extends ParentCommand {
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--json",
@@ -48,11 +44,6 @@ public final class InspectCommand implements Runnable {
 
   public InspectCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

@@ -4,7 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceCheck;
@@ -20,10 +20,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Fences: grants, checks, protected prefixes. */
 @Command(
@@ -35,19 +33,12 @@ import picocli.CommandLine.Spec;
       "  token=$(palisade fence grant job-7 --holder worker-a)",
       "  palisade put job/7 done --fence job-7:$token"
     })
-public final class FenceCommand implements Runnable {
+public final class FenceCommand extends ParentCommand {
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** With the options of all commands. */
   public FenceCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

@@ -3,7 +3,7 @@ package dev.palisade.cli.kv;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import dev.palisade.cli.base.Subcommands;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.Bytes;
@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Quotas of prefixes. */
 @Command(
@@ -29,19 +27,12 @@ import picocli.CommandLine.Spec;
       "A quota counts the keys and their newest values, not the history. The store refuses writes"
           + " that would exceed it; deletions always work. The prefix '' stands for all keys."
     })
-public final class QuotaCommand implements Runnable {
+public final class QuotaCommand extends ParentCommand {
   private final GlobalOptions options;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** With the options of all commands. */
   public QuotaCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

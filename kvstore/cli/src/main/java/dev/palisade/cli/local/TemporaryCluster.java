@@ -13,21 +13,18 @@ import java.util.List;
  */
 public final class TemporaryCluster implements AutoCloseable {
   private final LocalCluster cluster;
-  private final Thread atExit;
+  private final AtExit atExit;
   private boolean closed;
 
   private TemporaryCluster(LocalCluster cluster) {
     this.cluster = cluster;
-    this.atExit = new Thread(this::remove, "remove-cluster");
+    this.atExit = new AtExit(this::remove);
   }
 
   /** Creates a cluster; starts no node yet. */
   public static TemporaryCluster create(int nodes) throws IOException {
     Path folder = Files.createTempDirectory("palisade-");
-    TemporaryCluster created =
-        new TemporaryCluster(LocalCluster.create(folder, nodes, Lifetime.TIED));
-    Runtime.getRuntime().addShutdownHook(created.atExit);
-    return created;
+    return new TemporaryCluster(LocalCluster.create(folder, nodes, Lifetime.TIED));
   }
 
   /** The cluster. */
@@ -48,12 +45,7 @@ public final class TemporaryCluster implements AutoCloseable {
   @Override
   public void close() {
     remove();
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException exiting) {
-      // The process ends and the hook runs anyway; it will find nothing to do.
-      return;
-    }
+    atExit.close();
   }
 
   private synchronized void remove() {

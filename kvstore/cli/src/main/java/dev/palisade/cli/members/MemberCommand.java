@@ -3,8 +3,8 @@ package dev.palisade.cli.members;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.base.Steps;
-import dev.palisade.cli.base.Subcommands;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.MembershipChange;
@@ -17,10 +17,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows and changes the members of the cluster. */
 @Command(
@@ -36,21 +34,14 @@ import picocli.CommandLine.Spec;
       "  palisade member promote 4",
       "  palisade member remove 1"
     })
-public final class MemberCommand implements Runnable {
+public final class MemberCommand extends ParentCommand {
   private static final Duration CATCH_UP = Duration.ofMinutes(10);
 
   private final GlobalOptions options;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   /** With the options of all commands. */
   public MemberCommand(GlobalOptions options) {
     this.options = options;
-  }
-
-  @Override
-  public void run() {
-    throw Subcommands.missing(spec);
   }
 
   @Command(

@@ -185,10 +185,6 @@ final class Memtable {
     return (int) INTS.get(entries, entry + VALUE_LENGTH) == DELETED;
   }
 
-  byte[] key(int entry) {
-    return Arrays.copyOfRange(entries, entry + KEY, endOfKey(entry));
-  }
-
   /** The value of a change that is not a deletion. */
   byte[] value(int entry) {
     int from = endOfKey(entry);

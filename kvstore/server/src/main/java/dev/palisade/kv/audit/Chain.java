@@ -1,9 +1,8 @@
 package dev.palisade.kv.audit;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /**
  * The hashes that chain the records: each is the SHA-256 of the hash before it and of the text of
@@ -19,10 +18,10 @@ final class Chain {
 
   /** The hash of a record, whose text is a JSON object without its hash. */
   static String next(String before, String record) {
-    MessageDigest digest = sha256();
-    digest.update(before.getBytes(StandardCharsets.US_ASCII));
-    digest.update(record.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().formatHex(digest.digest());
+    Hasher digest = Hashing.sha256().newHasher();
+    digest.putString(before, StandardCharsets.US_ASCII);
+    digest.putString(record, StandardCharsets.UTF_8);
+    return digest.hash().toString();
   }
 
   /** The line of a record in the file. */
@@ -42,13 +41,5 @@ final class Chain {
   /** The text of the record in a line that has a hash. */
   static String recordOf(String line) {
     return line.substring(0, line.lastIndexOf(FIELD)) + "}";
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

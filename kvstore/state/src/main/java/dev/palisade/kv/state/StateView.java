@@ -181,11 +181,6 @@ public final class StateView implements AutoCloseable {
     return HexFormat.of().parseHex(StateSummary.recomputedHash(snapshot));
   }
 
-  /** The index of the last entry in the state. */
-  public long appliedIndex() {
-    return position.appliedIndex;
-  }
-
   @Override
   public void close() {
     if (owners.decrementAndGet() == 0) {

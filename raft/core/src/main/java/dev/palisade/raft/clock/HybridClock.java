@@ -21,8 +21,6 @@ import java.util.OptionalLong;
  * wall clock (C3). Thread-safe.
  */
 public final class HybridClock {
-  /** How far ahead another replica's clock may be: 500 ms. */
-  public static final long DEFAULT_MAX_OFFSET_MILLIS = 500;
 
   /** Timestamps that are further ahead of the clock no longer tell the time. */
   public static final long TOLERANCE_MILLIS = 5_000;

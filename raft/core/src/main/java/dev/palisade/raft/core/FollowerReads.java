@@ -2,6 +2,7 @@ package dev.palisade.raft.core;
 
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

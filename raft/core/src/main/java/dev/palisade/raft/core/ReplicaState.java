@@ -7,6 +7,7 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.SeededRandom;
 import dev.palisade.raft.Snapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package dev.palisade.raft.detect;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.SeededRandom;
 import dev.palisade.raft.detect.SwimMessage.State;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -70,7 +71,7 @@ public final class Swim {
   /** For the members whose last answer came through another one, that one. */
   private final TreeMap<NodeId, NodeId> helpers = new TreeMap<>();
 
-  private long random;
+  private final SeededRandom random;
   private long number;
   private int doubt;
   private @Nullable Probe probe;
@@ -78,7 +79,7 @@ public final class Swim {
   public Swim(NodeId self, Settings settings, long seed) {
     this.self = self;
     this.settings = settings;
-    random = seed;
+    random = new SeededRandom(seed);
     view = new SwimView(self, settings);
   }
 
@@ -207,7 +208,7 @@ public final class Swim {
     List<NodeId> others = new ArrayList<>(view.living());
     others.remove(current.target);
     for (int i = 0; i < settings.helpers() && !others.isEmpty(); i++) {
-      NodeId helper = others.remove(below(others.size()));
+      NodeId helper = others.remove((int) random.below(others.size()));
       current.missingRefusals += settings.hasLifeguard() ? 1 : 0;
       out.add(
           new Outgoing(
@@ -244,7 +245,7 @@ public final class Swim {
       }
       round.addAll(view.states().keySet());
       for (int i = round.size() - 1; i > 0; i--) {
-        int other = below(i + 1);
+        int other = (int) random.below(i + 1);
         NodeId swapped = round.get(i);
         round.set(i, round.get(other));
         round.set(other, swapped);
@@ -255,13 +256,5 @@ public final class Swim {
 
   private void doubt(int more) {
     doubt = Math.clamp((long) doubt + more, 0, MOST_DOUBT);
-  }
-
-  /** SplitMix64 (Steele, Lea, Flood 2014). */
-  private int below(int bound) {
-    random += 0x9E3779B97F4A7C15L;
-    long mixed = (random ^ (random >>> 30)) * 0xBF58476D1CE4E5B9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return (int) Long.remainderUnsigned(mixed ^ (mixed >>> 31), bound);
   }
 }

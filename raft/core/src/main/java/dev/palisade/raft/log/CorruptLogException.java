@@ -11,13 +11,8 @@ import java.io.IOException;
 public final class CorruptLogException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  private final String file;
-  private final long byteOffset;
-
   private CorruptLogException(String file, long byteOffset, String found, String advice) {
     super("%s is damaged at byte %d: %s; %s".formatted(file, byteOffset, found, advice));
-    this.file = file;
-    this.byteOffset = byteOffset;
   }
 
   /** For a log that cannot be opened. */
@@ -37,15 +32,5 @@ public final class CorruptLogException extends IOException {
         byteOffset,
         found,
         "start this node again: it fetches the lost entries from its peers");
-  }
-
-  /** Name of the file within the log directory. */
-  public String file() {
-    return file;
-  }
-
-  /** Where in the file, in bytes from its beginning. */
-  public long byteOffset() {
-    return byteOffset;
   }
 }

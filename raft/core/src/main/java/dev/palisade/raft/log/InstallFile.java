@@ -1,10 +1,10 @@
 package dev.palisade.raft.log;
 
 import dev.palisade.raft.EntryId;
+import dev.palisade.raft.log.format.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,10 @@ final class InstallFile {
       int at = copy * COPY_BYTES;
       bytes.putLong(at + ID_AT, lastIncluded.index());
       bytes.putLong(at + ID_AT + Long.BYTES, lastIncluded.term());
-      bytes.putLong(at, MAGIC).putInt(at + 8, VERSION).putInt(at + 12, crc(bytes, at));
+      bytes
+          .putLong(at, MAGIC)
+          .putInt(at + 8, VERSION)
+          .putInt(at + 12, RecordFormat.crc(bytes, at + ID_AT, at + COPY_BYTES));
     }
     try (DiskFile file = disk.create(NAME, bytes.capacity())) {
       file.write(bytes, 0);
@@ -64,7 +67,7 @@ final class InstallFile {
       boolean isIntact =
           bytes.getLong(at) == MAGIC
               && bytes.getInt(at + 8) == VERSION
-              && bytes.getInt(at + 12) == crc(bytes, at);
+              && bytes.getInt(at + 12) == RecordFormat.crc(bytes, at + ID_AT, at + COPY_BYTES);
       if (isIntact) {
         return new EntryId(bytes.getLong(at + ID_AT), bytes.getLong(at + ID_AT + Long.BYTES));
       }
@@ -78,11 +81,5 @@ final class InstallFile {
       disk.delete(NAME);
       disk.syncDirectory();
     }
-  }
-
-  private static int crc(ByteBuffer bytes, int copyAt) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), copyAt + ID_AT, COPY_BYTES - ID_AT);
-    return (int) crc.getValue();
   }
 }

@@ -5,10 +5,10 @@ import dev.palisade.raft.Membership;
 import dev.palisade.raft.MembershipEntry;
 import dev.palisade.raft.log.format.BadRecordException;
 import dev.palisade.raft.log.format.MembershipCodec;
+import dev.palisade.raft.log.format.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +101,7 @@ final class MembersFile {
     ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + length);
     bytes.putLong(MAGIC).putInt(VERSION).putInt(0).putLong(written.sequence());
     bytes.putLong(entry == null ? 0 : entry.index()).putInt(length).put(payload);
-    return bytes.putInt(CRC_AT, crc(bytes, bytes.capacity())).flip();
+    return bytes.putInt(CRC_AT, RecordFormat.crc(bytes, SEQUENCE_AT, bytes.capacity())).flip();
   }
 
   /** Null if there is none, or if a crash or damage left it incomplete. */
@@ -119,7 +119,8 @@ final class MembersFile {
       int length = header.getInt(32);
       ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + length);
       file.read(bytes, 0);
-      if (bytes.hasRemaining() || bytes.getInt(CRC_AT) != crc(bytes, bytes.capacity())) {
+      if (bytes.hasRemaining()
+          || bytes.getInt(CRC_AT) != RecordFormat.crc(bytes, SEQUENCE_AT, bytes.capacity())) {
         return null;
       }
       long sequence = bytes.getLong(SEQUENCE_AT);
@@ -132,11 +133,5 @@ final class MembersFile {
     } catch (NoSuchFileException | BadRecordException e) {
       return null;
     }
-  }
-
-  private static int crc(ByteBuffer bytes, int end) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), SEQUENCE_AT, end - SEQUENCE_AT);
-    return (int) crc.getValue();
   }
 }

@@ -2,10 +2,10 @@ package dev.palisade.raft.log;
 
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
+import dev.palisade.raft.log.format.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +123,7 @@ public final class RosterFile {
         .folders()
         .forEach((node, folder) -> bytes.putInt(node.value()).putLong(folder));
     try (DiskFile file = disk.open(NAME)) {
-      file.write(bytes.putInt(CRC_AT, crc(bytes)).clear(), at);
+      file.write(bytes.putInt(CRC_AT, RecordFormat.crc(bytes, CONTENT_AT, COPY_BYTES)).clear(), at);
       file.sync();
     }
   }
@@ -141,7 +141,7 @@ public final class RosterFile {
         !bytes.hasRemaining()
             && bytes.getLong(0) == MAGIC
             && bytes.getInt(8) == VERSION
-            && bytes.getInt(CRC_AT) == crc(bytes);
+            && bytes.getInt(CRC_AT) == RecordFormat.crc(bytes, CONTENT_AT, COPY_BYTES);
     return isIntact ? decode(bytes.position(CONTENT_AT)) : null;
   }
 
@@ -160,11 +160,5 @@ public final class RosterFile {
       folders.put(new NodeId(node), bytes.getLong());
     }
     return new Content(new Roster(folders), refusedBy == 0 ? null : new NodeId(refusedBy));
-  }
-
-  private static int crc(ByteBuffer copy) {
-    CRC32C crc = new CRC32C();
-    crc.update(copy.array(), CONTENT_AT, COPY_BYTES - CONTENT_AT);
-    return (int) crc.getValue();
   }
 }

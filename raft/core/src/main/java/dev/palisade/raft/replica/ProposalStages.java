@@ -28,11 +28,6 @@ public final class ProposalStages {
     this.proposedNanos = proposedNanos;
   }
 
-  /** Index of the first command. */
-  public long firstIndex() {
-    return firstIndex;
-  }
-
   /** How many commands it has, one entry each. */
   public int commands() {
     return commands;

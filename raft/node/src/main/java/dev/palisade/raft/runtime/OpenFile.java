@@ -55,8 +55,7 @@ final class OpenFile implements DiskFile {
     }
   }
 
-  private static int readFully(FileChannel channel, ByteBuffer target, long position)
-      throws IOException {
+  static int readFully(FileChannel channel, ByteBuffer target, long position) throws IOException {
     int total = 0;
     while (target.hasRemaining()) {
       int read = channel.read(target, position + total);

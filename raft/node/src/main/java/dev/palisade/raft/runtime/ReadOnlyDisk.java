@@ -52,15 +52,7 @@ public record ReadOnlyDisk(Path directory) implements Disk {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-      int total = 0;
-      while (target.hasRemaining()) {
-        int read = channel.read(target, position + total);
-        if (read < 0) {
-          break;
-        }
-        total += read;
-      }
-      return total;
+      return OpenFile.readFully(channel, target, position);
     }
 
     @Override

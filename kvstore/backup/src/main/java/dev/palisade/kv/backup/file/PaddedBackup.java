@@ -1,10 +1,10 @@
 package dev.palisade.kv.backup.file;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A backup in the form that etcd's clients save: after its end mark come zeros up to a multiple of
@@ -16,14 +16,14 @@ public final class PaddedBackup {
   private static final int DIGEST_BYTES = 32;
   private static final int READ_BYTES = 1 << 20;
 
-  private final MessageDigest digest = sha256();
+  private final Hasher digest = Hashing.sha256().newHasher();
   private final ByteBuffer header;
   private final long endMarkAt;
 
   public PaddedBackup(BackupHeader of) {
     header = of.encode();
     endMarkAt = header.remaining() + of.manifest().parts().stream().mapToLong(Part::bytes).sum();
-    digest.update(header.duplicate());
+    digest.putBytes(header.duplicate());
   }
 
   /** The length of the whole file. */
@@ -38,36 +38,28 @@ public final class PaddedBackup {
 
   /** Notes the next bytes of the parts. */
   public void passed(ByteBuffer bytes) {
-    digest.update(bytes);
+    digest.putBytes(bytes);
   }
 
   /** What comes after the parts. */
   public ByteBuffer end() {
     ByteBuffer end = ByteBuffer.allocate((int) (bytes() - endMarkAt)).putLong(0, BackupHeader.END);
     int digestAt = end.limit() - DIGEST_BYTES;
-    digest.update(end.slice(0, digestAt));
-    return end.put(digestAt, digest.digest());
+    digest.putBytes(end.slice(0, digestAt));
+    return end.put(digestAt, digest.hash().asBytes());
   }
 
   static boolean matchesItsDigest(BackupInput input) throws IOException {
-    MessageDigest digest = sha256();
+    Hasher digest = Hashing.sha256().newHasher();
     long digestAt = input.size() - DIGEST_BYTES;
     for (long at = 0; at < digestAt; at += READ_BYTES) {
-      digest.update(input.read(at, (int) Math.min(READ_BYTES, digestAt - at)));
+      digest.putBytes(input.read(at, (int) Math.min(READ_BYTES, digestAt - at)));
     }
-    return input.read(digestAt, DIGEST_BYTES).equals(ByteBuffer.wrap(digest.digest()));
+    return input.read(digestAt, DIGEST_BYTES).equals(ByteBuffer.wrap(digest.hash().asBytes()));
   }
 
   /** The length of such a file whose end mark is at this position. */
   static long bytes(long endMarkAt) {
     return Math.ceilDiv(endMarkAt + Long.BYTES, BLOCK_BYTES) * BLOCK_BYTES + DIGEST_BYTES;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

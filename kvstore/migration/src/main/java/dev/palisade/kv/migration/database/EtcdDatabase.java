@@ -94,7 +94,7 @@ public final class EtcdDatabase implements AutoCloseable {
           file
               + " has no checksum, so damage within values goes unnoticed; if it is a member's database, the newest writes may be only in that member's log; prefer 'etcdctl snapshot save'");
     }
-    if (database.hasDamagedMetaPage()) {
+    if (database.file.hasDamagedMetaPage()) {
       warnings.accept(
           "one of the two meta pages of "
               + file
@@ -136,11 +136,6 @@ public final class EtcdDatabase implements AutoCloseable {
   /** A snapshot file has one, and the database of a member has none. */
   public boolean hasChecksum() {
     return hasChecksum;
-  }
-
-  /** If so, it may show the transaction before the last. */
-  public boolean hasDamagedMetaPage() {
-    return file.hasDamagedMetaPage();
   }
 
   /** The last entry of etcd's log that is in the data. */

@@ -1,13 +1,11 @@
 package dev.palisade.kv.server.port;
 
+import com.google.common.hash.Hashing;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import io.grpc.Metadata;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the metadata {@code authorization}: a token, or a name and a password. Stateless. */
@@ -25,13 +23,8 @@ public final class AuthorizationHeader {
 
   /** What the header proves as a long-lived token. */
   public static Proof.Token proofOf(String header) {
-    try {
-      byte[] token = tokenIn(header).getBytes(StandardCharsets.UTF_8);
-      return new Proof.Token(
-          HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    byte[] token = tokenIn(header).getBytes(StandardCharsets.UTF_8);
+    return new Proof.Token(Hashing.sha256().hashBytes(token).toString());
   }
 
   /** Null if it has no name and password. */

@@ -1,6 +1,7 @@
 package dev.palisade.kv.state.keys;
 
 import dev.palisade.kv.state.command.Command.KeyRange;
+import dev.palisade.kv.state.command.Keys;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.Store;
 import java.util.Arrays;
@@ -77,7 +78,7 @@ final class NewestScan implements VersionScan {
   /** One of the ranges that contain the key; null if none does. */
   static @Nullable KeyRange hiding(List<KeyRange> ranges, byte[] key) {
     for (KeyRange each : ranges) {
-      if (contains(each, key)) {
+      if (Keys.contains(each, key)) {
         return each;
       }
     }
@@ -86,14 +87,8 @@ final class NewestScan implements VersionScan {
 
   private static List<KeyRange> overlapping(List<KeyRange> ranges, KeyRange range) {
     return ranges.stream()
-        .filter(each -> contains(each, range.from()) || contains(range, each.from()))
+        .filter(each -> Keys.contains(each, range.from()) || Keys.contains(range, each.from()))
         .toList();
-  }
-
-  private static boolean contains(KeyRange range, byte[] key) {
-    byte[] end = range.toExclusive();
-    return Arrays.compareUnsigned(range.from(), key) <= 0
-        && (end == null || Arrays.compareUnsigned(key, end) < 0);
   }
 
   private void advanceStored() {
@@ -107,7 +102,7 @@ final class NewestScan implements VersionScan {
         return;
       }
       byte[] edge = ascending ? gone.toExclusive() : gone.from();
-      if (edge == null || !contains(range, edge)) {
+      if (edge == null || !Keys.contains(range, edge)) {
         return;
       }
       if (Arrays.equals(edge, key)) {

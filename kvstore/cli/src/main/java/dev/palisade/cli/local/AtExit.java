@@ -1,10 +1,10 @@
-package dev.palisade.cli.hold;
+package dev.palisade.cli.local;
 
 /** Releases something when this process is ended by Ctrl-C or SIGTERM. */
-final class AtExit implements AutoCloseable {
+public final class AtExit implements AutoCloseable {
   private final Thread hook;
 
-  AtExit(Runnable giveBack) {
+  public AtExit(Runnable giveBack) {
     hook = new Thread(giveBack, "give-back");
     Runtime.getRuntime().addShutdownHook(hook);
   }
