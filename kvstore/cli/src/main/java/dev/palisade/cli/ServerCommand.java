@@ -92,6 +92,7 @@ final class ServerCommand implements Callable<Integer> {
   private static String byGroup(CommandLine.Help help) {
     CommandSpec spec = help.commandSpec();
     List<OptionSpec> others = new ArrayList<>(spec.options());
+    others.removeIf(OptionSpec::hidden);
     StringBuilder text = new StringBuilder();
     for (ConfigKey.Group group : ConfigKey.Group.values()) {
       List<OptionSpec> settings =
