@@ -115,7 +115,7 @@ public final class Jobs implements AutoCloseable {
 
   /** Stops the jobs of this group. If a step fails, the others still run. */
   @Override
-  public void close() {
+  public synchronized void close() {
     if (stops.poll() instanceof Runnable last) {
       try {
         last.run();

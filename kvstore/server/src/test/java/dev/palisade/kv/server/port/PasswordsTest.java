@@ -9,11 +9,13 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import dev.palisade.raft.jobs.Jobs;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -46,6 +48,25 @@ class PasswordsTest {
             .isEqualTo(ofJdk(password, salt, 1 + length % 7).hash());
       }
     }
+  }
+
+  @Test
+  void aCheckThatFailsIsRefusedAndReported() {
+    Thread caller = Thread.currentThread();
+    Supplier<Policy> failsWhileHashing =
+        () -> {
+          if (!Thread.currentThread().equals(caller)) {
+            throw new IllegalStateException("as ordered");
+          }
+          return policy;
+        };
+    CompletableFuture<Boolean> isRefused = new CompletableFuture<>();
+
+    new Passwords(jobs, failsWhileHashing, Runnable::run, 0)
+        .check(connection, ANN, proof -> isRefused.complete(proof == null));
+
+    assertThat(isRefused).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+    assertThat(jobs.figures().getFirst().failures()).isOne();
   }
 
   @Test
