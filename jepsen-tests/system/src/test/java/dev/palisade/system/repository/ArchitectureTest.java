@@ -18,9 +18,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import dev.palisade.raft.jobs.EventLoops;
 import java.util.List;
-import java.util.Timer;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
@@ -489,11 +486,14 @@ class ArchitectureTest {
     JavaClass owner = access.getTargetOwner();
     String name = access.getName();
     if (name.equals("<init>")) {
-      return Stream.of(Thread.class, ExecutorService.class, Timer.class)
-          .anyMatch(owner::isAssignableTo);
+      // By name, because the supertypes of classes from libraries are not imported.
+      return !owner.getName().startsWith("dev.palisade.")
+          && owner
+              .getName()
+              .matches(".*(Thread|Executor|EventLoop|EventLoopGroup|ForkJoinPool|util.Timer)");
     }
     boolean usesCommonPool =
-        owner.isAssignableTo(CompletionStage.class)
+        owner.getSimpleName().matches("CompletableFuture|CompletionStage")
             && name.endsWith("Async")
             && !access.getTarget().getFullName().endsWith("Executor)");
     return usesCommonPool
