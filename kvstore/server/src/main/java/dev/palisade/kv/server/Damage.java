@@ -1,6 +1,9 @@
 package dev.palisade.kv.server;
 
 import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.raft.Invariant;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.CorruptLogException;
 import dev.palisade.raft.replica.compare.StateDivergedException;
 import org.jspecify.annotations.Nullable;
@@ -25,5 +28,24 @@ public record Damage(boolean isOfState, String message) {
       }
     }
     return null;
+  }
+
+  /**
+   * Starts a periodic job that looks at the node's own replica or state. It may only report its
+   * failures, but damage that it finds there must be repaired, and a broken invariant must halt.
+   */
+  static void repeatAndHeed(Jobs jobs, Job job, Runnable look) {
+    jobs.repeat(
+        job,
+        () -> {
+          try {
+            look.run();
+          } catch (RuntimeException e) {
+            if (e instanceof Invariant.Violation || of(e) != null) {
+              jobs.halt(job.name(), e);
+            }
+            throw e;
+          }
+        });
   }
 }

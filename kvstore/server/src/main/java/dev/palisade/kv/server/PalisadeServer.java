@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import static dev.palisade.kv.server.Damage.repeatAndHeed;
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
 import dev.palisade.kv.access.Policy;
@@ -531,7 +532,7 @@ public final class PalisadeServer implements AutoCloseable {
               () -> !node.replica().membership().members().equals(List.of(config.self())),
               figures::certificateChecked);
       certificate.look();
-      jobs.repeat(CertificateWatch.JOB, certificate::look);
+      repeatAndHeed(jobs, CertificateWatch.JOB, certificate::look);
     }
     port.start();
     if (etcd != null) {
@@ -560,22 +561,25 @@ public final class PalisadeServer implements AutoCloseable {
 
   private void startJobs(Diagnostics diagnostics) {
     new EdgeTimer().start(jobs, edge, connections, leadership, port);
-    jobs.repeat(MemberUpkeep.JOB, members::look);
-    jobs.repeat(
+    repeatAndHeed(jobs, MemberUpkeep.JOB, members::look);
+    repeatAndHeed(
+        jobs,
         HEALTH,
         () -> {
           var readings = figures.readings();
           port.says(readings);
           diagnostics.figures().add(WireFigures.of(readings));
         });
-    jobs.repeat(SUSPICIONS, () -> leadership.suspected(node.monitor().health().mayLag()));
-    jobs.repeat(SpaceWatch.JOB, space::look);
-    jobs.repeat(AnomalyWatch.JOB, new AnomalyWatch(figures::readings, diagnostics.events())::look);
-    jobs.repeat(HeadroomWatch.JOB, new HeadroomWatch(figures, edge.space())::look);
+    repeatAndHeed(jobs, SUSPICIONS, () -> leadership.suspected(node.monitor().health().mayLag()));
+    repeatAndHeed(jobs, SpaceWatch.JOB, space::look);
+    repeatAndHeed(
+        jobs, AnomalyWatch.JOB, new AnomalyWatch(figures::readings, diagnostics.events())::look);
+    repeatAndHeed(jobs, HeadroomWatch.JOB, new HeadroomWatch(figures, edge.space())::look);
     evictions.start(upkeep);
-    upkeep.repeat(Chores.JOB, new Chores(node.replica(), storage)::look);
+    repeatAndHeed(upkeep, Chores.JOB, new Chores(node.replica(), storage)::look);
     if (config.failures().canarySeconds() > 0) {
-      upkeep.repeat(
+      repeatAndHeed(
+          upkeep,
           Canary.JOB.every(1_000 * config.failures().canarySeconds()),
           () -> port.saysDeep(canary.checkFor(node.monitor()), figures.readings()));
     }

@@ -24,7 +24,7 @@ public final class EdgeTimer {
   /** Without ticks, no deadline, session or lease would end. */
   private static final Job TICKS = Job.timer("ticks", HALT).on(THREAD);
 
-  private static final Job STALLED = Job.periodic("stalled-clients", 5_000, REPORT).on(THREAD);
+  private static final Job STALLED = Job.periodic("stalled-clients", 5_000, HALT).on(THREAD);
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   private long silentSessions;
