@@ -44,7 +44,7 @@ final class RouteFacts {
       throws IOException, InterruptedException, ReflectiveOperationException {
     List<String> lines = new ArrayList<>();
     Method table =
-        Class.forName("dev.palisade.kv.etcd.gateway.Routes").getDeclaredMethod("methods");
+        Class.forName("dev.palisade.kv.etcd.gateway.MethodPaths").getDeclaredMethod("methods");
     table.setAccessible(true);
     ((Map<?, ?>) table.invoke(null))
         .forEach((path, call) -> lines.add("POST " + path + ": " + call));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import dev.palisade.cli.Run;
 import dev.palisade.cli.base.ExitCode;
+import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.client.Bytes;
 import dev.palisade.client.FenceToken;
@@ -364,7 +365,7 @@ class TransferIT {
       assertThat(move.err()).contains("users and roles stay behind");
 
       moved.restore(Run.in(folder), "read.backup", "--keep-revisions");
-      moved.start();
+      LocalClusterStart.startAll(moved.cluster()); // It names its leader only after a login.
       String now = moved.cluster().file().node(1).etcdEndpoint().orElseThrow();
       assertThat(etcdctl(now, "--user=reader:two", "get", "k")).endsWith("k\nv\n");
       assertThatThrownBy(() -> etcdctl(now, "get", "k")).hasMessageContaining("user name is empty");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.cli.Run;
+import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.UnguardedException;
 import dev.palisade.system.ProcessCluster;
@@ -74,7 +75,7 @@ class EtcdSnapshotIT {
       assertThat(ok(run(move))).contains("users: 2", "authentication is enabled");
 
       moved.restore(Run.in(folder), "backup", "--keep-revisions");
-      moved.start();
+      LocalClusterStart.startAll(moved.cluster()); // It names its leader only after a login.
       String now = moved.cluster().file().node(1).etcdEndpoint().orElseThrow();
       Awaitility.await()
           .atMost(Duration.ofSeconds(120))
