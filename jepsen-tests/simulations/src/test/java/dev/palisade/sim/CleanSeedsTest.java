@@ -1,5 +1,6 @@
 package dev.palisade.sim;
 
+import static dev.palisade.sim.Runs.SEEDS;
 import static dev.palisade.sim.Runs.assertClean;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,19 +17,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The unchanged product violates no guarantee, whatever goes wrong. */
 class CleanSeedsTest {
   private static final int JOBS = Math.max(1, Runtime.getRuntime().availableProcessors());
-  private static final int SEEDS = Integer.getInteger("sim.seeds", 60);
 
-  /** The 60 seeds from here on have faults of every kind, also the rare replacement of a voter. */
-  private static final int FIRST_SEED = 50;
+  /** A run with many faults may end few operations, and then gives the oracles little to judge. */
+  private static final int LEAST_OPERATIONS = 400;
 
   private static final Pins UNPACED_AND_FIXED =
       Pins.parse("pace-millis=0,max-election-timeout-millis=0,keep-revisions=0,detectors=0");
 
   @Test
-  void nothingBreaksUnderEverything() throws InterruptedException {
+  void nothingBreaksUnderEverything() {
     Runs.assertCleanAndCovered(
         Profile.EVERYTHING,
-        FIRST_SEED,
         SEEDS,
         totals -> {
           Runs.assertDisturbed(Profile.EVERYTHING, totals);
@@ -60,16 +59,15 @@ class CleanSeedsTest {
         "STORM",
         "ORDINARY_LIFE"
       })
-  void nothingBreaksUnderOneKindOfFault(Profile profile) throws InterruptedException {
-    int first = profile == Profile.LEASES ? 7 : 1; // Only some runs have a holder that is late.
+  void nothingBreaksUnderOneKindOfFault(Profile profile) {
 
     Runs.assertCleanAndCovered(
         profile,
-        first,
         SEEDS / 20,
         totals -> {
           Runs.assertDisturbed(profile, totals);
-          assertThat(totals.operations()).isPositive();
+          assertThat(totals.operations())
+              .isGreaterThan(profile == Profile.FOUNDING ? 0 : LEAST_OPERATIONS);
           switch (profile) {
             case LEASES ->
                 assertThat(totals.zombies()).as("holders that wrote too late").isPositive();
@@ -102,20 +100,19 @@ class CleanSeedsTest {
 
   /** Such a run is long, because a new leader does not hand over for a minute. */
   @Test
-  void nothingBreaksWhileNodesFailPartially() throws InterruptedException {
-    Campaign campaign = new Campaign(Profile.GRAY);
-    campaign.run(1, 1 + Math.max(2, SEEDS / 100), JOBS, () -> false);
-    assertClean(campaign);
+  void nothingBreaksWhileNodesFailPartially() {
+    assertCleanInLongRuns(Profile.GRAY);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"STARVED", "ZONES"})
-  void aSlowClusterSurvivesFaultsAndIsCalmWithoutThem(Profile profile) throws InterruptedException {
-    Campaign campaign = new Campaign(profile);
+  void aSlowClusterSurvivesFaultsAndIsCalmWithoutThem(Profile profile) {
+    assertCleanInLongRuns(profile);
+  }
 
-    campaign.run(1, 1 + Math.max(2, SEEDS / 100), JOBS, () -> false);
-
-    assertClean(campaign);
+  private static void assertCleanInLongRuns(Profile profile) {
+    Runs.assertCleanAndCovered(
+        profile, Math.ceilDiv(SEEDS, 100), totals -> Runs.assertDisturbed(profile, totals));
   }
 
   /** In this run the verdict on a slow disk ends because the disk is idle. */

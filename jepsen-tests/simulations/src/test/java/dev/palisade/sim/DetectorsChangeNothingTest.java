@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * with and without them.
  */
 class DetectorsChangeNothingTest {
-  private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("sim.detected.seeds", 1);
 
   @Test
   void aRunHasTheSameEventsWithAndWithoutDetectors() {

@@ -62,6 +62,6 @@ class DrawnSettingsTest {
   }
 
   private static long traceHash(String pins) {
-    return Simulation.run(Scenario.of(1, Profile.STARVED, Pins.parse(pins)), null).traceHash();
+    return Runs.of(Scenario.of(1, Profile.STARVED, Pins.parse(pins))).traceHash();
   }
 }

@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 
 /** Clients of etcd's API, beside native ones. */
 class EtcdClientsTest {
-  private static final int SEEDS = Math.max(3, Integer.getInteger("sim.seeds", 60) / 20);
+  private static final int SEEDS = Math.ceilDiv(Runs.SEEDS, 20);
 
   @Test
-  void nothingBreaksWhileBothApisShareKeysAndFences() throws InterruptedException {
+  void nothingBreaksWhileBothApisShareKeysAndFences() {
     assertCleanWithCalls(
         Profile.ETCD,
         "etcd Lock",
@@ -26,22 +26,21 @@ class EtcdClientsTest {
   }
 
   @Test
-  void nothingBreaksWithRolesRestoresAndAnUpgrade() throws InterruptedException {
+  void nothingBreaksWithRolesRestoresAndAnUpgrade() {
     assertCleanWithCalls(
         Profile.ETCD_OPERATIONS, "etcd Lock", "change access", "end login", "restore", "upgrade");
   }
 
   @Test
   void aSeedGivesTheSameRunWithAndWithoutATrace() {
-    assertThat(Simulation.run(2, Profile.ETCD_OPERATIONS, _ -> {}))
-        .isEqualTo(Simulation.run(2, Profile.ETCD_OPERATIONS, null));
+    long seed = Runs.seedsOf(Profile.ETCD_OPERATIONS).findFirst().orElseThrow();
+    assertThat(Simulation.run(seed, Profile.ETCD_OPERATIONS, _ -> {}))
+        .isEqualTo(Runs.of(seed, Profile.ETCD_OPERATIONS));
   }
 
-  private static void assertCleanWithCalls(Profile profile, String... calls)
-      throws InterruptedException {
+  private static void assertCleanWithCalls(Profile profile, String... calls) {
     Runs.assertCleanAndCovered(
         profile,
-        1,
         SEEDS,
         totals -> {
           Runs.assertDisturbed(profile, totals);

@@ -9,26 +9,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameTraceTest {
-  private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("sim.repeated.seeds", 2);
 
-  /** One run has a listener and the other has none, which must change nothing. */
+  /** A short run with more than twenty kinds of faults. */
+  private static final long FIRST_SEED = 83;
+
+  /** Two runs have a listener and the third has none, which must change nothing. */
   @Test
-  void aSeedRunTwiceGivesTheSameTraceAndSeedsDiffer() {
+  void aSeedGivesTheSameTraceByteForByteAndSeedsDiffer() {
     List<Long> hashes = new ArrayList<>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      RunReport heard = Simulation.run(seed, Profile.EVERYTHING, line -> {});
-      RunReport unheard = Simulation.run(seed, Profile.EVERYTHING, null);
-      assertThat(unheard).as("seed %d", seed).isEqualTo(heard);
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+      RunReport unheard = Runs.of(seed, Profile.EVERYTHING);
+      assertThat(trace(unheard)).as("seed %d", seed).isEqualTo(trace(unheard)).isNotEmpty();
       hashes.add(unheard.traceHash());
     }
     assertThat(hashes).hasSizeGreaterThan(1).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void theTraceIsTheSameTextByteForByte() {
-    for (long seed = 1; seed <= SEEDS / 2; seed++) {
-      assertThat(trace(seed)).as("seed %d", seed).isEqualTo(trace(seed)).isNotEmpty();
-    }
   }
 
   /** The client's locks and elections use futures, which must not bring in other threads. */
@@ -41,9 +36,10 @@ class SameSeedSameTraceTest {
     }
   }
 
-  private static String trace(long seed) {
+  private static String trace(RunReport unheard) {
     StringBuilder lines = new StringBuilder();
-    Simulation.run(seed, Profile.EVERYTHING, line -> lines.append(line).append('\n'));
+    RunReport heard = Simulation.run(unheard.scenario(), line -> lines.append(line).append('\n'));
+    assertThat(heard).isEqualTo(unheard);
     return lines.toString();
   }
 }

@@ -3,8 +3,8 @@ package dev.palisade.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.palisade.sim.Runs;
 import dev.palisade.sim.Scenario;
-import dev.palisade.sim.Simulation;
 import dev.palisade.sim.world.Pins;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +66,7 @@ class MutantsTest {
       String oracle = probe.apply(Probe.ORACLE + seed);
       if (!oracle.isEmpty()) {
         Scenario scenario = mutant.scenario(seed, Pins.NONE);
-        assertThat(Simulation.run(scenario, null).violation())
+        assertThat(Runs.of(scenario).violation())
             .as("the original: %s", scenario.replayCommand())
             .isNull();
         System.out.printf(
@@ -122,7 +122,7 @@ class MutantsTest {
         public class
         >>>>
         """);
-    String trace = MutantHunt.probe(mutant, Pins.parse("pace-millis=9")).apply(Probe.TRACE + 2);
+    String trace = MutantHunt.probe(mutant, Pins.parse("pace-millis=9")).apply(Probe.TRACE + 1);
     assertThat(trace.lines().findFirst().orElseThrow())
         .endsWith("settings: defaults,pace-millis=9,detectors=0");
   }
