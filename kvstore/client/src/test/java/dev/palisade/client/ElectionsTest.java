@@ -6,6 +6,7 @@ import static dev.palisade.proto.kv.Operation.RequestCase.RENEW_LEASES;
 import static dev.palisade.proto.kv.Operation.RequestCase.REVOKE_LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.palisade.proto.kv.CheckResponse;
 import dev.palisade.proto.kv.Error;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** The mistakes that clients of elections make, each against a node that provokes it. */
 @Timeout(60)
@@ -95,6 +97,7 @@ final class ElectionsTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aReconnectMakesNoSecondLeader() {
     Leadership first =
         client.elections().join("job", BRIEF.holder("n1"), new Diary(new CopyOnWriteArrayList<>()));
@@ -146,6 +149,7 @@ final class ElectionsTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aCandidateThatMeetsALimitOfTheStoreTriesAgainUntilItLeads() {
     refuseTheFirstAttempt("limit of 10,000 waiters reached", FenceKind.MINTED);
     List<String> heard = new CopyOnWriteArrayList<>();
@@ -180,6 +184,7 @@ final class ElectionsTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aLeaderThatMakesNoProgressGivesWayAndStandsAgainOnceItDoes() {
     AtomicBoolean healthy = new AtomicBoolean(true);
     AtomicInteger asked = new AtomicInteger();
@@ -203,6 +208,7 @@ final class ElectionsTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aStandbyNeedsNoProgressToStayInTheElectionAndHasItsFullTimeOnceItLeads() {
     ProgressProbe work = new ProgressProbe(Duration.ofSeconds(1));
     until("the standby has been idle for too long", () -> !work.isHealthy());

@@ -7,6 +7,7 @@ import static dev.palisade.proto.kv.Operation.RequestCase.REVOKE_LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** The mistakes that clients of locks make, each against a node that provokes it. */
 @Timeout(60)
@@ -197,6 +199,7 @@ final class LocksTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void renewalsAreNotBoundToTheContextOfTheCallerWhoAskedForTheLock() throws Exception {
     Context.CancellableContext caller = Context.current().withCancellation();
     LockHandle held = caller.call(() -> client.locks().acquire("job", BRIEF));
@@ -207,6 +210,7 @@ final class LocksTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void renewalsBeginBeforeTheWaitAndEndWithTheLock() throws Exception {
     LockHandle holder = client.locks().acquire("job", BRIEF);
     CompletableFuture<LockHandle> next = queueBehind(holder);
@@ -357,6 +361,7 @@ final class LocksTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aProbeThatThrowsEndsItsOwnLockAndNoOther() {
     AtomicReference<LossReason> reason = new AtomicReference<>();
     LockHandle broken = client.locks().acquire("job", BRIEF).onLost(reason::set);
@@ -374,6 +379,7 @@ final class LocksTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aProbeThatGivesTheLockBackStopsNoOtherRenewal() {
     LockHandle held = client.locks().acquire("job", BRIEF);
     Lease other = client.leases().grant(Duration.ofSeconds(3));
