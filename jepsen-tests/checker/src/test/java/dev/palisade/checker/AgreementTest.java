@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -77,9 +78,10 @@ class AgreementTest {
     boolean expected = decide(problem, Algorithm.EXHAUSTIVE, budget) instanceof SearchResult.Found;
     int failing = -1;
     for (Algorithm algorithm : COMPARED) {
-      String repeat =
-          "%s on %s; repeat with -Dtest=AgreementTest -Dpalisade.agreement.seed=%d%n%s"
-              .formatted(algorithm, subject, seed, history.calls());
+      Supplier<String> repeat =
+          () ->
+              "%s on %s; repeat with -Dtest=AgreementTest -Dpalisade.agreement.seed=%d%n%s"
+                  .formatted(algorithm, subject, seed, history.calls());
       switch (decide(problem, algorithm, budget)) {
         case SearchResult.Found(int[] order) -> {
           assertThat(expected).as(repeat).isTrue();
@@ -88,7 +90,7 @@ class AgreementTest {
         case SearchResult.None(int call) -> {
           assertThat(expected).as(repeat).isFalse();
           if (NAME_THE_FIRST_FAILING.contains(algorithm)) {
-            assertThat(failing == -1 || failing == call).as(repeat + failing + call).isTrue();
+            assertThat(call).as(repeat).isEqualTo(failing == -1 ? call : failing);
             failing = call;
           }
         }

@@ -127,7 +127,7 @@ class LinearizabilityTest {
     Verdict verdict =
         Linearizability.of(new ElementSet())
             .algorithm(algorithm)
-            .memoryBytes(4_000_000)
+            .memoryBytes(Boolean.getBoolean("tests.full") ? 4_000_000 : 1_000_000)
             .check(addsThatAllOverlap(24));
 
     assertThat(verdict).isInstanceOf(Undecided.class);

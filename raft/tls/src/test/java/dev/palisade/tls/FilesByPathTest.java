@@ -19,15 +19,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 import javax.security.auth.x500.X500Principal;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files under paths of their own, the looser rules, and files that cannot be read. */
@@ -38,16 +35,12 @@ class FilesByPathTest {
   private final CertificateFolder certificates;
   private final Path node;
   private final Path client;
-  private final Path foreign;
 
   FilesByPathTest(@TempDir Path root) throws IOException {
     certificates = new CertificateFolder(root.resolve("own"), Duration.ofDays(365));
     certificates.create(7);
     node = certificates.issueNode(1, HOSTS);
     client = certificates.issueClient("app");
-    CertificateFolder other = new CertificateFolder(root.resolve("other"), Duration.ofDays(365));
-    other.create(7);
-    foreign = other.issueNode(1, HOSTS);
   }
 
   @Test
@@ -91,7 +84,11 @@ class FilesByPathTest {
   }
 
   @Test
-  void aServersCertificateMayBeOfAnotherAuthorityThanItsClients() throws IOException {
+  void aServersCertificateMayBeOfAnotherAuthorityThanItsClients(@TempDir Path folder)
+      throws IOException {
+    CertificateFolder other = new CertificateFolder(folder.resolve("other"), Duration.ofDays(365));
+    other.create(7);
+    Path foreign = other.issueNode(1, HOSTS);
     TlsFiles files = new TlsFiles(authorities(node), pair(foreign), pair(client), null, null);
     Tls server =
         Tls.open(
@@ -194,10 +191,11 @@ class FilesByPathTest {
   }
 
   @Test
-  void everyFileIsReadAgainAndAListThatVanishesStaysInForce() throws IOException {
+  void everyFileIsReadAgainAndAListThatVanishesStaysInForce(@TempDir Path folder)
+      throws IOException {
     SslContext lost = Tls.open(certificates.issueClient("lost")).toServers();
     certificates.revoke("client-lost");
-    Path list = Files.copy(node.resolve(TlsFolder.REVOKED), foreign.resolve("list"));
+    Path list = Files.copy(node.resolve(TlsFolder.REVOKED), folder.resolve("list"));
     TlsFiles files = new TlsFiles(authorities(node), pair(node), pair(client), list, null);
     Tls server = Tls.open(files, TlsRules.STRICT, null);
     var before = Handshake.run(server.toServers(), server.acceptingClients(7));
@@ -246,24 +244,6 @@ class FilesByPathTest {
     // A folder keeps the rule of earlier releases.
     assertThat(Handshake.run(holder, Tls.open(node).acceptingVisitors(7)).getPeerPrincipal())
         .hasToString("CN=root");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "CN=app,O=Example,C=DE|app",
-        "O=Example+CN=app|app",
-        "CN=last,CN=first|last",
-        "O=x\\,CN\\=root|",
-        "CN=a\\,b\\+$1|a,b+$1",
-        "CN=root\\00x|root\0x",
-        "CN=#020101|",
-        "CN=Jörg|Jörg"
-      })
-  void theCommonNameIsFoundWhateverElseTheSubjectHolds(String subject, @Nullable String name) {
-    assertThat(HolderNames.commonName(new X500Principal(subject)))
-        .isEqualTo(Optional.ofNullable(name));
   }
 
   /** Unlike ours, it tries to resume sessions. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class EveryFormTest {
   private static final long SEED = Long.getLong("palisade.forms.seed", 1);
-  private static final int HISTORIES = 2000;
+  private static final int HISTORIES = Boolean.getBoolean("tests.full") ? 2000 : 500;
   private static final String TEXT = "aZ09 \"\\/\n\r\t\b\f\u0001é\u2028,;#@^`~'[](){}<>😀:";
 
   @Test

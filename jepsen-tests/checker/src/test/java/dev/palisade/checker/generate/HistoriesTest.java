@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class HistoriesTest {
-  private static final int SEEDS = 300;
+  private static final int SEEDS = Boolean.getBoolean("tests.full") ? 300 : 150;
 
   /** A model, its workload, and the faults that its histories must be able to show. */
   record Subject<S>(Model<S> model, Workload<S> workload, Set<Fault> faults) {

@@ -76,16 +76,20 @@ class HtmlReportTest {
     assertThat(dom).contains("class=\"verdict linearizable\"", "number 2 of the order");
   }
 
+  /** The page leaves out the order where it shows more than 4,000 calls. */
   @Test
-  void aHundredThousandCallsAreDrawnZoomedInAndOut() throws Exception {
+  void manyCallsAreDrawnZoomedInAndOut() throws Exception {
+    int thousands = Boolean.getBoolean("tests.full") ? 100 : 10;
     History.Builder history = History.builder();
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < 1_000 * thousands; i++) {
       history.add(Op.of(i % 50, OpType.INVOKE, "write", (long) i));
       history.add(Op.of(i % 50, OpType.OK, "write", (long) i));
     }
     String page = page("many", history.build());
-    assertThat(inBrowser(page, "#fit")).contains("100,000 calls in 50 rows", "data-drawn=");
-    assertThat(inBrowser(page, "#call=77777")).contains("client 27: write 77777");
+    assertThat(inBrowser(page, "#fit"))
+        .contains(thousands + ",000 calls in 50 rows", "data-drawn=");
+    int call = 750 * thousands + 27;
+    assertThat(inBrowser(page, "#call=" + call)).contains("client 27: write " + call);
   }
 
   private static String page(String title, History history) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +67,14 @@ class InterruptionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PROXY, 0", "NETNS, 0", "NETNS, 50", "NETNS, 150", "NETNS, 400", "NETNS, 1000"})
+  @Tag("slow")
+  @CsvSource({"NETNS, 0", "NETNS, 150", "NETNS, 1000"})
+  void furtherMomentsOfTheStartLeaveNothingEither(NetKind kind, long afterMillis) throws Exception {
+    aRunThatIsInterruptedWhileItStartsLeavesNothing(kind, afterMillis);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PROXY, 0", "NETNS, 50", "NETNS, 400"})
   void aRunThatIsInterruptedWhileItStartsLeavesNothing(NetKind kind, long afterMillis)
       throws Exception {
     Optional<String> why = Nets.unavailableReason(kind);
@@ -97,6 +105,8 @@ class InterruptionTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED",
             "-Xmx64m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path", ""),
             InterruptedRun.class.getName(),

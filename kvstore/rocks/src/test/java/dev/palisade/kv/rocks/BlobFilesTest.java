@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -255,7 +255,7 @@ class BlobFilesTest {
 
   private static byte[] value(int row) {
     byte[] value = new byte[VALUE_BYTES];
-    new Random(row).nextBytes(value);
+    new SplittableRandom(row).nextBytes(value);
     return value;
   }
 }

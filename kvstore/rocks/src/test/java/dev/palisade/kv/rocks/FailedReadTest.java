@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,15 @@ class FailedReadTest {
   private static final int ROWS = 2_000;
   private static final byte[] LOST = key(1_000);
 
+  @TempDir static Path oneTable;
+  @TempDir static Path manyTables;
   @TempDir Path folder;
+
+  @BeforeAll
+  static void writeTables() throws RocksDBException {
+    fill(oneTable, ROWS);
+    fill(manyTables, ROWS / 40);
+  }
 
   static Stream<Named<Consumer<Store>>> reads() {
     List<Named<Consumer<Store>>> reads =
@@ -54,7 +63,7 @@ class FailedReadTest {
   @ParameterizedTest
   @MethodSource("reads")
   void aFlippedBitIsDamage(Consumer<Store> read) throws Exception {
-    fill(ROWS);
+    Replica.copyTree(oneTable, folder);
     Path table = tableOfTheLostRow();
     byte[] bytes = Files.readAllBytes(table);
     bytes[new String(bytes, ISO_8859_1).indexOf(value(1_000))] ^= 1;
@@ -70,7 +79,7 @@ class FailedReadTest {
   @ParameterizedTest
   @MethodSource("reads")
   void anErrorOfTheDiskIsAFailure(Consumer<Store> read) throws Exception {
-    fill(ROWS / 40);
+    Replica.copyTree(manyTables, folder);
     Path table = tableOfTheLostRow();
 
     try (RocksStore store = RocksStore.view(folder)) {
@@ -83,7 +92,7 @@ class FailedReadTest {
   }
 
   /** Leaves the tables uncompressed and unmerged, so that a test finds the bytes of a row. */
-  private void fill(int rowsOfATable) throws RocksDBException {
+  private static void fill(Path folder, int rowsOfATable) throws RocksDBException {
     try (RocksOptions options = RocksOptions.live(StoreSizes.STANDARD);
         RocksDB db =
             RocksDB.open(

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * rebuild the state. Nothing else ends the node, and it never serves a wrong state.
  */
 class FolderDamageTest {
-  private static final int FLIPS_A_FILE = Integer.getInteger("palisade.flips", 2);
+  private static final int FLIPS_A_FILE =
+      Integer.getInteger("palisade.flips", Boolean.getBoolean("tests.full") ? 2 : 1);
 
   @TempDir Path temporary;
 

@@ -38,7 +38,8 @@ class MemtablesTest {
 
   @Test
   void aStoreReadsTheSameAsOneInMemoryWhereverItsRowsAre() {
-    for (int seed = 1; seed <= 3; seed++) {
+    int seeds = Boolean.getBoolean("tests.full") ? 3 : 1;
+    for (int seed = 1; seed <= seeds; seed++) {
       new Comparison(seed, directory.resolve("seed-" + seed)).run();
     }
   }
@@ -117,7 +118,7 @@ class MemtablesTest {
       byte[] one = key();
       assertThat(actual.get(one)).as("seed %d", seed).isEqualTo(expected.get(one));
       List<byte[]> some = List.of(key(), one, key());
-      assertThat(actual.getAll(some)).usingRecursiveComparison().isEqualTo(expected.getAll(some));
+      assertThat(actual.getAll(some)).containsExactlyElementsOf(expected.getAll(some));
       byte[] from = random.nextBoolean() ? new byte[] {0} : key();
       byte[] to = random.nextBoolean() ? new byte[] {(byte) 0xFF} : key();
       for (Direction direction : Direction.values()) {

@@ -23,7 +23,7 @@ class ModelOverRocksTest {
   @Test
   void theMachineDoesOverRocksDbWhatTheNaiveModelDoesAlsoAfterCrashes() {
     long firstSeed = Long.getLong("state.seed", 1);
-    int runs = Integer.getInteger("state.runs", 8);
+    int runs = Integer.getInteger("state.runs", Boolean.getBoolean("tests.full") ? 8 : 3);
     int batches = Integer.getInteger("state.batches", 80);
     for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
       try (RocksCrashes crashes = new RocksCrashes(directory.resolve("seed-" + seed))) {

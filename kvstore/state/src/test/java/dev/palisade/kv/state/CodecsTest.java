@@ -34,7 +34,8 @@ class CodecsTest {
   private static final Bounds BOUNDS = new Bounds(4, 8 << 20, 64 << 20, 5);
 
   private final long firstSeed = Long.getLong("state.seed", 1);
-  private final int runs = Integer.getInteger("state.runs", 40);
+  private final int runs =
+      Integer.getInteger("state.runs", Boolean.getBoolean("tests.full") ? 40 : 12);
 
   @Test
   void aRequestIsWhatItsBytesSayAndItsBytesAreWhatItSays() {

@@ -180,7 +180,8 @@ class DamagedRowsTest {
    */
   @Test
   void noChangeOfAnyRowBreaksAnInvariantOrAnIndex() {
-    for (long seed = 0; seed < 40; seed++) {
+    int seeds = Boolean.getBoolean("tests.full") ? 40 : 12;
+    for (long seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       for (byte[] key : keysOf(busyStore().store)) {
         TestMachine damaged = busyStore();

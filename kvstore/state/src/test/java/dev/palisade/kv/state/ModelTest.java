@@ -18,6 +18,9 @@ import org.junit.jupiter.api.Test;
  * </pre>
  */
 class ModelTest {
+  /** Enough for every kind of outcome. */
+  private static final int COVERING_RUNS = 40;
+
   private static final Set<String> ALL_KINDS =
       new TreeSet<>(
           List.of(
@@ -70,7 +73,8 @@ class ModelTest {
   @Test
   void theMachineDoesWhatTheNaiveModelDoesHoweverItIsBatchedAndWhereverItCrashes() {
     long firstSeed = Long.getLong("state.seed", 1);
-    int runs = Integer.getInteger("state.runs", 150);
+    int runs =
+        Integer.getInteger("state.runs", Boolean.getBoolean("tests.full") ? 150 : COVERING_RUNS);
     int batches = Integer.getInteger("state.batches", 80);
     TreeSet<String> kinds = new TreeSet<>();
     for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
@@ -86,7 +90,7 @@ class ModelTest {
       }
     }
     // An outcome that never occurs was never compared.
-    assertThat(runs < 100 ? ALL_KINDS : kinds).isEqualTo(ALL_KINDS);
+    assertThat(runs < COVERING_RUNS ? ALL_KINDS : kinds).isEqualTo(ALL_KINDS);
   }
 
   private static final class MemoryCrashes implements ModelRun.CrashingStore {

@@ -191,7 +191,8 @@ class RestoredStateTest {
    */
   @Test
   void clustersThatShareABackupShareNoTokenAndNoSession() {
-    for (long seed = 1; seed <= 60; seed++) {
+    int seeds = Boolean.getBoolean("tests.full") ? 60 : 20;
+    for (long seed = 1; seed <= seeds; seed++) {
       Random random = new Random(seed);
       Life old = new Life(BACKUP_MILLIS);
       old.live(random, random.nextInt(60));

@@ -57,6 +57,12 @@ final class LongArchive implements Archive, Replay.Loader {
     }
   }
 
+  /** A copy of the objects, without damage. */
+  LongArchive(LongArchive original) {
+    lastIndex = original.lastIndex;
+    stored.putAll(original.stored);
+  }
+
   static long timeOf(long index) {
     return Hlc.of(1_000 * index, 0);
   }

@@ -14,6 +14,7 @@ import dev.palisade.kv.state.store.ClockFault;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,11 +26,14 @@ class ReplayTest {
   /** A base whose last entry made a revision; that of the next one did not. */
   private static final long BASE = 210 * DAY + 14 * HOUR;
 
-  private final LongArchive archive;
+  private static LongArchive year;
+
+  private final LongArchive archive = new LongArchive(year);
   private final List<String> damaged = new ArrayList<>();
 
-  ReplayTest() throws IOException {
-    archive = new LongArchive(YEAR + 100);
+  @BeforeAll
+  static void writeTheBases() throws IOException {
+    year = new LongArchive(YEAR + 100);
   }
 
   @ParameterizedTest

@@ -32,7 +32,7 @@ final class FakeTarget implements Archive {
     Runnable once = beforeNextPut;
     beforeNextPut = () -> {};
     once.run();
-    if (bytes() + content.length > quotaBytes) {
+    if (quotaBytes < Long.MAX_VALUE && bytes() + content.length > quotaBytes) {
       throw new Archive.FullException("quota");
     }
     objects.put(name, content);

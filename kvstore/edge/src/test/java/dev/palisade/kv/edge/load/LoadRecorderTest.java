@@ -9,9 +9,10 @@ import dev.palisade.proto.kv.LoadResponse;
 import dev.palisade.proto.kv.SampledCall;
 import java.util.Random;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class LoadRecorderTest {
   private static final long SECOND = 1_000_000_000;
@@ -29,8 +30,12 @@ class LoadRecorderTest {
         .allMatch(call -> call.getStandsFor() == 1);
   }
 
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Boolean.getBoolean("tests.full") ? 5 : 1);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void aMillionCallsLeaveASmallSampleWithNearlyTheirSums(int seed) {
     Random random = new Random(seed);
     long hotCalls = 0;

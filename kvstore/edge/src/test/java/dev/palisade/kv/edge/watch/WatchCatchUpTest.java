@@ -17,10 +17,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Watches that fall behind get every change once, in order. The first put makes revision 2. */
 class WatchCatchUpTest {
@@ -43,8 +44,12 @@ class WatchCatchUpTest {
     client = new TestClient(node);
   }
 
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Boolean.getBoolean("tests.full") ? 6 : 3);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @MethodSource("seeds")
   void whereverWatchesStartAndHoweverTheirClientsReadTheyGetExactlyTheirChanges(int seed)
       throws IOException {
     SplittableRandom random = new SplittableRandom(seed);

@@ -1,6 +1,8 @@
 package dev.palisade.kv.edge.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.protobuf.ByteString;
@@ -12,14 +14,15 @@ import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 
 /** Holds a node to the comments of kv.proto. The head of promises.txt explains its format. */
 class PromisesTest {
@@ -39,7 +42,7 @@ class PromisesTest {
   private static void run(List<String> lines) throws IOException {
     TextClient client = new TextClient(OneNode.leadingAt(FeatureLevel.IN_PLACE));
     Map<String, String> names = new HashMap<>();
-    SoftAssertions softly = new SoftAssertions();
+    List<Executable> checks = new ArrayList<>();
     for (String line : lines) {
       String[] sides = line.split(" => ");
       String[] counted = sides[0].split(" times ");
@@ -48,10 +51,11 @@ class PromisesTest {
         client.run("%s", operation.replace("@", String.valueOf(left)));
       }
       Result result = client.ask("%s", operation.replace("@", "1"));
-      softly
-          .assertThat(result.hasError())
-          .as("%s: %s", line, result.getError())
-          .isEqualTo(line.contains(" code="));
+      checks.add(
+          () ->
+              assertThat(result.hasError())
+                  .as("%s: %s", line, result.getError())
+                  .isEqualTo(line.contains(" code=")));
       Object outcome =
           result.getField(
               Result.getDescriptor().findFieldByNumber(result.getOutcomeCase().getNumber()));
@@ -61,14 +65,13 @@ class PromisesTest {
         if (claim.contains(">")) {
           names.put(parts[1], actual);
         } else {
-          softly
-              .assertThat(actual)
-              .as("%s of %s", parts[0], sides[0])
-              .isEqualTo(expand(parts[1], names));
+          String expected = expand(parts[1], names);
+          checks.add(
+              () -> assertThat(actual).as("%s of %s", parts[0], sides[0]).isEqualTo(expected));
         }
       }
     }
-    softly.assertAll();
+    assertAll(checks);
   }
 
   private static String expand(String text, Map<String, String> names) {

@@ -26,6 +26,7 @@ import dev.palisade.kv.state.command.StepResult;
 import dev.palisade.kv.state.store.Store.Direction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TransactionsTest {
@@ -48,9 +49,10 @@ class TransactionsTest {
   void aKeyOfAFullLeaseCanBeWrittenAgain() {
     long lease = ((Outcome.LeaseGranted) kv.run(new Command.GrantLease(60_000))).lease();
     String rest = "k".repeat(Limits.KEY_BYTES - 3);
-    for (int i = 0; i < Limits.DELETED_KEY_BYTES / Limits.KEY_BYTES; i++) {
-      kv.runTogether(attached("%03d".formatted(i) + rest, lease));
-    }
+    kv.runTogether(
+        IntStream.range(0, Limits.DELETED_KEY_BYTES / Limits.KEY_BYTES)
+            .mapToObj(i -> attached("%03d".formatted(i) + rest, lease))
+            .toArray(Command[]::new));
     assertThat(kv.run(attached("one more", lease))).isInstanceOf(Invalid.class);
     assertThat(kv.run(attached("000" + rest, lease))).isInstanceOf(Outcome.PutDone.class);
   }

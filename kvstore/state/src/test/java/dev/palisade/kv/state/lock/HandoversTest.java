@@ -9,6 +9,7 @@ import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome.Acquired;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,12 +62,12 @@ class HandoversTest {
   @Test
   void aQueueTakesTenThousandWaitersAndRefusesTheNext() {
     long lease = 0;
-    for (int waiter = 0; waiter <= 10_000; waiter++) {
-      if (waiter % Limits.LEASE_PLACES == 0) {
-        kv.run(new Command.GrantLease(10_000));
-        lease = kv.machine.applied().index();
-      }
-      acquire("crowded", lease);
+    for (int waiter = 0; waiter <= 10_000; waiter += Limits.LEASE_PLACES) {
+      kv.run(new Command.GrantLease(10_000));
+      lease = kv.machine.applied().index();
+      Command[] acquires = new Command[Math.min(Limits.LEASE_PLACES, 10_001 - waiter)];
+      Arrays.fill(acquires, new Command.Acquire("crowded", lease, "", LockShare.EXCLUSIVE, false));
+      assertThat(kv.runTogether(acquires)).hasOnlyElementsOfType(Acquired.class);
     }
     assertThat(kv.run(new Command.Acquire("crowded", lease, "", LockShare.EXCLUSIVE, false)))
         .asString()

@@ -19,9 +19,11 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares reports with maps that know every key and version. A character stands for a byte. */
@@ -78,8 +80,12 @@ class PrefixTreeTest {
     }
   }
 
+  static IntStream seedsOfLargeTrees() {
+    return IntStream.rangeClosed(1, Boolean.getBoolean("tests.full") ? 3 : 1);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seedsOfLargeTrees")
   void largePrefixesAreWithinTenPerCentAmongManySmallOnes(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 10_000; i++) {
