@@ -108,7 +108,8 @@ public final class Worker implements Executor {
     }
   }
 
-  static Turn once(Runnable task) {
+  /** A turn that leaves no more work. */
+  public static Turn once(Runnable task) {
     return () -> {
       task.run();
       return false;

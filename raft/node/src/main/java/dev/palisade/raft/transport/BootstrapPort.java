@@ -9,15 +9,8 @@ import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.replica.bootstrap.PeerState;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -37,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +42,6 @@ public final class BootstrapPort implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
   private static final long DESCRIBE_SECONDS = 5;
   private static final long EXCHANGE_SECONDS = 10;
-
-  /** Of the current call; missing without TLS. */
-  private static final Context.Key<SSLSession> SESSION = Context.key("tls-session");
 
   private final String own;
   private final PeerSecurity security;
@@ -96,9 +85,8 @@ public final class BootstrapPort implements AutoCloseable {
             .executor(handlers)
             .maxInboundMessageSize(MOST_MESSAGE_BYTES)
             .maxConcurrentCallsPerConnection(MOST_CALLS_OF_A_CONNECTION)
-            .intercept(new SessionOfCall())
             .addService(service.guarded())
-            .addService(BootstrapService.guarded(new Greetings()))
+            .addService(PeerGuard.around(new Greetings()))
             .build()
             .start();
   }
@@ -201,21 +189,11 @@ public final class BootstrapPort implements AutoCloseable {
   private boolean noteCaller(String address) {
     boolean isCertified =
         Endpoint.defectOf(address) == null
-            && security.speaksFor(SESSION.get(), Endpoint.parse(address).host());
+            && security.speaksFor(PeerGuard.SESSION.get(), Endpoint.parse(address).host());
     if (isCertified) {
       callers.accept(address);
     }
     return isCertified;
-  }
-
-  private static final class SessionOfCall implements ServerInterceptor {
-    @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(
-        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-      SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-      return Contexts.interceptCall(
-          Context.current().withValue(SESSION, session), call, headers, next);
-    }
   }
 
   private final class Service extends BootstrapService {

@@ -5,8 +5,6 @@ import dev.palisade.proto.raft.BootstrapRequest;
 import dev.palisade.proto.raft.ExchangeReply;
 import dev.palisade.proto.raft.NodeDescription;
 import dev.palisade.raft.replica.bootstrap.PeerState;
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -30,12 +28,7 @@ public class BootstrapService extends BootstrapGrpc.BootstrapImplBase {
 
   /** The service for the port for peers. */
   public final ServerServiceDefinition guarded() {
-    return guarded(this);
-  }
-
-  static ServerServiceDefinition guarded(BindableService service) {
-    return ServerInterceptors.intercept(
-        ServerInterceptors.useInputStreamMessages(service.bindService()), new PeerGuard());
+    return PeerGuard.around(this);
   }
 
   @Override

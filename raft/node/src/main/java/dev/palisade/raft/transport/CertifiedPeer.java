@@ -4,13 +4,6 @@ import dev.palisade.proto.raft.Hello;
 import dev.palisade.raft.Endpoint;
 import dev.palisade.raft.NodeId;
 import dev.palisade.tls.CertificateName;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -23,12 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Compares the greeting of a call with the certificate of its connection, so that a member cannot
  * speak for another one. Without TLS, a node can claim to be any other.
  */
-final class CertifiedPeer implements ServerInterceptor {
+final class CertifiedPeer {
   private static final int NOBODY = 0;
-
-  /** Missing on connections without TLS. */
-  private static final Context.Key<Function<Hello, @Nullable String>> CHECK =
-      Context.key("certified-peer");
 
   private final PeerSecurity security;
   private final Function<NodeId, @Nullable InetSocketAddress> members;
@@ -42,25 +31,11 @@ final class CertifiedPeer implements ServerInterceptor {
   }
 
   /** What is wrong with the greeting of the current call; null if its certificate fits. */
-  static @Nullable String defectOf(Hello hello) {
-    Function<Hello, @Nullable String> check = CHECK.get();
-    return check == null ? null : check.apply(hello);
-  }
-
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    return session == null
-        ? next.startCall(call, headers)
-        : Contexts.interceptCall(
-            Context.current().withValue(CHECK, hello -> compare(session, hello)),
-            call,
-            headers,
-            next);
-  }
-
-  private @Nullable String compare(SSLSession session, Hello hello) {
+  @Nullable String defectOf(Hello hello) {
+    SSLSession session = PeerGuard.SESSION.get();
+    if (session == null) {
+      return null;
+    }
     if (security.namesPeersByUri()) {
       int certified = nodeOf(session);
       return certified == hello.getFrom()

@@ -18,7 +18,6 @@ import dev.palisade.raft.replica.spi.SnapshotMessage;
 import dev.palisade.raft.replica.spi.StateReport;
 import dev.palisade.raft.replica.spi.TracedEntry;
 import dev.palisade.raft.replica.spi.Transport;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
@@ -221,7 +220,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    * Remembers the address of a node that is not a peer yet, or no longer is one. This node connects
    * to it only when the replica has a message for it.
    */
-  private void greeted(NodeId node, String address) {
+  void greeted(NodeId node, String address) {
     PeerLinks known = peers.get(node);
     if (known != null) {
       known.peerIsUp();
@@ -272,30 +271,19 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** The service for the peers of this node; the listener gets their messages. */
   public ServerServiceDefinition service(PeerListener listener) {
     gone = listener::gone;
-    PeerService.StreamHooks hooks =
-        new PeerService.StreamHooks(
-            this::greeted,
-            this::heard,
-            this::received,
-            inbound,
-            this::isWanted,
-            announcements,
-            calls);
-    PeerService service = new PeerService(identity, hooks, this::isEarly, listener);
-    return ServerInterceptors.intercept(
-        ServerInterceptors.useInputStreamMessages(service.bindService()),
-        new PeerGuard(),
-        new CertifiedPeer(channels.security(), this::confirmedAddressOf));
+    CertifiedPeer certified = new CertifiedPeer(channels.security(), this::confirmedAddressOf);
+    return PeerGuard.around(new PeerService(identity, this, inbound, certified, listener));
   }
 
-  private void received(NodeId from, long bytes) {
+  void received(NodeId from, long bytes) {
     PeerLinks peer = peers.get(from);
     if (peer != null) {
       peer.traffic().received(bytes);
     }
   }
 
-  private void heard(NodeId from, Message message) {
+  /** Comes before the listener gets the message. */
+  void heard(NodeId from, Message message) {
     PeerLinks peer = peers.get(from);
     if (peer != null) {
       if (message instanceof Message.Answer) {
@@ -333,7 +321,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return peer != null && peer.isEarly();
   }
 
-  private synchronized boolean isWanted(NodeId node) {
+  /** Whether a node is in the newest configuration that this one knows. */
+  synchronized boolean isWanted(NodeId node) {
     return wanted.contains(node);
   }
 
@@ -341,11 +330,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public synchronized void connect() {
     isConnecting = true;
     peers.values().forEach(PeerLinks::connect);
-    timer.repeat(
-        () -> {
-          resetSilent();
-          return false;
-        });
+    timer.repeat(Worker.once(this::resetSilent));
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.palisade.raft.transport;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.Roster;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +17,6 @@ record LinkIdentity(
     long clusterId, NodeId self, String address, int featureLevel, LongSupplier folder) {
   /** Version of the peer protocol; it rises with each incompatible change. */
   private static final int PROTOCOL = 1;
-
-  /** For a node that keeps no roster. */
-  LinkIdentity(long clusterId, NodeId self, String address, int featureLevel) {
-    this(clusterId, self, address, featureLevel, () -> Roster.UNKNOWN_FOLDER);
-  }
 
   PeerFrame helloTo(int peer) {
     return PeerFrame.newBuilder().setHello(greeting(peer)).build();

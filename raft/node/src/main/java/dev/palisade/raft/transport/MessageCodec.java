@@ -99,59 +99,51 @@ final class MessageCodec {
    * @throws IllegalArgumentException if the frame is invalid
    */
   static Inbound decode(PeerFrame frame) {
+    return frame.hasAppend() ? append(frame.getAppend()) : new Inbound(plain(frame), NO_ENTRIES);
+  }
+
+  private static Message plain(PeerFrame frame) {
     return switch (frame.getBodyCase()) {
       case PRE_VOTE ->
-          plain(
-              new Message.PreVote(
-                  frame.getPreVote().getTerm(), decode(frame.getPreVote().getLastEntry())));
+          new Message.PreVote(
+              frame.getPreVote().getTerm(), decode(frame.getPreVote().getLastEntry()));
       case PRE_VOTE_REPLY ->
-          plain(
-              new Message.PreVoteReply(
-                  frame.getPreVoteReply().getTerm(), frame.getPreVoteReply().getGranted()));
+          new Message.PreVoteReply(
+              frame.getPreVoteReply().getTerm(), frame.getPreVoteReply().getGranted());
       case VOTE ->
-          plain(
-              new Message.Vote(
-                  frame.getVote().getTerm(),
-                  decode(frame.getVote().getLastEntry()),
-                  frame.getVote().getTransfer()));
+          new Message.Vote(
+              frame.getVote().getTerm(),
+              decode(frame.getVote().getLastEntry()),
+              frame.getVote().getTransfer());
       case VOTE_REPLY ->
-          plain(
-              new Message.VoteReply(
-                  frame.getVoteReply().getTerm(), frame.getVoteReply().getGranted()));
-      case APPEND -> append(frame.getAppend());
+          new Message.VoteReply(frame.getVoteReply().getTerm(), frame.getVoteReply().getGranted());
       case APPEND_REPLY ->
-          plain(
-              new Message.AppendReply(
-                  frame.getAppendReply().getTerm(),
-                  frame.getAppendReply().getDurableIndex(),
-                  frame.getAppendReply().getPatient()));
+          new Message.AppendReply(
+              frame.getAppendReply().getTerm(),
+              frame.getAppendReply().getDurableIndex(),
+              frame.getAppendReply().getPatient());
       case APPEND_REFUSED ->
-          plain(
-              new Message.AppendRefused(
-                  frame.getAppendRefused().getTerm(),
-                  decode(frame.getAppendRefused().getBase()),
-                  decode(frame.getAppendRefused().getHint())));
+          new Message.AppendRefused(
+              frame.getAppendRefused().getTerm(),
+              decode(frame.getAppendRefused().getBase()),
+              decode(frame.getAppendRefused().getHint()));
       case HEARTBEAT ->
-          plain(
-              new Message.Heartbeat(
-                  frame.getHeartbeat().getTerm(),
-                  frame.getHeartbeat().getCommitIndex(),
-                  frame.getHeartbeat().getRound()));
+          new Message.Heartbeat(
+              frame.getHeartbeat().getTerm(),
+              frame.getHeartbeat().getCommitIndex(),
+              frame.getHeartbeat().getRound());
       case HEARTBEAT_REPLY ->
-          plain(
-              new Message.HeartbeatReply(
-                  frame.getHeartbeatReply().getTerm(), frame.getHeartbeatReply().getRound()));
-      case READ_INDEX_REQUEST -> plain(decode(frame.getReadIndexRequest()));
-      case READ_INDEX_REPLY -> plain(decode(frame.getReadIndexReply()));
-      case INSTALL_SNAPSHOT -> plain(decode(frame.getInstallSnapshot()));
+          new Message.HeartbeatReply(
+              frame.getHeartbeatReply().getTerm(), frame.getHeartbeatReply().getRound());
+      case READ_INDEX_REQUEST -> decode(frame.getReadIndexRequest());
+      case READ_INDEX_REPLY -> decode(frame.getReadIndexReply());
+      case INSTALL_SNAPSHOT -> decode(frame.getInstallSnapshot());
       case REMOVED ->
-          plain(
-              new Message.Removed(
-                  frame.getRemoved().getTerm(), decode(frame.getRemoved().getConfiguration())));
-      case LOST ->
-          plain(new Message.Lost(frame.getLost().getTerm(), decode(frame.getLost().getLast())));
-      case TIMEOUT_NOW -> plain(new Message.TimeoutNow(frame.getTimeoutNow().getTerm()));
-      case HELLO, STATE_REPORT, BEAT, ROSTER_QUESTION, KNOWN_NODES, CALLS, BODY_NOT_SET ->
+          new Message.Removed(
+              frame.getRemoved().getTerm(), decode(frame.getRemoved().getConfiguration()));
+      case LOST -> new Message.Lost(frame.getLost().getTerm(), decode(frame.getLost().getLast()));
+      case TIMEOUT_NOW -> new Message.TimeoutNow(frame.getTimeoutNow().getTerm());
+      case APPEND, HELLO, STATE_REPORT, BEAT, ROSTER_QUESTION, KNOWN_NODES, CALLS, BODY_NOT_SET ->
           throw new IllegalArgumentException("a frame without a message: " + frame.getBodyCase());
     };
   }
@@ -179,10 +171,6 @@ final class MessageCodec {
     }
     byte[] hash = frame.getStateReport().getHash().toByteArray();
     return new StateReport(decode(frame.getStateReport().getAt()), HexFormat.of().formatHex(hash));
-  }
-
-  private static Inbound plain(Message message) {
-    return new Inbound(message, NO_ENTRIES);
   }
 
   private static Message decode(ReadIndexRequest request) {

@@ -16,8 +16,7 @@ final class NonMemberAddresses {
   private final LinkedHashMap<NodeId, String> addresses = new LinkedHashMap<>();
 
   synchronized void greeted(NodeId node, String address) {
-    addresses.remove(node);
-    addresses.put(node, address);
+    addresses.putLast(node, address);
     if (addresses.size() > MOST_REMEMBERED) {
       addresses.pollFirstEntry();
     }

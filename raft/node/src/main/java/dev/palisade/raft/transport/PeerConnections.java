@@ -43,7 +43,7 @@ final class PeerConnections extends ServerStreamTracer.Factory {
   private final int most;
   private final long mostPartialBytes;
   private final @Nullable Handshakes handshakes;
-  private volatile Runnable onAccept = () -> {};
+  private final Runnable onAccept;
   private final LogLimiter closed = new LogLimiter();
   private final Map<SocketAddress, Accepted> open = new ConcurrentHashMap<>();
 
@@ -57,16 +57,14 @@ final class PeerConnections extends ServerStreamTracer.Factory {
 
   /**
    * @param handshakes limits the connections without a certificate; null if none is needed
+   * @param onAccept runs for each new connection
    */
-  PeerConnections(int most, long mostPartialBytes, @Nullable Handshakes handshakes) {
+  PeerConnections(
+      int most, long mostPartialBytes, @Nullable Handshakes handshakes, Runnable onAccept) {
     this.most = most;
     this.mostPartialBytes = mostPartialBytes;
     this.handshakes = handshakes;
-  }
-
-  /** The listener runs for each new connection, before its handshake. */
-  void onAccept(Runnable listener) {
-    onAccept = listener;
+    this.onAccept = onAccept;
   }
 
   /** A listening socket whose connections are counted here. */

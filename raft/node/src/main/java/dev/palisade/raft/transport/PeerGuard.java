@@ -1,12 +1,19 @@
 package dev.palisade.raft.transport;
 
 import dev.palisade.raft.LogLimiter;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,12 +26,25 @@ import org.slf4j.LoggerFactory;
 final class PeerGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerGuard.class);
 
+  /** The TLS session of the current call; absent without TLS. */
+  static final Context.Key<SSLSession> SESSION = Context.key("tls-session");
+
   private final LogLimiter unreadable = new LogLimiter();
+
+  static ServerServiceDefinition around(BindableService service) {
+    return ServerInterceptors.intercept(
+        ServerInterceptors.useInputStreamMessages(service.bindService()), new PeerGuard());
+  }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    return new Guarded<>(call, next.startCall(call, headers));
+    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    if (session == null) {
+      return new Guarded<>(call, next.startCall(call, headers));
+    }
+    Context context = Context.current().withValue(SESSION, session);
+    return new Guarded<>(call, Contexts.interceptCall(context, call, headers, next));
   }
 
   private void end(ServerCall<?, ?> call, RuntimeException cause) {

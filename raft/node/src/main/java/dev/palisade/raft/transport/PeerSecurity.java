@@ -55,8 +55,8 @@ public final class PeerSecurity {
   private void listening(NettyServerBuilder builder, Runnable onAccept) {
     Handshakes handshakes = tls == null ? null : new Handshakes(tls, false);
     PeerConnections connections =
-        new PeerConnections(PeerConnections.MOST, PeerConnections.MOST_PARTIAL_BYTES, handshakes);
-    connections.onAccept(onAccept);
+        new PeerConnections(
+            PeerConnections.MOST, PeerConnections.MOST_PARTIAL_BYTES, handshakes, onAccept);
     builder.channelFactory(connections::listen).addStreamTracerFactory(connections);
     if (handshakes != null && tls != null) {
       handshakes.limit(builder);

@@ -8,13 +8,9 @@ import dev.palisade.proto.raft.SnapshotReceipt;
 import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.core.Message;
 import io.grpc.Status;
 import io.grpc.stub.CallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.function.BiConsumer;
-import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,41 +24,23 @@ final class PeerService extends PeerGrpc.PeerImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
   private final LinkIdentity identity;
-  private final StreamHooks door;
-  private final Predicate<NodeId> isEarly;
+  private final GrpcTransport transport;
+  private final InboundStreams streams;
+  private final CertifiedPeer certified;
   private final PeerListener listener;
   private final LogLimiter malformed = new LogLimiter();
   private final LogLimiter refused = new LogLimiter();
 
-  /** Receives the peers that introduce themselves, with the addresses that they give. */
-  @FunctionalInterface
-  interface GreetingListener {
-    void greeted(NodeId peer, String address);
-  }
-
-  /**
-   * How to handle incoming streams.
-   *
-   * @param newcomers receives the peers that introduce themselves
-   * @param heard is called for each message before the listener
-   * @param received is called with the size of each message
-   * @param streams limits their number
-   * @param isMember whether a node is in the newest configuration that this one knows
-   */
-  record StreamHooks(
-      GreetingListener newcomers,
-      BiConsumer<NodeId, Message> heard,
-      ObjLongConsumer<NodeId> received,
-      InboundStreams streams,
-      Predicate<NodeId> isMember,
-      Announcements announcements,
-      CallLinks calls) {}
-
   PeerService(
-      LinkIdentity identity, StreamHooks door, Predicate<NodeId> isEarly, PeerListener listener) {
+      LinkIdentity identity,
+      GrpcTransport transport,
+      InboundStreams streams,
+      CertifiedPeer certified,
+      PeerListener listener) {
     this.identity = identity;
-    this.door = door;
-    this.isEarly = isEarly;
+    this.transport = transport;
+    this.streams = streams;
+    this.certified = certified;
     this.listener = listener;
   }
 
@@ -90,8 +68,8 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       return;
     }
     NodeId peer = new NodeId(frame.getHello().getFrom());
-    door.newcomers().greeted(peer, frame.getHello().getAddress());
-    door.received().accept(peer, frame.getSerializedSize());
+    transport.greeted(peer, frame.getHello().getAddress());
+    transport.received(peer, frame.getSerializedSize());
     try {
       listener.received(peer, SnapshotCodec.decode(frame));
     } catch (IllegalArgumentException e) {
@@ -112,7 +90,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       return defect;
     }
     NodeId peer = new NodeId(frame.getHello().getFrom());
-    return door.isMember().test(peer) ? null : peer + " is not a member of this cluster";
+    return transport.isWanted(peer) ? null : peer + " is not a member of this cluster";
   }
 
   private @Nullable String defectOf(Hello hello) {
@@ -121,7 +99,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       return defect;
     }
     NodeId peer = new NodeId(hello.getFrom());
-    return isEarly.test(peer) ? EarlyPeer.refusalOf(peer) : CertifiedPeer.defectOf(hello);
+    return transport.isEarly(peer) ? EarlyPeer.refusalOf(peer) : certified.defectOf(hello);
   }
 
   /** One stream of a peer. gRPC uses one thread at a time for it. */
@@ -136,7 +114,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
     Incoming(StreamObserver<PeerFrame> answers) {
       this.answers = answers;
-      door.streams().opened(close);
+      streams.opened(close);
     }
 
     @Override
@@ -149,11 +127,11 @@ final class PeerService extends PeerGrpc.PeerImplBase {
         greet(frame);
         return;
       }
-      if (isEarly.test(peer)) {
+      if (transport.isEarly(peer)) {
         close(Status.FAILED_PRECONDITION.withDescription(EarlyPeer.refusalOf(peer)));
         return;
       }
-      door.received().accept(peer, frame.getSerializedSize());
+      transport.received(peer, frame.getSerializedSize());
       if (frame.hasCalls()) {
         takeCalls(peer, frame);
         return;
@@ -161,7 +139,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       MessageCodec.Inbound inbound;
       try {
         if (frame.hasBeat()) {
-          door.announcements().received(peer, frame);
+          transport.announcements().received(peer, frame);
           listener.received(peer, BeatCodec.decode(frame.getBeat()));
           return;
         }
@@ -183,7 +161,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
         close(Status.DATA_LOSS.withDescription(e.getMessage()));
         return;
       }
-      door.heard().accept(peer, inbound.message());
+      transport.heard(peer, inbound.message());
       if (listener.admits(peer, folder, inbound.message())) {
         listener.received(peer, inbound.message(), inbound.entries());
       }
@@ -192,12 +170,12 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     @Override
     public void onError(Throwable error) {
       closed = true; // The peer disconnected, and will reconnect by itself.
-      door.streams().ended(close);
+      streams.ended(close);
     }
 
     @Override
     public void onCompleted() {
-      door.streams().ended(close);
+      streams.ended(close);
       synchronized (answers) {
         if (!closed) {
           closed = true;
@@ -208,7 +186,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
     private void takeCalls(NodeId peer, PeerFrame frame) {
       if (!frame.getCalls().isEmpty()) {
-        door.calls().received(peer, frame.getCalls());
+        transport.calls().received(peer, frame.getCalls());
         return;
       }
       synchronized (answers) {
@@ -232,8 +210,8 @@ final class PeerService extends PeerGrpc.PeerImplBase {
       folder = first.getHello().getFolder();
       // The other node may know a membership change that this one does not know yet, or the other
       // way round.
-      door.newcomers().greeted(peer, first.getHello().getAddress());
-      door.streams().greeted(peer, close);
+      transport.greeted(peer, first.getHello().getAddress());
+      streams.greeted(peer, close);
       int level = Math.max(FeatureLevel.OLDEST, first.getHello().getFeatureLevel());
       listener.supports(peer, level);
       synchronized (answers) {
@@ -244,7 +222,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     private void close(Status status) {
-      door.streams().ended(close);
+      streams.ended(close);
       synchronized (answers) {
         if (!closed) {
           closed = true;
@@ -255,13 +233,7 @@ final class PeerService extends PeerGrpc.PeerImplBase {
 
     /** Another thread calls this, because newer streams need the room; hence the locks. */
     private void makeRoom() {
-      synchronized (answers) {
-        if (!closed) {
-          closed = true;
-          answers.onError(
-              Status.RESOURCE_EXHAUSTED.withDescription("too many streams").asRuntimeException());
-        }
-      }
+      close(Status.RESOURCE_EXHAUSTED.withDescription("too many streams"));
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.proto.raft.PeerGrpc;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.detect.Beat;
 import dev.palisade.raft.jobs.Jobs;
@@ -160,7 +161,9 @@ class EarlyPeerTest {
     final StreamObserver<PeerFrame> frames = PeerGrpc.newStub(fromPeer).replicate(this);
 
     StreamOfPeer() {
-      frames.onNext(new LinkIdentity(CLUSTER, PEER, "", 1).helloTo(SELF.value()));
+      frames.onNext(
+          new LinkIdentity(CLUSTER, PEER, "", 1, () -> Roster.UNKNOWN_FOLDER)
+              .helloTo(SELF.value()));
     }
 
     @Override

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.proto.raft.Hello;
 import dev.palisade.proto.raft.PeerFrame;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import org.junit.jupiter.api.Test;
 
 class LinkIdentityTest {
   @Test
   void aLinkBeginsOnlyWithAHelloOfThisProtocolToThisNode() {
-    LinkIdentity self = new LinkIdentity(7, new NodeId(1), "one:1", 1);
-    Hello hello = new LinkIdentity(7, new NodeId(2), "two:1", 1).greeting(1);
+    LinkIdentity self = new LinkIdentity(7, new NodeId(1), "one:1", 1, () -> Roster.UNKNOWN_FOLDER);
+    Hello hello =
+        new LinkIdentity(7, new NodeId(2), "two:1", 1, () -> Roster.UNKNOWN_FOLDER).greeting(1);
 
     assertThat(self.defectOf(hello)).isNull();
     assertThat(self.defectOf(PeerFrame.getDefaultInstance())).contains("not HELLO");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 /** The limits of the port for peers, over real sockets. */
 @Timeout(60)
 class PeerConnectionsTest {
-  private final PeerConnections connections = new PeerConnections(2, 1_000, null);
+  private final PeerConnections connections = new PeerConnections(2, 1_000, null, () -> {});
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final BlockingQueue<SocketAddress> opened = new LinkedBlockingQueue<>();

@@ -3,6 +3,7 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
@@ -228,7 +229,7 @@ class PeerLinkTest {
   }
 
   private PeerLink link(ManagedChannel channel) {
-    LinkIdentity identity = new LinkIdentity(CLUSTER, SELF, "", 1);
+    LinkIdentity identity = new LinkIdentity(CLUSTER, SELF, "", 1, () -> Roster.UNKNOWN_FOLDER);
     PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, false);
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }

@@ -3,6 +3,7 @@ package dev.palisade.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.Roster;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.log.SmallLog;
 import dev.palisade.raft.log.Wal;
@@ -92,7 +93,9 @@ class SnapshotLinkTest {
     int port = LoopbackPorts.next();
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-    SnapshotLink link = new SnapshotLink(TWO, channel, new LinkIdentity(CLUSTER, ONE, "", 1));
+    SnapshotLink link =
+        new SnapshotLink(
+            TWO, channel, new LinkIdentity(CLUSTER, ONE, "", 1, () -> Roster.UNKNOWN_FOLDER));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       link.send(new SnapshotMessage.AskParts("lost"));
       Awaitility.await("the failure")
@@ -116,7 +119,9 @@ class SnapshotLinkTest {
             .usePlaintext()
             .intercept(new RefusingFirst(20))
             .build();
-    SnapshotLink link = new SnapshotLink(TWO, channel, new LinkIdentity(CLUSTER, ONE, "", 1));
+    SnapshotLink link =
+        new SnapshotLink(
+            TWO, channel, new LinkIdentity(CLUSTER, ONE, "", 1, () -> Roster.UNKNOWN_FOLDER));
     try (Node two = new Node(TWO, CLUSTER, ONE, port)) {
       Server server = two.listen(port);
       for (int i = 0; i < 20; i++) {
