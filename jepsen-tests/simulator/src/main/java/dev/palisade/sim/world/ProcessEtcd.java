@@ -41,7 +41,7 @@ final class ProcessEtcd implements dev.palisade.kv.etcd.call.Scheduler {
         List.of(
             new EtcdKv(served),
             new EtcdLeases(served),
-            new EtcdWatches(served),
+            new EtcdWatches(served, 5_000),
             new EtcdLocks(served),
             new EtcdElections(served));
     for (BindableService service : services) {

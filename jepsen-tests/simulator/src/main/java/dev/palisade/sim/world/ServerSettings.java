@@ -1,6 +1,7 @@
 package dev.palisade.sim.world;
 
 import dev.palisade.kv.edge.EdgeSettings;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.raft.core.CoreConfig.Timeouts;
 import dev.palisade.raft.detect.DetectorSettings;
 import java.util.TreeMap;
@@ -58,7 +59,8 @@ public record ServerSettings(Pins changed) {
         MAX_ANSWER_BYTES,
         maxClockOffsetMillis(),
         get(Setting.KEEP_REVISIONS),
-        changed.values().containsKey(Setting.KEEP_REVISIONS) ? 0 : KEEP_SECONDS);
+        changed.values().containsKey(Setting.KEEP_REVISIONS) ? 0 : KEEP_SECONDS,
+        ClientLimits.STANDARD);
   }
 
   /** How far ahead of its clock a replica accepts a remote timestamp. */

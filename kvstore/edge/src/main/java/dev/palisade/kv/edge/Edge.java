@@ -123,7 +123,7 @@ public final class Edge {
     Lookups lookups =
         new Lookups(
             calls, reads, ports.reader(), turns, refusedReads, settings.maxClockOffsetMillis());
-    Mutations mutations = new Mutations(calls, replica, state, memory, leases, lockWaiters);
+    Mutations mutations = new Mutations(replica, state, memory, leases, lockWaiters);
     Writes writes =
         new Writes(calls, reads, mutations, state, space, sessions, forwarding.forwarder());
     watches =
@@ -191,16 +191,6 @@ public final class Edge {
   /** Takes membership changes and leadership transfers to the leader. */
   public AdminRequests adminRequests() {
     return forwarding.adminRequests();
-  }
-
-  /** How often this node has sent a call to a leader. */
-  public long forwardedCalls() {
-    return forwarding.sent();
-  }
-
-  /** How many calls of followers this node has taken as the leader. */
-  public long callsOfFollowers() {
-    return forwarding.received();
   }
 
   /**
@@ -284,7 +274,9 @@ public final class Edge {
         answering.memory().share(),
         queue.pipelineShare(),
         queue.waiting(),
-        watches.figures());
+        watches.figures(),
+        forwarding.sent(),
+        forwarding.received());
   }
 
   /**

@@ -18,33 +18,6 @@ public record EdgeSettings(
     long keepRevisions,
     long keepSeconds,
     ClientLimits limits) {
-  /** With the other limits of the smallest node. */
-  public EdgeSettings(
-      Most inFlight,
-      Most waiting,
-      long maxAnswerBytes,
-      long maxClockOffsetMillis,
-      long keepRevisions,
-      long keepSeconds) {
-    this(
-        inFlight,
-        waiting,
-        maxAnswerBytes,
-        maxClockOffsetMillis,
-        keepRevisions,
-        keepSeconds,
-        ClientLimits.STANDARD);
-  }
-
-  /** Without a least age for the history. */
-  public EdgeSettings(
-      Most inFlight,
-      Most waiting,
-      long maxAnswerBytes,
-      long maxClockOffsetMillis,
-      long keepRevisions) {
-    this(inFlight, waiting, maxAnswerBytes, maxClockOffsetMillis, keepRevisions, 0);
-  }
 
   public EdgeSettings with(ClientLimits other) {
     return new EdgeSettings(

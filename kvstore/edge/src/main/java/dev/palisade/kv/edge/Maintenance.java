@@ -76,15 +76,15 @@ final class Maintenance {
     }
     if (nowNanos - nextSessionRoundNanos >= 0) {
       nextSessionRoundNanos = nowNanos + SESSION_ROUND_NANOS;
-      proposeWhatIsDue(nowNanos, () -> expiry(nowNanos));
-      proposeWhatIsDue(nowNanos, () -> proposalOf(endOfIdleSessions(), nowNanos));
+      proposeCommand(nowNanos, () -> expiry(nowNanos));
+      proposeCommand(nowNanos, () -> sessions.answers().endOfIdle(state.get(), leadership.term()));
       if (!refusedReads.isEmpty()) {
-        proposeWhatIsDue(nowNanos, () -> refusals(nowNanos));
+        proposeCommand(nowNanos, () -> new Command.NoteRefusals(refusedReads.take()));
       }
     }
     KeptAnswers answers = sessions.answers();
     if (answers.hasAcknowledged()) {
-      proposeWhatIsDue(nowNanos, () -> proposalOf(answers.takeAcknowledged(), nowNanos));
+      proposeCommand(nowNanos, answers::takeAcknowledged);
     }
     if (!history.isIdle()) {
       proposeWhatIsDue(nowNanos, () -> history.next(state.get(), nowNanos + DEADLINE_NANOS));
@@ -107,7 +107,7 @@ final class Maintenance {
     replica.readForObserver(new ObserverRead(nowNanos + DEADLINE_NANOS, propose, () -> {}));
   }
 
-  private @Nullable PendingProposal<Outcome> expiry(long nowNanos) {
+  private @Nullable Command expiry(long nowNanos) {
     long longStepNanos = replica.applier().longSteps().totalNanos();
     if (longStepNanos != extendedNanos) {
       sessions.extend(longStepNanos - extendedNanos, nowNanos);
@@ -118,22 +118,15 @@ final class Maintenance {
       return null;
     }
     silentSessions += silent.size();
-    return SessionExpiry.expiry(silent, nowNanos + DEADLINE_NANOS);
+    return new Command.ExpireSessions(silent);
   }
 
-  private @Nullable Command endOfIdleSessions() {
-    return sessions.answers().endOfIdle(state.get(), leadership.term());
-  }
-
-  private static @Nullable PendingProposal<Outcome> proposalOf(
-      @Nullable Command command, long nowNanos) {
-    return command == null
-        ? null
-        : new InternalCommand(command, nowNanos + DEADLINE_NANOS, () -> {});
-  }
-
-  private PendingProposal<Outcome> refusals(long nowNanos) {
-    Command note = new Command.NoteRefusals(refusedReads.take());
-    return new InternalCommand(note, nowNanos + DEADLINE_NANOS, () -> {});
+  private void proposeCommand(long nowNanos, Supplier<@Nullable Command> due) {
+    proposeWhatIsDue(
+        nowNanos,
+        () ->
+            due.get() instanceof Command command
+                ? new InternalCommand(command, nowNanos + DEADLINE_NANOS, () -> {})
+                : null);
   }
 }

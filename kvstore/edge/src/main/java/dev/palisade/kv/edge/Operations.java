@@ -38,40 +38,18 @@ import org.jspecify.annotations.Nullable;
  * Where every operation begins, from a unary call or a stream: it is decoded, and goes on as a
  * write, a lookup or another reading. Thread-safe; never blocks.
  */
-final class Operations {
+record Operations(
+    Calls calls,
+    Writes writes,
+    Lookups lookups,
+    Reads reads,
+    SessionExpiry sessions,
+    Leases leases,
+    LockWaiters lockWaiters,
+    Forwarding forwarding,
+    ClientTurns turns) {
   /** When a client should ask again a node that has no room for its connection. */
   private static final long FULL_RETRY_MILLIS = 1_000;
-
-  private final Calls calls;
-  private final Writes writes;
-  private final Lookups lookups;
-  private final Reads reads;
-  private final SessionExpiry sessions;
-  private final Leases leases;
-  private final LockWaiters lockWaiters;
-  private final Forwarding forwarding;
-  private final ClientTurns turns;
-
-  Operations(
-      Calls calls,
-      Writes writes,
-      Lookups lookups,
-      Reads reads,
-      SessionExpiry sessions,
-      Leases leases,
-      LockWaiters lockWaiters,
-      Forwarding forwarding,
-      ClientTurns turns) {
-    this.calls = calls;
-    this.writes = writes;
-    this.lookups = lookups;
-    this.reads = reads;
-    this.sessions = sessions;
-    this.leases = leases;
-    this.lockWaiters = lockWaiters;
-    this.forwarding = forwarding;
-    this.turns = turns;
-  }
 
   /** Accepts operations that may take effect in any order. */
   void submit(List<Operation> operations, Reply reply) {

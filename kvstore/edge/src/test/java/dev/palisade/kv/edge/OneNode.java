@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge;
 
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.kv.edge.audit.AuditTrail;
@@ -78,7 +79,9 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
         new EdgeSettings.Most(waiting, 4 << 20),
         32 << 20,
         500,
-        0);
+        0,
+        0,
+        ClientLimits.STANDARD);
   }
 
   /** A node that does not know a leader yet. */

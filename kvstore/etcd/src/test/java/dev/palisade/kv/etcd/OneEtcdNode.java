@@ -231,7 +231,7 @@ public final class OneEtcdNode implements Scheduler {
     return List.of(
         new EtcdKv(served),
         new EtcdLeases(served),
-        new EtcdWatches(served),
+        new EtcdWatches(served, 5_000),
         new EtcdLocks(served),
         new EtcdElections(served),
         new EtcdAuth(served, new CurrentRoles(served), new NoPasswords()),

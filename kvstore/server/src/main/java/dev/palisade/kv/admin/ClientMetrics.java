@@ -47,7 +47,7 @@ final class ClientMetrics {
   void add(NodeReadings node, Exposition into) {
     methods.forEach((kind, labels) -> calls(node.operations(), kind, labels, into));
     refusals(node.operations(), into);
-    forwarded(node.forwarded(), into);
+    forwarded(node.edge(), into);
     EdgeFigures edge = node.edge();
     watchStreams(edge.watching(), into);
     into.gauge(
@@ -146,15 +146,15 @@ final class ClientMetrics {
         with(labels, "grpc_code", "OK"));
   }
 
-  private static void forwarded(ForwardedCalls calls, Exposition into) {
+  private static void forwarded(EdgeFigures edge, Exposition into) {
     into.counter(
         "palisade_forwarded_calls_total",
         "Calls that this node has sent to a leader; each attempt counts.",
-        calls.sent());
+        edge.forwardedCalls());
     into.counter(
         "palisade_calls_of_followers_total",
         "Calls that this node has taken from followers.",
-        calls.taken());
+        edge.callsOfFollowers());
   }
 
   private static void refusals(OperationCounts counts, Exposition into) {
@@ -162,14 +162,10 @@ final class ClientMetrics {
       if (error == ErrorCode.UNSPECIFIED || error == ErrorCode.UNRECOGNIZED) {
         continue;
       }
-      long times = 0;
-      for (RequestCase kind : OperationCounts.KINDS) {
-        times += counts.failedOf(kind, error);
-      }
       into.counter(
           "palisade_refusals_total",
           "Operations that ended with an error, by its code.",
-          times,
+          counts.failedWith(error),
           "reason",
           error.name().toLowerCase(Locale.ROOT));
     }

@@ -1,6 +1,5 @@
 package dev.palisade.kv.admin;
 
-import dev.palisade.kv.edge.observe.OperationCounts;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -68,9 +67,7 @@ final class EtcdMetrics {
     into.counter(
         "etcd_server_proposals_failed_total",
         "Operations that ended without a quorum.",
-        OperationCounts.KINDS.stream()
-            .mapToLong(kind -> node.operations().failedOf(kind, ErrorCode.NO_QUORUM))
-            .sum());
+        node.operations().failedWith(ErrorCode.NO_QUORUM));
   }
 
   private static void peers(NodeReadings node, Exposition into) {

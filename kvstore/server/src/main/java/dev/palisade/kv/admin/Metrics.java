@@ -43,13 +43,9 @@ public final class Metrics implements AutoCloseable {
   /**
    * @param node the one to show; null while there is none
    * @param grpcCodes the names of the gRPC codes that clients get for errors
+   * @param ofPort the queues of the port that serves them
    */
-  public Metrics(Supplier<@Nullable ObservedNode> node, Function<ErrorCode, String> grpcCodes) {
-    this(node, grpcCodes, List::of);
-  }
-
-  /** The same, with the queues of the port that serves them. */
-  Metrics(
+  public Metrics(
       Supplier<@Nullable ObservedNode> node,
       Function<ErrorCode, String> grpcCodes,
       Supplier<List<QueueUse>> ofPort) {

@@ -31,5 +31,4 @@ public record NodeReadings(
     List<LoopFigures> clientLoops,
     List<JobFigures> jobs,
     ClientTraffic traffic,
-    ForwardedCalls forwarded,
     Optional<HealthCheck> certificate) {}

@@ -25,7 +25,8 @@ final class ReplicaMetrics {
     log(node, into);
     stages(node, into);
     peers(node, into);
-    queues(node.replica(), into);
+    queue("commands", node.replica().waitingCalls(), into);
+    queue("peer_messages", node.replica().waitingMessages(), into);
     threads(node, into);
   }
 
@@ -107,11 +108,6 @@ final class ReplicaMetrics {
           "peer",
           peer.node().toString());
     }
-  }
-
-  private static void queues(ReplicaFigures replica, Exposition into) {
-    queue("commands", replica.waitingCalls(), into);
-    queue("peer_messages", replica.waitingMessages(), into);
   }
 
   private static void queue(String name, ReplicaFigures.Queue queue, Exposition into) {

@@ -1,9 +1,6 @@
 package dev.palisade.kv.admin;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
-import dev.palisade.kv.edge.observe.OperationCounts;
-import dev.palisade.proto.kv.ErrorCode;
-import dev.palisade.proto.kv.Operation.RequestCase;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.detect.Series;
 import dev.palisade.raft.detect.Series.Anomaly;
@@ -44,7 +41,7 @@ public final class SeriesWatch {
     add(applies.next(node.replica().applied()), found);
     EdgeFigures edge = node.edge();
     add(queue.next(Math.max(percent(edge.operations()), percent(edge.operationBytes()))), found);
-    long refused = refused(node.operations());
+    long refused = node.operations().failures();
     if (refusedBefore >= 0) {
       add(refusals.next((refused - refusedBefore) / WINDOW_SECONDS), found);
     }
@@ -66,17 +63,6 @@ public final class SeriesWatch {
     if (anomaly != null) {
       found.add(anomaly);
     }
-  }
-
-  /** Clients sometimes ask followers, which is not a sign of trouble. */
-  private static long refused(OperationCounts counts) {
-    long refused = 0;
-    for (RequestCase kind : OperationCounts.KINDS) {
-      for (ErrorCode error : OperationCounts.ERRORS) {
-        refused += error == ErrorCode.NOT_LEADER ? 0 : counts.failedOf(kind, error);
-      }
-    }
-    return refused;
   }
 
   /** The mean of the durations in each window. */

@@ -41,19 +41,11 @@ public final class Bootstrap {
    *
    * @param walDir where etcd kept its log; null for within the data folder
    * @param settings adds all other settings to the ids and the members
+   * @param onSilence any thread calls it whenever a peer has not answered
    * @return the settings with which to start it
    * @throws NodeFailedException if it must not start; the message says what to do
    * @throws IllegalArgumentException if a flag is invalid
    */
-  public static ServerConfig run(
-      InitialCluster initial,
-      @Nullable Path walDir,
-      Function<Map<String, String>, ServerConfig> settings)
-      throws IOException, InterruptedException {
-    return run(initial, walDir, settings, () -> {});
-  }
-
-  /** The same, with a listener that any thread calls whenever a peer has not answered. */
   public static ServerConfig run(
       InitialCluster initial,
       @Nullable Path walDir,

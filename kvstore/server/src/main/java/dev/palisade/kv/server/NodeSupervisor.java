@@ -59,8 +59,6 @@ public final class NodeSupervisor {
     REMOVED
   }
 
-  private record Running(PalisadeServer server, RocksState state) {}
-
   private final ServerConfig config;
   private final Jobs jobs;
   private final Worker repairer;
@@ -75,7 +73,7 @@ public final class NodeSupervisor {
   private @Nullable LogTail log;
 
   /** Guarded by this. */
-  private @Nullable Running running;
+  private @Nullable ServedNode running;
 
   /** The membership that the node knew when it found damage. Guarded by this. */
   private @Nullable Membership known;
@@ -173,14 +171,13 @@ public final class NodeSupervisor {
   }
 
   /** Shows this node to operators from now on; null while there is none. */
-  private void show(@Nullable Running now) {
-    ServedNode shown = now == null ? null : new ServedNode(now.server(), now.state(), config);
-    diagnostics.report().show(shown);
+  private void show(@Nullable ServedNode now) {
+    diagnostics.report().show(now);
     OperatorPort port = operators;
     if (port != null) {
-      port.show(shown);
+      port.show(now);
       if (now != null) {
-        now.server().administeredAt(port.endpoint());
+        now.server().figures().administeredAt(port.endpoint());
       }
     }
   }
@@ -206,13 +203,13 @@ public final class NodeSupervisor {
   /** Stops the node cleanly. */
   public synchronized void stop() {
     isStopped = true;
-    Running current = running;
+    ServedNode current = running;
     running = null;
     show(null);
     try {
       if (current != null) {
         current.server().close();
-        current.state().close();
+        current.rocks().close();
       }
     } catch (IOException | StoreException e) {
       LOG.error("did not stop cleanly: {}", e.getMessage());
@@ -230,7 +227,7 @@ public final class NodeSupervisor {
     PalisadeServer server = null;
     try {
       server = PalisadeServer.start(config, new NodeStorage(state, state), jobs, diagnostics);
-      running = new Running(server, state);
+      running = new ServedNode(server, state, config);
       show(running);
     } finally {
       if (server == null) {
@@ -253,7 +250,7 @@ public final class NodeSupervisor {
 
   /** Restarts the node; a failure ends it. */
   private synchronized void repair(Damage damage) {
-    Running current = running;
+    ServedNode current = running;
     if (current == null || isStopped) {
       return;
     }
@@ -273,13 +270,13 @@ public final class NodeSupervisor {
    * Flushes an intact state, so that the log need not fetch its entries from other nodes. Leaves a
    * damaged state as a crash would.
    */
-  private static void end(Running current, Damage damage) throws IOException {
+  private static void end(ServedNode current, Damage damage) throws IOException {
     if (damage.isOfState()) {
       current.server().abandon();
-      current.state().abandon();
+      current.rocks().abandon();
     } else {
       current.server().close();
-      current.state().close();
+      current.rocks().close();
     }
   }
 

@@ -37,7 +37,7 @@ import dev.palisade.kv.server.observe.CertificateWatch;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.HeadroomWatch;
 import dev.palisade.kv.server.observe.NodeEvents;
-import dev.palisade.kv.server.observe.Observers;
+import dev.palisade.kv.server.observe.RecentEvents;
 import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientCapacity;
@@ -169,18 +169,17 @@ public final class PalisadeServer implements AutoCloseable {
     double share = config.traces().percent() / 100.0;
     Tracing tracing =
         new Tracing(jobs, config.self(), config.traces().collector(), share, events::tracesDropped);
-    Observers observers = new Observers(events, diagnostics.events(), tracing);
     timer = jobs.start(EdgeTimer.CALL_TIMERS);
     longReads = new LongReads(jobs);
     storage = nodeStorage.storage();
     state = new RestorableStateMachine(storage, config.memory().stateSizes());
-    node = startReplica(nodeStorage, observers);
+    node = startReplica(nodeStorage, events, diagnostics.events(), tracing);
     node.answerNewcomers(config.cluster().charter(), () -> state.machine().membership());
     Replica<Outcome> replica = node.replica();
     leadership.moved(replica.membership().addresses());
     members = new MemberUpkeep(config, node);
     PeerCalls peers = new PeerCalls(node.calls(), clientThread.loop(), clients);
-    edge = openEdge(new CallEvents(observers), peers, audit);
+    edge = openEdge(new CallEvents(diagnostics.events(), tracing), peers, audit);
     Rehearsals.removeScratch(config.data()); // The log is locked, so no other process uses it.
     space = measureSpace();
     peers.serve(edge);
@@ -211,7 +210,8 @@ public final class PalisadeServer implements AutoCloseable {
     etcd = ofEtcd == null ? null : etcdPort(ofEtcd, access, accepted);
   }
 
-  private RaftNode<Outcome> startReplica(NodeStorage nodeStorage, Observers observers)
+  private RaftNode<Outcome> startReplica(
+      NodeStorage nodeStorage, EventCounts events, RecentEvents recent, Tracing tracing)
       throws IOException {
     try {
       return RaftNode.start(
@@ -220,7 +220,8 @@ public final class PalisadeServer implements AutoCloseable {
               state,
               nodeStorage.snapshots(),
               config.storage().snapshots(),
-              new NodeEvents(leadership, clients, observers, () -> removed.complete(null)),
+              new NodeEvents(
+                  leadership, clients, events, recent, tracing, () -> removed.complete(null)),
               jobs));
     } catch (IOException | RuntimeException e) {
       upkeep.close();
@@ -444,11 +445,6 @@ public final class PalisadeServer implements AutoCloseable {
   /** The last moment at which this node's certificate is valid; empty without TLS. */
   Optional<Instant> certificateExpiresAt() {
     return tls.expiresAt();
-  }
-
-  /** Tells clients where the admin port of this node is, host:port. */
-  void administeredAt(String endpoint) {
-    figures.administeredAt(endpoint);
   }
 
   /** The health checks as etcd has them. */

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -109,7 +110,7 @@ class EtcdRulesTest {
   /** The metrics of a node over time: what counts grows with each scrape, the rest stays. */
   private static String series(String instance, SampleNode node) throws IOException {
     String text;
-    try (Metrics metrics = new Metrics(() -> node, CodeNames::of)) {
+    try (Metrics metrics = new Metrics(() -> node, CodeNames::of, List::of)) {
       text = new String(metrics.scrape(null).body(), StandardCharsets.UTF_8);
     }
     StringBuilder series = new StringBuilder();

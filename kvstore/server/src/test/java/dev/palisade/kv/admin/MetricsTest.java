@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,7 +29,7 @@ class MetricsTest {
   private static final String GENERATED = "<!-- The rest is generated from the metrics. -->\n";
 
   private final SampleNode node = new SampleNode();
-  private final Metrics metrics = new Metrics(() -> node, CodeNames::of);
+  private final Metrics metrics = new Metrics(() -> node, CodeNames::of, List::of);
 
   @AfterEach
   void close() {

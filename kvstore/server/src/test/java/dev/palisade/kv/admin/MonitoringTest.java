@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -106,7 +107,7 @@ class MonitoringTest {
   private static Map<String, Set<String>> labelsByName() {
     SampleNode node = new SampleNode();
     Map<String, Set<String>> labels = new HashMap<>();
-    try (Metrics metrics = new Metrics(() -> node, Enum::name)) {
+    try (Metrics metrics = new Metrics(() -> node, Enum::name, List::of)) {
       for (MetricSnapshot family : metrics.families()) {
         Set<String> names = new HashSet<>(Set.of("le"));
         family.getDataPoints().getFirst().getLabels().stream()

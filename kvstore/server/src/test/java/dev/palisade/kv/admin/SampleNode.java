@@ -85,13 +85,14 @@ public final class SampleNode implements ObservedNode {
             new Share(7, 4_096),
             3,
             new EdgeFigures.Watching(
-                new EdgeFigures.Share(7, 10_000), 1, 50, new EdgeFigures.Share(70, 1 << 20))),
+                new EdgeFigures.Share(7, 10_000), 1, 50, new EdgeFigures.Share(70, 1 << 20)),
+            12,
+            34),
         BusyClients.counts(),
         events,
         List.of(new LoopFigures("clients", true, 0, 0)),
         List.of(new JobFigures("audit", 1_000, 2, ""), new JobFigures("chores", 1_000, 1, "")),
         new ClientTraffic(new Share(3, 1_000), new Share(5, 8_192), 123_456, 654_321),
-        new ForwardedCalls(12, 34),
         certificate);
   }
 

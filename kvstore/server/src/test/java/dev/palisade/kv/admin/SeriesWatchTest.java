@@ -105,13 +105,14 @@ class SeriesWatchTest {
             edge.answerBytes(),
             edge.pipeline(),
             edge.waiting(),
-            edge.watching()),
+            edge.watching(),
+            0,
+            0),
         operations,
         events,
         sample.clientLoops(),
         sample.jobs(),
         sample.traffic(),
-        sample.forwarded(),
         Optional.empty());
   }
 

@@ -242,7 +242,7 @@ class BootstrapTest {
     }
 
     private ServerConfig run(InitialCluster flags) throws IOException, InterruptedException {
-      ServerConfig config = Bootstrap.run(flags, null, this::settings);
+      ServerConfig config = Bootstrap.run(flags, null, this::settings, () -> {});
       NodeSupervisor started =
           new NodeSupervisor(config, (actor, cause) -> halts.add(actor + ": " + cause));
       node = started;

@@ -127,12 +127,7 @@ public abstract class Connection {
 
   /** Names a caller on this connection for operators. */
   public final ClientName nameOf(Proof proof, Policy policy) {
-    String principal = policy.callerOf(proof).owner();
-    String user =
-        shortened(
-            principal.isEmpty() && proof instanceof Proof.Certificate(var shown, _)
-                ? shown
-                : principal);
+    String user = shortened(userOf(proof, policy));
     ClientName known = name;
     if (known == null || !known.getUser().equals(user)) {
       known =
@@ -144,6 +139,14 @@ public abstract class Connection {
       name = known;
     }
     return known;
+  }
+
+  /** The principal, or the name in a certificate that belongs to no principal. */
+  public static String userOf(Proof proof, Policy policy) {
+    String principal = policy.callerOf(proof).owner();
+    return principal.isEmpty() && proof instanceof Proof.Certificate(var name, _)
+        ? name
+        : principal;
   }
 
   private static String shortened(String text) {

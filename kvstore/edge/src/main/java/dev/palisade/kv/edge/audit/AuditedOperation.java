@@ -5,6 +5,7 @@ import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.audit.AuditedAction.Kind;
+import dev.palisade.kv.edge.load.Subjects;
 import dev.palisade.kv.edge.wire.WireAccess;
 import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.kv.state.command.Limits;
@@ -21,7 +22,6 @@ import java.util.Locale;
  */
 public record AuditedOperation(
     Kind kind, Operation.RequestCase operation, ByteString subject, int others) {
-  private static final ByteString NOTHING = ByteString.EMPTY;
 
   /** The limit for what a stranger can write into the audit log with one call. */
   private static final int STRANGERS_SUBJECT_BYTES = 256;
@@ -35,71 +35,40 @@ public record AuditedOperation(
 
   /** Creates it for an operation. */
   public static AuditedOperation of(Operation operation) {
-    Operation.RequestCase request = operation.getRequestCase();
-    return switch (request) {
-      case PUT -> write(request, operation.getPut().getKey());
-      case DELETE -> write(request, operation.getDelete().getKey());
-      case TXN -> txn(operation.getTxn());
-      case GRANT -> write(request, operation.getGrant().getFenceBytes());
-      case RELEASE -> write(request, operation.getRelease().getGuard().getFenceBytes());
-      case DECLARE_EXTERNAL -> write(request, operation.getDeclareExternal().getFenceBytes());
-      case ACQUIRE -> write(request, operation.getAcquire().getLockBytes());
-      case LEAVE -> write(request, operation.getLeave().getLockBytes());
-      case PROCLAIM -> write(request, operation.getProclaim().getGuard().getFenceBytes());
-      case OPEN_SESSION, CLOSE_SESSION, GRANT_LEASE, REVOKE_LEASE, FENCED_REVOKE ->
-          write(request, NOTHING);
-      case DELETE_FENCE -> administration(request, operation.getDeleteFence().getFenceBytes());
-      case END_HOLDINGS -> administration(request, operation.getEndHoldings().getPrincipalBytes());
-      case PROTECT -> administration(request, operation.getProtect().getPrefix());
-      case UNPROTECT -> administration(request, operation.getUnprotect().getPrefix());
-      case SET_QUOTA -> administration(request, operation.getSetQuota().getPrefix());
-      case REMOVE_QUOTA -> administration(request, operation.getRemoveQuota().getPrefix());
-      case COMPACT -> administration(request, NOTHING);
-      case CHANGE_ACCESS ->
-          administration(request, WireAccess.subject(operation.getChangeAccess()));
-      case GET -> read(request, operation.getGet().getKey());
-      case RANGE -> read(request, operation.getRange().getKey());
-      case CHECK -> read(request, operation.getCheck().getFenceBytes());
-      case AWAIT -> read(request, operation.getAwait().getLockBytes());
-      case OBSERVE -> read(request, operation.getObserve().getLockBytes());
-      case FENCE_HISTORY -> read(request, operation.getFenceHistory().getFenceBytes());
-      case LIST_PLACES -> read(request, operation.getListPlaces().getLockBytes());
-      case LIST_FENCES,
-          KEEP_ALIVE,
-          RENEW_LEASES,
-          LEASE_TIME_TO_LIVE,
-          LIST_LEASES,
-          LIST_ACCESS,
-          LIST_QUOTAS,
-          WHO,
-          REQUEST_NOT_SET ->
-          read(request, NOTHING);
+    ByteString subject =
+        operation.hasChangeAccess()
+            ? WireAccess.subject(operation.getChangeAccess())
+            : Subjects.of(operation);
+    int others = operation.hasTxn() ? othersIn(operation.getTxn()) : 0;
+    return new AuditedOperation(kindOf(operation), operation.getRequestCase(), subject, others);
+  }
+
+  private static Kind kindOf(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case DELETE_FENCE,
+          END_HOLDINGS,
+          PROTECT,
+          UNPROTECT,
+          SET_QUOTA,
+          REMOVE_QUOTA,
+          COMPACT,
+          CHANGE_ACCESS ->
+          Kind.ADMINISTRATION;
+      case PUT, DELETE, GRANT, RELEASE, DECLARE_EXTERNAL, ACQUIRE, LEAVE, PROCLAIM -> Kind.WRITE;
+      case OPEN_SESSION, CLOSE_SESSION, GRANT_LEASE, REVOKE_LEASE, FENCED_REVOKE -> Kind.WRITE;
+      case TXN -> operation.getTxn().hasRead() ? Kind.READ : Kind.WRITE;
+      case GET, RANGE, CHECK, AWAIT, OBSERVE, FENCE_HISTORY, WHO, REQUEST_NOT_SET -> Kind.READ;
+      case KEEP_ALIVE, RENEW_LEASES, LEASE_TIME_TO_LIVE -> Kind.READ;
+      case LIST_PLACES, LIST_FENCES, LIST_LEASES, LIST_ACCESS, LIST_QUOTAS -> Kind.READ;
     };
   }
 
-  private static AuditedOperation write(Operation.RequestCase request, ByteString subject) {
-    return new AuditedOperation(Kind.WRITE, request, subject, 0);
-  }
-
-  private static AuditedOperation administration(
-      Operation.RequestCase request, ByteString subject) {
-    return new AuditedOperation(Kind.ADMINISTRATION, request, subject, 0);
-  }
-
-  private static AuditedOperation read(Operation.RequestCase request, ByteString subject) {
-    return new AuditedOperation(Kind.READ, request, subject, 0);
-  }
-
-  private static AuditedOperation txn(TxnRequest txn) {
+  private static int othersIn(TxnRequest txn) {
     int count = 0;
     for (TxnRequest each : WireTxns.withNested(txn)) {
       count += each.getComparesCount() + each.getSuccessCount() + each.getFailureCount();
     }
-    return new AuditedOperation(
-        txn.hasRead() ? Kind.READ : Kind.WRITE,
-        Operation.RequestCase.TXN,
-        WireTxns.firstKey(txn),
-        Math.max(0, count - 1));
+    return Math.max(0, count - 1);
   }
 
   /** Records how it ended, if that is wanted. */
@@ -122,9 +91,9 @@ public record AuditedOperation(
     trail.add(
         new AuditedAction(
             as,
-            nameOf(proof, policy),
+            Connection.userOf(proof, policy),
             connection.from(),
-            operation.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+            nameOf(operation),
             subject.substring(0, length).toByteArray(),
             others,
             result.hasError() ? nameOf(error.getCode()) : "done",
@@ -133,16 +102,8 @@ public record AuditedOperation(
             hlcOf(result)));
   }
 
-  /** The principal, or the name in a certificate that belongs to no principal. */
-  private static String nameOf(Proof proof, Policy policy) {
-    String principal = policy.callerOf(proof).owner();
-    return principal.isEmpty() && proof instanceof Proof.Certificate(var name, _)
-        ? name
-        : principal;
-  }
-
-  private static String nameOf(ErrorCode code) {
-    return code.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  private static String nameOf(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static long revisionOf(Result.Builder result) {

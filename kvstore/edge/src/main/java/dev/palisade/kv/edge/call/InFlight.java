@@ -122,7 +122,7 @@ public abstract class InFlight implements QueuedOperation {
     isInPipeline = true;
     times.begun(now);
     calls.began(this);
-    counts().admitted(now - times.arrivedNanos);
+    counts().untilAdmitted().record(now - times.arrivedNanos);
     start(proposals);
   }
 

@@ -90,7 +90,7 @@ public abstract class Reading extends InFlight implements PendingRead {
   @Override
   public void confirmed(NodeId leader, long term) {
     ledBy(leader, term);
-    counts().confirmed(ageNanos());
+    counts().untilConfirmed().record(ageNanos());
     times().confirmed(nowNanos());
   }
 

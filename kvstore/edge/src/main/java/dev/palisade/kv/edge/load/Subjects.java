@@ -5,11 +5,11 @@ import dev.palisade.kv.edge.wire.WireTxns;
 import dev.palisade.proto.kv.Operation;
 
 /** Names what an operation is about, for observers. */
-final class Subjects {
+public final class Subjects {
   private Subjects() {}
 
   /** A key, or the name of a fence or a lock; empty if it has none. Copies nothing. */
-  static ByteString of(Operation operation) {
+  public static ByteString of(Operation operation) {
     return switch (operation.getRequestCase()) {
       case PUT -> operation.getPut().getKey();
       case GET -> operation.getGet().getKey();

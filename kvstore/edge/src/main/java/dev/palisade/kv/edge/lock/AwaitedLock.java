@@ -16,12 +16,7 @@ public final class AwaitedLock extends LockWaiter {
   private final AwaitRequest request;
 
   public AwaitedLock(Operation operation, Arrival arrival, Reads reads, LockWaiters waiters) {
-    super(
-        operation,
-        Integer.toUnsignedLong(operation.getAwait().getAtMostMillis()),
-        arrival,
-        reads,
-        waiters);
+    super(operation, operation.getAwait().getAtMostMillis(), arrival, reads, waiters);
     request = operation.getAwait();
   }
 

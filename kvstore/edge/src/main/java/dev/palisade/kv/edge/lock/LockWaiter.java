@@ -35,12 +35,12 @@ abstract class LockWaiter extends Reading {
   private final AtomicReference<@Nullable Admission> room;
 
   LockWaiter(
-      Operation operation, long atMostMillis, Arrival arrival, Reads reads, LockWaiters waiters) {
+      Operation operation, int atMostMillis, Arrival arrival, Reads reads, LockWaiters waiters) {
     super(operation, arrival, reads);
     this.waiters = waiters;
-    long answer = nowNanos() + atMostMillis * 1_000_000;
+    long answer = nowNanos() + Integer.toUnsignedLong(atMostMillis) * 1_000_000;
     answerNanos = answer - deadlineNanos() < 0 ? answer : deadlineNanos();
-    mayWait = atMostMillis > 0;
+    mayWait = atMostMillis != 0;
     room = new AtomicReference<>(admission());
   }
 

@@ -16,12 +16,7 @@ public final class ObservedLock extends LockWaiter {
   private final ObserveRequest request;
 
   public ObservedLock(Operation operation, Arrival arrival, Reads reads, LockWaiters waiters) {
-    super(
-        operation,
-        Integer.toUnsignedLong(operation.getObserve().getAtMostMillis()),
-        arrival,
-        reads,
-        waiters);
+    super(operation, operation.getObserve().getAtMostMillis(), arrival, reads, waiters);
     request = operation.getObserve();
   }
 

@@ -86,9 +86,9 @@ public final class CallTimes {
   /** Counts how long the stages took that end with its answer. */
   void answered(OperationCounts counts, long nowNanos) {
     if (appliedNanos != NEVER) {
-      counts.answered(nowNanos - appliedNanos);
+      counts.untilAnswered().record(nowNanos - appliedNanos);
       if (confirmedNanos != NEVER) {
-        counts.read(appliedNanos - confirmedNanos);
+        counts.untilRead().record(appliedNanos - confirmedNanos);
       }
     }
   }

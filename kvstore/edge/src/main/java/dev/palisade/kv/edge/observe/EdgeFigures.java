@@ -10,6 +10,8 @@ package dev.palisade.kv.edge.observe;
  * @param pipeline what the operations cost that the replica works on; the limit adapts
  * @param waiting operations that wait to begin
  * @param watching the watches of clients
+ * @param forwardedCalls sent to a leader since the start of the node; each attempt counts
+ * @param callsOfFollowers taken from followers since then
  */
 public record EdgeFigures(
     Share operations,
@@ -18,7 +20,9 @@ public record EdgeFigures(
     Share answerBytes,
     Share pipeline,
     long waiting,
-    Watching watching) {
+    Watching watching,
+    long forwardedCalls,
+    long callsOfFollowers) {
   /**
    * How many watches are open.
    *

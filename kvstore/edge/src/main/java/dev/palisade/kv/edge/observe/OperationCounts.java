@@ -71,31 +71,6 @@ public final class OperationCounts {
     of(kind).times.record(nanos);
   }
 
-  /** The replica got an operation this long after its arrival. */
-  public void admitted(long nanos) {
-    untilAdmitted.record(nanos);
-  }
-
-  /** A mutation was proposed this long after its arrival. */
-  public void proposed(long nanos) {
-    untilProposed.record(nanos);
-  }
-
-  /** A majority confirmed the leader for a read this long after its arrival. */
-  public void confirmed(long nanos) {
-    untilConfirmed.record(nanos);
-  }
-
-  /** The state was read this long after the confirmation. */
-  void read(long nanos) {
-    untilRead.record(nanos);
-  }
-
-  /** The result was given to the connection this long after the state machine had it. */
-  void answered(long nanos) {
-    untilAnswered.record(nanos);
-  }
-
   /** How many of this kind have arrived. */
   public long arrivedOf(RequestCase kind) {
     return of(kind).arrived.get();
@@ -109,6 +84,19 @@ public final class OperationCounts {
   /** How many of this kind ended for this reason, refused ones included. */
   public long failedOf(RequestCase kind, ErrorCode reason) {
     return of(kind).failed(reason).get();
+  }
+
+  /** The same for all kinds together. */
+  public long failedWith(ErrorCode reason) {
+    return KINDS.stream().mapToLong(kind -> failedOf(kind, reason)).sum();
+  }
+
+  /** How many ended with an error. Clients sometimes ask followers, which does not count. */
+  public long failures() {
+    return ERRORS.stream()
+        .filter(reason -> reason != ErrorCode.NOT_LEADER)
+        .mapToLong(this::failedWith)
+        .sum();
   }
 
   /** How long admitted operations of this kind took, whatever their result. */

@@ -5,6 +5,7 @@ import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
+import dev.palisade.kv.edge.read.RangeReader.LongRead;
 import dev.palisade.kv.edge.wire.WireAccess;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.Holding;
@@ -38,8 +39,10 @@ public final class AccessLookup extends Reading {
     Policy policy = state().policy();
     if (isList) {
       StateView view = state().view();
+      long version = state().accessVersion();
+      List<Holding> holdings = state().holdings();
       lookups.readLong(
-          connection(), view, new ListRead(policy, state().accessVersion(), state().holdings()));
+          connection(), view, LongRead.of(_ -> list(policy, version, holdings), this::listFailed));
     } else if (!hasRoom(true)) {
       end(WireErrors.answersWait());
     } else if (claim()) {
@@ -48,33 +51,18 @@ public final class AccessLookup extends Reading {
   }
 
   /** Lists the roles and principals as of the moment when the read became ready. */
-  private final class ListRead implements RangeReader.LongRead {
-    private final Policy policy;
-    private final long version;
-    private final List<Holding> holdings;
-
-    ListRead(Policy policy, long version, List<Holding> holdings) {
-      this.version = version;
-      this.holdings = holdings;
-      this.policy = policy;
+  private void list(Policy policy, long version, List<Holding> holdings) {
+    if (!hasRoom(false)) {
+      end(WireErrors.answersWait());
+    } else if (claim()) {
+      acknowledge(
+          Result.newBuilder().setListAccess(WireAccess.list(policy, holdings).setVersion(version)));
     }
+    lookups.longReadEnded();
+  }
 
-    @Override
-    public void run(StateView view, Runnable pause) {
-      if (!hasRoom(false)) {
-        end(WireErrors.answersWait());
-      } else if (claim()) {
-        acknowledge(
-            Result.newBuilder()
-                .setListAccess(WireAccess.list(policy, holdings).setVersion(version)));
-      }
-      lookups.longReadEnded();
-    }
-
-    @Override
-    public void failed(String why) {
-      end(WireErrors.overloaded(why));
-      lookups.longReadEnded();
-    }
+  private void listFailed(String why) {
+    end(WireErrors.overloaded(why));
+    lookups.longReadEnded();
   }
 }

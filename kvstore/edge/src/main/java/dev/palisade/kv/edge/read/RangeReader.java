@@ -2,6 +2,7 @@ package dev.palisade.kv.edge.read;
 
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.state.StateView;
+import java.util.function.Consumer;
 
 /**
  * Runs reads that may take long on another thread than the applying one. Each sees the state as it
@@ -37,5 +38,20 @@ public interface RangeReader {
 
     /** The read did not run or failed: tells the caller. */
     void failed(String why);
+
+    /** A read that never pauses. */
+    static LongRead of(Consumer<StateView> read, Consumer<String> failed) {
+      return new LongRead() {
+        @Override
+        public void run(StateView view, Runnable pause) {
+          read.accept(view);
+        }
+
+        @Override
+        public void failed(String why) {
+          failed.accept(why);
+        }
+      };
+    }
   }
 }

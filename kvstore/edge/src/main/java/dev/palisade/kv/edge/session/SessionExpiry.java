@@ -1,12 +1,8 @@
 package dev.palisade.kv.edge.session;
 
-import dev.palisade.kv.edge.node.InternalCommand;
-import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
-import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.raft.Invariant;
-import dev.palisade.raft.replica.PendingProposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,10 +81,5 @@ public final class SessionExpiry {
       heardNanos.computeIfPresent(
           session, (_, heard) -> heard + Math.clamp(nowNanos - heard, 0, byNanos));
     }
-  }
-
-  /** The command that expires these sessions. */
-  public static PendingProposal<Outcome> expiry(List<Long> sessions, long deadlineNanos) {
-    return new InternalCommand(new Command.ExpireSessions(sessions), deadlineNanos, () -> {});
   }
 }

@@ -273,10 +273,6 @@ final class Watch {
     told = revision;
   }
 
-  void sendEnd(Error why) {
-    stream.sendEnd(this, why);
-  }
-
   private WatchItem.Builder item() {
     return WatchItem.newBuilder().setWatch(id);
   }

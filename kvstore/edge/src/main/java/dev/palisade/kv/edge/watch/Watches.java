@@ -263,7 +263,8 @@ public final class Watches {
 
   void end(Watch watch, Error why) {
     if (!watch.hasEnded()) {
-      watch.sendEnd(VisibleResult.of(why, state.get().policy(), watch.stream().proof()));
+      WatchStream stream = watch.stream();
+      stream.sendEnd(watch, VisibleResult.of(why, policy(), stream.proof()));
       remove(watch);
     }
   }

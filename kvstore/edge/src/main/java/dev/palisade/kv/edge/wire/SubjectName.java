@@ -2,12 +2,11 @@ package dev.palisade.kv.edge.wire;
 
 import java.text.Normalizer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
@@ -103,16 +102,10 @@ public record SubjectName(List<String> parts) {
   }
 
   private SubjectName reversed() {
-    List<String> reversed = new ArrayList<>(parts);
-    Collections.reverse(reversed);
-    return new SubjectName(List.copyOf(reversed));
+    return new SubjectName(List.copyOf(parts.reversed()));
   }
 
   private static List<String> matches(Pattern pattern, String text) {
-    List<String> found = new ArrayList<>();
-    for (Matcher matcher = pattern.matcher(text); matcher.find(); ) {
-      found.add(matcher.group());
-    }
-    return found;
+    return pattern.matcher(text).results().map(MatchResult::group).toList();
   }
 }

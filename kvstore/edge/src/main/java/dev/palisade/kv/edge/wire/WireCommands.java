@@ -229,19 +229,16 @@ public final class WireCommands {
   }
 
   private static Command acquire(AcquireRequest acquire) {
-    LockShare share =
+    LockShare.Mode mode =
         switch (acquire.getMode()) {
-          case EXCLUSIVE ->
-              new LockShare(LockShare.Mode.EXCLUSIVE, acquire.getPermits(), acquire.getLimit());
-          case SHARED ->
-              new LockShare(LockShare.Mode.SHARED, acquire.getPermits(), acquire.getLimit());
-          case PERMITS -> {
-            long permits = acquire.getPermits() == 0 ? 1 : acquire.getPermits();
-            yield new LockShare(LockShare.Mode.PERMITS, permits, acquire.getLimit());
-          }
+          case EXCLUSIVE -> LockShare.Mode.EXCLUSIVE;
+          case SHARED -> LockShare.Mode.SHARED;
+          case PERMITS -> LockShare.Mode.PERMITS;
           case UNRECOGNIZED ->
               throw new IllegalArgumentException("unknown lock mode " + acquire.getModeValue());
         };
+    boolean takesOne = mode == LockShare.Mode.PERMITS && acquire.getPermits() == 0;
+    LockShare share = new LockShare(mode, takesOne ? 1 : acquire.getPermits(), acquire.getLimit());
     return new Command.Acquire(
         acquire.getLock(), acquire.getLease(), acquire.getHolder(), share, acquire.getOnlyIfFree());
   }

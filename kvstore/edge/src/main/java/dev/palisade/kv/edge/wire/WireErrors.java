@@ -232,20 +232,12 @@ public final class WireErrors {
 
   /** No majority of the members answered. */
   public static Error noQuorum(String message, Error.Outcome outcome) {
-    return Error.newBuilder()
-        .setCode(ErrorCode.NO_QUORUM)
-        .setMessage(message)
-        .setOutcome(outcome)
-        .build();
+    return error(ErrorCode.NO_QUORUM, message, outcome).build();
   }
 
   /** The deadline passed first. */
   public static Error deadline(String message, Error.Outcome outcome) {
-    return Error.newBuilder()
-        .setCode(ErrorCode.DEADLINE)
-        .setMessage(message)
-        .setOutcome(outcome)
-        .build();
+    return error(ErrorCode.DEADLINE, message, outcome).build();
   }
 
   /** The leader refused a membership change. */
@@ -255,10 +247,10 @@ public final class WireErrors {
 
   /** The outcome of a membership change is unknown. */
   public static Error changeUnknown(String why) {
-    return Error.newBuilder()
-        .setCode(ErrorCode.NODE_FAILED)
-        .setMessage("the membership may or may not be changed: " + why)
-        .setOutcome(Error.Outcome.UNKNOWN)
+    return error(
+            ErrorCode.NODE_FAILED,
+            "the membership may or may not be changed: " + why,
+            Error.Outcome.UNKNOWN)
         .build();
   }
 
@@ -328,7 +320,11 @@ public final class WireErrors {
   }
 
   private static Error.Builder refused(ErrorCode code, String message) {
-    return Error.newBuilder().setCode(code).setMessage(message).setOutcome(Error.Outcome.REFUSED);
+    return error(code, message, Error.Outcome.REFUSED);
+  }
+
+  private static Error.Builder error(ErrorCode code, String message, Error.Outcome outcome) {
+    return Error.newBuilder().setCode(code).setMessage(message).setOutcome(outcome);
   }
 
   private static String show(byte[] bytes) {

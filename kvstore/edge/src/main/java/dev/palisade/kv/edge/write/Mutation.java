@@ -165,7 +165,7 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     times().proposed(stages);
     proposedTerm = term;
     ledIn(term);
-    counts().proposed(stages.proposedNanos() - arrivedNanos());
+    counts().untilProposed().record(stages.proposedNanos() - arrivedNanos());
   }
 
   @Override

@@ -2,10 +2,7 @@ package dev.palisade.kv.edge.write;
 
 import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.admission.Connection;
-import dev.palisade.kv.edge.call.Arrival;
-import dev.palisade.kv.edge.call.Calls;
 import dev.palisade.kv.edge.call.Reply;
-import dev.palisade.kv.edge.forward.Forwarder;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LockWaiters;
 import dev.palisade.kv.state.KvStateMachine;
@@ -13,7 +10,6 @@ import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
 import dev.palisade.kv.state.keys.PairSource;
 import dev.palisade.proto.kv.Error;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.Origin;
 import dev.palisade.raft.replica.AwaitedEntry;
 import dev.palisade.raft.replica.Replica;
@@ -22,11 +18,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the mutations of clients, and proposes what they propose by themselves: the steps of a
+ * What the mutations of clients need of this node, also to propose by themselves: the steps of a
  * compaction, and a command whose answer was not short. Thread-safe.
  */
 public final class Mutations {
-  private final Calls calls;
   private final Replica<Outcome> replica;
   private final Supplier<KvStateMachine> state;
   private final AnswerMemory memory;
@@ -34,34 +29,16 @@ public final class Mutations {
   private final LockWaiters lockWaiters;
 
   public Mutations(
-      Calls calls,
       Replica<Outcome> replica,
       Supplier<KvStateMachine> state,
       AnswerMemory memory,
       Leases leases,
       LockWaiters lockWaiters) {
-    this.calls = calls;
     this.replica = replica;
     this.state = state;
     this.memory = memory;
     this.leases = leases;
     this.lockWaiters = lockWaiters;
-  }
-
-  /** The mutation for an operation that was admitted. */
-  Mutation create(Operation operation, ProposalPlan plan, Arrival arrival) {
-    Mutation mutation = new Mutation(operation, plan, arrival, calls, this);
-    mutation.admitted(operation, arrival.nowNanos());
-    return mutation;
-  }
-
-  /** The same at a follower. */
-  ForwardedMutation createForwarded(
-      Operation operation, ProposalPlan plan, Arrival arrival, Forwarder forwarder) {
-    ForwardedMutation mutation =
-        new ForwardedMutation(operation, plan, arrival, calls, forwarder, this);
-    mutation.admitted(operation, arrival.nowNanos());
-    return mutation;
   }
 
   /** A mark by which this node recognizes a command in the log. */

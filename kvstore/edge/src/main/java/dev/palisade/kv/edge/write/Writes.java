@@ -94,7 +94,9 @@ public final class Writes {
     if (!calls.admit(operation, plan.countedBytes(), arrival.reply())) {
       return;
     }
-    ForwardedMutation mutation = mutations.createForwarded(operation, plan, arrival, forwarder);
+    ForwardedMutation mutation =
+        new ForwardedMutation(operation, plan, arrival, calls, forwarder, mutations);
+    mutation.admitted(operation, arrival.nowNanos());
     if (!mayAnswerLong(plan) || mutation.reserve()) {
       calls.submit(mutation, arrival);
     }
@@ -133,7 +135,8 @@ public final class Writes {
     if (once != null) {
       sessions.heard(once.session(), arrival.nowNanos());
     }
-    Mutation mutation = mutations.create(operation, plan, arrival);
+    Mutation mutation = new Mutation(operation, plan, arrival, calls, mutations);
+    mutation.admitted(operation, arrival.nowNanos());
     if (mayAnswerLong(plan) && arrival.reply().ofFollower() == null && !mutation.reserve()) {
       return;
     }

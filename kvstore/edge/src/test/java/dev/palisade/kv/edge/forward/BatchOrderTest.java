@@ -119,7 +119,7 @@ class BatchOrderTest {
 
     assertThat(results(client, 2).getLast().hasPut()).isTrue();
     assertRefused(results(client, 2).getFirst(), ErrorCode.OVERLOADED);
-    assertThat(follower.edge.forwardedCalls()).isEqualTo(2);
+    assertThat(follower.edge.figures().forwardedCalls()).isEqualTo(2);
   }
 
   @Test
@@ -143,7 +143,7 @@ class BatchOrderTest {
     follower.forwards = true;
 
     assertRefused(results(client, 3).get(1), ErrorCode.DEADLINE);
-    assertThat(follower.edge.forwardedCalls()).isOne();
+    assertThat(follower.edge.figures().forwardedCalls()).isOne();
   }
 
   @Test

@@ -100,8 +100,8 @@ class ForwardingTest {
 
     assertThat(calls).extracting(call -> call.result().getPut().getRevision()).isSorted();
     assertThat(cluster.frames).hasSize(1);
-    assertThat(follower.edge.forwardedCalls()).isEqualTo(100);
-    assertThat(leader.edge.callsOfFollowers()).isEqualTo(100);
+    assertThat(follower.edge.figures().forwardedCalls()).isEqualTo(100);
+    assertThat(leader.edge.figures().callsOfFollowers()).isEqualTo(100);
   }
 
   @Test
@@ -143,7 +143,7 @@ class ForwardingTest {
     follower.sends = other.sends = _ -> true;
 
     assertThat(call.result().getPut().getRevision()).isEqualTo(2);
-    assertThat(follower.edge.forwardedCalls()).isEqualTo(1);
+    assertThat(follower.edge.figures().forwardedCalls()).isEqualTo(1);
     assertWrittenOnce();
   }
 
@@ -270,7 +270,7 @@ class ForwardingTest {
     }
     cluster.settle();
 
-    assertThat(leader.edge.callsOfFollowers()).isZero();
+    assertThat(leader.edge.figures().callsOfFollowers()).isZero();
   }
 
   @Test
@@ -289,7 +289,7 @@ class ForwardingTest {
     leader.applies = true;
     cluster.pass(100);
 
-    assertThat(leader.edge.callsOfFollowers()).isEqualTo(1);
+    assertThat(leader.edge.figures().callsOfFollowers()).isEqualTo(1);
     assertThat(leader.state().compactedRevision()).isZero();
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.OneNode;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.forward.ThreeNodes.Call;
@@ -35,7 +36,9 @@ class WaitingCallersTest {
           new EdgeSettings.Most(8, 1 << 20),
           256 << 10,
           500,
-          0);
+          0,
+          0,
+          ClientLimits.STANDARD);
 
   private final ThreeNodes cluster = new ThreeNodes(FeatureLevel.newest(), SMALL);
   private final Node leader = cluster.leader();
@@ -74,7 +77,7 @@ class WaitingCallersTest {
     cluster.pass(1_000);
     assertThat(calls).noneMatch(Call::isAnswered);
     assertThat(follower.edge.figures().waiting()).isEqualTo(100);
-    assertThat(follower.edge.forwardedCalls()).isBetween(9L, 8L + 50);
+    assertThat(follower.edge.figures().forwardedCalls()).isBetween(9L, 8L + 50);
     leader.applies = true;
 
     assertThat(calls).allMatch(each -> each.result().hasPut());

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Keys;
 import dev.palisade.proto.kv.DeleteRequest;
@@ -27,7 +28,13 @@ class PreviousVersionsTest {
   private final OneNode node =
       OneNode.leading(
           new EdgeSettings(
-              OneNode.SETTINGS.inFlight(), OneNode.SETTINGS.waiting(), 8 << 20, 500, 0));
+              OneNode.SETTINGS.inFlight(),
+              OneNode.SETTINGS.waiting(),
+              8 << 20,
+              500,
+              0,
+              0,
+              ClientLimits.STANDARD));
 
   private final TestClient client = new TestClient(node);
   private final TestWatcher watcher = new TestWatcher(node);

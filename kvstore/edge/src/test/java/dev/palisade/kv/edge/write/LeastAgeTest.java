@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.Operation;
@@ -21,7 +22,13 @@ class LeastAgeTest {
   private final OneNode node =
       OneNode.leading(
           new EdgeSettings(
-              OneNode.SETTINGS.inFlight(), OneNode.SETTINGS.waiting(), 32 << 20, 500, 5, 60));
+              OneNode.SETTINGS.inFlight(),
+              OneNode.SETTINGS.waiting(),
+              32 << 20,
+              500,
+              5,
+              60,
+              ClientLimits.STANDARD));
   private final TestClient client = new TestClient(node);
 
   LeastAgeTest() throws IOException {}

@@ -14,7 +14,6 @@ import dev.palisade.proto.kv.WhoRequest;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.replica.Replica;
-import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -65,14 +64,12 @@ final class LeaderAction<R> {
   }
 
   void run(OperatorRequest.Builder request, Function<OperatorAnswer, R> answerOf) {
-    Deadline deadline = call.caller().deadline();
-    long millis = deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     node.edge()
         .adminRequests()
         .run(
             request.build(),
             call.caller().proof(),
-            Math.min(millis, Integer.MAX_VALUE),
+            call.caller().timeoutMillis(),
             done -> {
               if (done.hasError()) {
                 failed(request, done.getError());

@@ -2,6 +2,7 @@ package dev.palisade.kv.etcd.gateway;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.PieceSink;
 import dev.palisade.kv.http.Exchange;
 import dev.palisade.kv.http.Page;
@@ -94,7 +95,7 @@ final class JsonCall extends ServerCall<InputStream, InputStream> implements Exc
     if (body.add(part)) {
       deliver();
     } else {
-      fail(JsonRequests.tooLarge().getStatus());
+      fail(EtcdErrors.requestTooLarge().getStatus());
     }
   }
 

@@ -61,10 +61,6 @@ final class JsonRequests {
     }
   }
 
-  static StatusRuntimeException tooLarge() {
-    return EtcdErrors.known(Status.INVALID_ARGUMENT, "request is too large");
-  }
-
   private Message message(Message.Builder message, int depth) throws IOException {
     if (depth > MOST_DEPTH) {
       throw invalid("it is nested more than %d messages deep".formatted(MOST_DEPTH));
@@ -101,7 +97,7 @@ final class JsonRequests {
 
   private Object value(Message.Builder of, FieldDescriptor field, int depth) throws IOException {
     if (++values > MOST_VALUES) {
-      throw tooLarge();
+      throw EtcdErrors.requestTooLarge();
     }
     return switch (field.getType()) {
       case MESSAGE -> message(of.newBuilderForField(field), depth + 1);

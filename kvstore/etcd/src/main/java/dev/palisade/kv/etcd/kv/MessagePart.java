@@ -22,7 +22,9 @@ public interface MessagePart {
   long foundBytes();
 
   /** Its size, once all parts are measured. */
-  long length();
+  default long length() {
+    return foundBytes();
+  }
 
   /** Its next bytes, of which there may be none yet. */
   ByteString read(StateView view);

@@ -50,11 +50,6 @@ final class PairsPart implements MessagePart {
   }
 
   @Override
-  public long length() {
-    return length;
-  }
-
-  @Override
   public ByteString read(StateView view) {
     Invariant.check(!pairs.hasEnded(), "a range has the pairs that were measured");
     List<KeyValue> piece =

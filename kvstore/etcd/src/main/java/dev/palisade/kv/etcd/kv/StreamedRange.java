@@ -5,7 +5,7 @@ import dev.palisade.kv.edge.read.LongAnswer;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
-import dev.palisade.kv.etcd.call.LongMessage;
+import dev.palisade.kv.etcd.call.JoinedFragments;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.keys.DeferredPairs;
@@ -69,25 +69,11 @@ final class StreamedRange {
   /** Each piece is a long message, so a client that stalls loses only this call. */
   private void send(RangeResponse piece) {
     ByteString bytes = messageOf(piece).toByteString();
-    out.send(new Ready(bytes), piece.hasHeader() ? call::complete : readPiece);
+    out.send(
+        new JoinedFragments(bytes, 0, () -> {}), piece.hasHeader() ? call::complete : readPiece);
   }
 
   private static RangeStreamResponse messageOf(RangeResponse piece) {
     return RangeStreamResponse.newBuilder().setRangeResponse(piece).build();
-  }
-
-  private record Ready(ByteString bytes) implements LongMessage {
-    @Override
-    public int length() {
-      return bytes.size();
-    }
-
-    @Override
-    public void pull(Receiver receiver) {
-      receiver.piece(bytes);
-    }
-
-    @Override
-    public void close() {}
   }
 }

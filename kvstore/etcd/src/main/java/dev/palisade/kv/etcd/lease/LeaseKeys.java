@@ -81,11 +81,6 @@ final class LeaseKeys implements MessagePart {
   }
 
   @Override
-  public long length() {
-    return length;
-  }
-
-  @Override
   public ByteString read(StateView view) {
     List<byte[]> keys = next(view);
     Invariant.check(!keys.isEmpty(), "a lease has the keys that were measured");

@@ -11,22 +11,21 @@ import dev.palisade.proto.kv.WatchRequest;
 import dev.palisade.proto.kv.WatchResponse;
 import dev.palisade.proto.kv.WatchStart;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Watches some keys for a call that waits, with its caller's rights. The edge never calls the
  * listener directly, so the listener may use the edge. Only for the thread that serves clients.
  */
 final class KeyWatch implements WatchSink {
-  /** Gets nothing after {@link #close}. */
-  interface Listener {
-    /** Whether it takes changes now. */
-    boolean isReady();
-
-    void changed(WatchEvent event);
-
-    /** The watch was refused, or cannot continue; it is closed. */
-    void ended(Error why);
-  }
+  /**
+   * Gets nothing after {@link #close}.
+   *
+   * @param isReady whether it takes changes now
+   * @param ended the watch was refused, or cannot continue; it is closed
+   */
+  record Listener(BooleanSupplier isReady, Consumer<WatchEvent> changed, Consumer<Error> ended) {}
 
   private final EtcdNode node;
   private final Listener listener;
@@ -59,7 +58,7 @@ final class KeyWatch implements WatchSink {
 
   @Override
   public boolean isReady() {
-    return undelivered == 0 && listener.isReady();
+    return undelivered == 0 && listener.isReady().getAsBoolean();
   }
 
   @Override
@@ -85,12 +84,12 @@ final class KeyWatch implements WatchSink {
     for (WatchItem item : response.getItemsList()) {
       for (WatchEvent event : item.getRevision().getEventsList()) {
         if (!isClosed) {
-          listener.changed(event);
+          listener.changed().accept(event);
         }
       }
       if (item.hasEnded() && !isClosed) {
         close();
-        listener.ended(item.getEnded());
+        listener.ended().accept(item.getEnded());
       }
     }
     if (!isClosed) {

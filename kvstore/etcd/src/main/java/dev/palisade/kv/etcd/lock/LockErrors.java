@@ -44,10 +44,9 @@ final class LockErrors {
 
   /** The lease may live. Only the client knows whether it still wants the lock. */
   static StatusRuntimeException lostPlace() {
-    return Status.UNAVAILABLE
-        .withDescription(
-            "palisade: the key that this call shared with another was deleted; repeat the call")
-        .asRuntimeException();
+    return EtcdErrors.own(
+        Status.UNAVAILABLE,
+        "the key that this call shared with another was deleted; repeat the call");
   }
 
   static StatusRuntimeException notLeader() {

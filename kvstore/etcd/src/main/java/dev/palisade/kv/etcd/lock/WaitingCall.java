@@ -115,7 +115,9 @@ final class WaitingCall<R> {
       Runnable readAgain) {
     stopWatching();
     if (!isOver) {
-      KeyWatch next = new KeyWatch(node, caller, new Changes(changed, readAgain));
+      var listener =
+          new KeyWatch.Listener(client::isReady, changed, why -> watchEnded(why, readAgain));
+      KeyWatch next = new KeyWatch(node, caller, listener);
       watch = next;
       next.start(keys, afterRevision);
     }
@@ -186,36 +188,15 @@ final class WaitingCall<R> {
     }
   }
 
-  private final class Changes implements KeyWatch.Listener {
-    private final Consumer<WatchEvent> changed;
-    private final Runnable readAgain;
+  /** At the limit of watches the call fails: reading again and again would be polling. */
+  private void watchEnded(Error why, Runnable readAgain) {
+    if (why.getCode() == ErrorCode.COMPACTED) {
+      readAgain.run();
+    } else if (why.getCode() != ErrorCode.OVERLOADED && outlasts(why)) {
+      afterPause(readAgain);
 
-    Changes(Consumer<WatchEvent> changed, Runnable readAgain) {
-      this.changed = changed;
-      this.readAgain = readAgain;
-    }
-
-    @Override
-    public boolean isReady() {
-      return client.isReady();
-    }
-
-    @Override
-    public void changed(WatchEvent event) {
-      changed.accept(event);
-    }
-
-    /** At the limit of watches the call fails: reading again and again would be polling. */
-    @Override
-    public void ended(Error why) {
-      if (why.getCode() == ErrorCode.COMPACTED) {
-        readAgain.run();
-      } else if (why.getCode() != ErrorCode.OVERLOADED && outlasts(why)) {
-        afterPause(readAgain);
-
-      } else {
-        fail(why);
-      }
+    } else {
+      fail(why);
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.JoinedFragments;
 import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.proto.etcd.WatchCreateRequest;
 import dev.palisade.proto.etcd.WatchRequest;

@@ -9,15 +9,10 @@ import io.grpc.stub.StreamObserver;
 
 /** The service Watch. It runs on the thread that serves clients. */
 public final class EtcdWatches extends WatchGrpc.WatchImplBase {
-  private static final long USUAL_PROGRESS_MILLIS = 5_000;
 
   private final EtcdNode node;
   private final long progressMillis;
   private final SharedEvents events;
-
-  public EtcdWatches(EtcdNode node) {
-    this(node, USUAL_PROGRESS_MILLIS);
-  }
 
   /** Tells the revision this often to quiet watches that ask for it. */
   public EtcdWatches(EtcdNode node, long progressMillis) {

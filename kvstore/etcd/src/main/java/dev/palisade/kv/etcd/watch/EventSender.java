@@ -1,6 +1,7 @@
 package dev.palisade.kv.etcd.watch;
 
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.JoinedFragments;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.etcd.watch.SharedEvents.Events;
 import dev.palisade.proto.etcd.Event;

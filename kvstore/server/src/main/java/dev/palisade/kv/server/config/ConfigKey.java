@@ -11,6 +11,8 @@ import static dev.palisade.kv.server.config.SettingType.oneOf;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.server.memory.Budget;
 import dev.palisade.kv.state.command.RequestLimits;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -458,13 +460,8 @@ public enum ConfigKey {
 
   /** The setting with the name most similar to a wrong one. */
   static ConfigKey nearest(String name) {
-    ConfigKey nearest = NODE_ID;
-    for (ConfigKey each : List.of(values())) {
-      if (distance(each.key, name) < distance(nearest.key, name)) {
-        nearest = each;
-      }
-    }
-    return nearest;
+    return Collections.min(
+        List.of(values()), Comparator.comparingInt(each -> distance(each.key, name)));
   }
 
   /** Levenshtein's distance. */

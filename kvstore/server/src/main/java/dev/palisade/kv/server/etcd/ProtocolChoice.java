@@ -26,30 +26,16 @@ import java.util.List;
  * Lets one port speak HTTP/1 and HTTP/2, with or without TLS. The first bytes of a connection
  * decide: a client of HTTP/2 begins with a fixed preface.
  */
-final class ProtocolChoice {
+record ProtocolChoice(
+    ClientSecurity security,
+    ClientConnections connections,
+    PartialMessages partial,
+    Gateway gateway,
+    StartGate gate) {
   /**
    * Before it hears the server, a client sends only its hello of TLS, or its settings of HTTP/2.
    */
   private static final int MOST_HELD_BYTES = 4 << 10;
-
-  private final ClientSecurity security;
-  private final ClientConnections connections;
-  private final PartialMessages partial;
-  private final Gateway gateway;
-  private final StartGate gate;
-
-  ProtocolChoice(
-      ClientSecurity security,
-      ClientConnections connections,
-      PartialMessages partial,
-      Gateway gateway,
-      StartGate gate) {
-    this.security = security;
-    this.gate = gate;
-    this.connections = connections;
-    this.partial = partial;
-    this.gateway = gateway;
-  }
 
   ChannelHandler firstHandler(Negotiation negotiation) {
     return new FirstBytes(negotiation);

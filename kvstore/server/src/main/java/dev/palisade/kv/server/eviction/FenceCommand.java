@@ -65,19 +65,15 @@ record FenceCommand(List<String> words) {
       if (process != null) {
         process.destroyForcibly();
       }
-      delete(output);
+      if (output != null) {
+        output.toFile().delete();
+      }
     }
   }
 
   private static String beginning(Path output) throws IOException {
     try (var in = Files.newInputStream(output)) {
       return new String(in.readNBytes(MOST_OUTPUT), StandardCharsets.UTF_8).strip();
-    }
-  }
-
-  private static void delete(@Nullable Path file) {
-    if (file != null) {
-      file.toFile().delete();
     }
   }
 }

@@ -11,15 +11,7 @@ import dev.palisade.proto.kv.NodeEvent;
  * Remembers the calls that were refused or slow, and creates spans for those that are traced.
  * Thread-safe.
  */
-public final class CallEvents implements CallObserver {
-
-  private final RecentEvents events;
-  private final Tracing tracing;
-
-  public CallEvents(Observers observers) {
-    this.events = observers.recent();
-    this.tracing = observers.tracing();
-  }
+public record CallEvents(RecentEvents events, Tracing tracing) implements CallObserver {
 
   @Override
   public String begin(String traceParent) {

@@ -143,7 +143,7 @@ public final class DebugReport implements AutoCloseable {
 
   private synchronized Metrics metrics() {
     if (metrics == null) {
-      metrics = new Metrics(this::shown, ErrorStatus::codeName);
+      metrics = new Metrics(this::shown, ErrorStatus::codeName, List::of);
     }
     return metrics;
   }

@@ -40,10 +40,15 @@ public final class NodeEvents implements ReplicaListener {
    * @param removed runs when this node is no longer a member; must not block
    */
   public NodeEvents(
-      Leadership leadership, ClientLoop clients, Observers observers, Runnable removed) {
-    this.counts = observers.counts();
-    this.recent = observers.recent();
-    this.tracing = observers.tracing();
+      Leadership leadership,
+      ClientLoop clients,
+      EventCounts counts,
+      RecentEvents recent,
+      Tracing tracing,
+      Runnable removed) {
+    this.counts = counts;
+    this.recent = recent;
+    this.tracing = tracing;
     this.leadership = leadership;
     this.clients = clients;
     this.removed = removed;

@@ -2,7 +2,6 @@ package dev.palisade.kv.server.observe;
 
 import dev.palisade.kv.admin.ClientTraffic;
 import dev.palisade.kv.admin.EventCounts;
-import dev.palisade.kv.admin.ForwardedCalls;
 import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.StateReadings;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,30 +97,19 @@ public final class ServerFigures {
 
   /** Updates the limits in {@link #headroom}, once the applying thread has looked. */
   void askForLimits(NodeReadings now) {
-    node.replica()
-        .readForObserver(
-            new ObserverRead(
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HeadroomWatch.JOB.periodMillis()),
-                () ->
-                    limits =
-                        LimitUses.all(
-                            state.machine().usage(), node.replica().membership(), now, edge),
-                () -> {}));
+    look(
+        HeadroomWatch.JOB.periodMillis(),
+        machine -> limits = LimitUses.all(machine.usage(), node.replica().membership(), now, edge),
+        () -> {});
   }
 
   /** Passes on how full the fullest quota is, from 0 to 1, once the applying thread has looked. */
   void askForQuotas(DoubleConsumer answer) {
-    node.replica()
-        .readForObserver(
-            new ObserverRead(
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS),
-                () ->
-                    answer.accept(
-                        state.machine().quotas().stream()
-                            .mapToDouble(Quota::usedShare)
-                            .max()
-                            .orElse(0)),
-                () -> {}));
+    look(
+        LOOK_MILLIS,
+        machine ->
+            answer.accept(machine.quotas().stream().mapToDouble(Quota::usedShare).max().orElse(0)),
+        () -> {});
   }
 
   /** Some of the open watches. Call it in a turn that serves clients. */
@@ -142,19 +131,13 @@ public final class ServerFigures {
         loops.stream().map(LoopProbe::figures).toList(),
         jobs.figures(),
         traffic.get(),
-        new ForwardedCalls(edge.forwardedCalls(), edge.callsOfFollowers()),
         certificate);
   }
 
   /** What the state contains; null if it was busy for too long. */
   public StateReadings.@Nullable Counts counts() {
     CompletableFuture<StateReadings.@Nullable Counts> counted = new CompletableFuture<>();
-    node.replica()
-        .readForObserver(
-            new ObserverRead(
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS),
-                () -> counted.complete(countNow()),
-                () -> counted.complete(null)));
+    look(LOOK_MILLIS, machine -> counted.complete(countsOf(machine)), () -> counted.complete(null));
     try {
       return counted.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException busy) {
@@ -167,8 +150,13 @@ public final class ServerFigures {
     }
   }
 
-  private StateReadings.Counts countNow() {
-    KvStateMachine machine = state.machine();
+  private void look(long millis, Consumer<KvStateMachine> looked, Runnable missed) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    node.replica()
+        .readForObserver(new ObserverRead(deadline, () -> looked.accept(state.machine()), missed));
+  }
+
+  private static StateReadings.Counts countsOf(KvStateMachine machine) {
     return new StateReadings.Counts(
         machine.revision(),
         machine.compactedRevision(),

@@ -4,6 +4,7 @@ import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.access.Verb;
+import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.audit.AuditTrail;
 import dev.palisade.kv.edge.audit.AuditedAction;
 import io.grpc.Context;
@@ -246,13 +247,11 @@ public final class AccessGuard {
   private void record(GuardedCall<?, ?> call, Proof proof, Status status) {
 
     Policy now = policy.get();
-    String principal = now.callerOf(proof).owner();
     boolean isStranger = now.isEnforced() && !now.isKnown(now.callerOf(proof));
-    String shown = proof instanceof Proof.Certificate(var name, _) ? name : "";
     trail.add(
         new AuditedAction(
             isStranger ? AuditedAction.Kind.STRANGER : AuditedAction.Kind.ADMINISTRATION,
-            principal.isEmpty() ? shown : principal,
+            Connection.userOf(proof, now),
             call.connection().from(),
             String.valueOf(call.getMethodDescriptor().getBareMethodName()),
             new byte[0],

@@ -195,11 +195,6 @@ public final class ClientPort {
   private ServerServiceDefinition guarded(BindableService service) {
     ServerServiceDefinition bytes = MessageBytes.of(service.bindService());
     return ServerInterceptors.intercept(
-        bytes,
-        new OnceHeader(),
-        new ClusterHeader(),
-        new ConsoleHeader(),
-        access.interceptor(),
-        guard);
+        bytes, new OperationHeaders(), new ConsoleHeader(), access.interceptor(), guard);
   }
 }

@@ -26,12 +26,8 @@ public enum MethodRule {
   static {
     RULES.put("grpc.health.v1.Health", EVERYBODY);
     RULES.put("grpc.reflection.v1.ServerReflection", PRINCIPAL);
-    for (String service :
-        new String[] {
-          "Kv", "Fences", "Sessions", "Watches", "Leases", "Locks", "Access", "Quotas"
-        }) {
-      RULES.put("palisade.kv.v1." + service, BY_OPERATION);
-    }
+    put("palisade.kv.v1.", BY_OPERATION, "Kv", "Fences", "Sessions", "Watches");
+    put("palisade.kv.v1.", BY_OPERATION, "Leases", "Locks", "Access", "Quotas");
     RULES.put("palisade.kv.v1.Node/Status", PRINCIPAL);
     RULES.put("palisade.kv.v1.Node/StateHash", PRINCIPAL);
     RULES.put("palisade.kv.v1.Node/TransferLeadership", MEMBER);

@@ -2,6 +2,8 @@ package dev.palisade.kv.server.port;
 
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
@@ -16,10 +18,8 @@ import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -27,8 +27,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +48,7 @@ public final class Passwords implements PasswordChecks {
   private final Supplier<Policy> policy;
   private final Executor clients;
   private final int bcryptCost;
-  private final SecretKeySpec key = new SecretKeySpec(randomBytes(32), "HmacSHA256");
+  private final byte[] key = randomBytes(32);
   private final PasswordQueue waiting = new PasswordQueue();
   private final Worker thread;
 
@@ -201,16 +199,10 @@ public final class Passwords implements PasswordChecks {
   }
 
   private String digest(Login login, Credential.Hashed stored) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(key);
-      mac.update(stored.hash());
-      // A name may contain any separator.
-      String text = login.name().length() + ":" + login.name() + login.password();
-      return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no HMAC-SHA256", e);
-    }
+    // A name may contain any separator.
+    String text = login.name().length() + ":" + login.name() + login.password();
+    Hasher mac = Hashing.hmacSha256(key).newHasher();
+    return mac.putBytes(stored.hash()).putString(text, StandardCharsets.UTF_8).hash().toString();
   }
 
   private static byte[] randomBytes(int count) {

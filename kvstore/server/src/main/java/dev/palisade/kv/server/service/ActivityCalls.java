@@ -5,13 +5,12 @@ import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.admission.AnswerMemory;
 import dev.palisade.kv.edge.lock.HeldLocks;
 import dev.palisade.kv.edge.node.ObserverRead;
-import dev.palisade.kv.edge.read.RangeReader;
+import dev.palisade.kv.edge.read.RangeReader.LongRead;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.kv.ClientsRequest;
 import dev.palisade.proto.kv.ClientsResponse;
@@ -51,11 +50,11 @@ public final class ActivityCalls {
   }
 
   void load(StreamObserver<LoadResponse> caller) {
-    answer(caller, edge::load);
+    new UnreadAnswer<>(caller).send(edge::load);
   }
 
   void clients(ClientsRequest request, StreamObserver<ClientsResponse> caller) {
-    answer(caller, () -> edge.clients(request.getLeasesList()));
+    new UnreadAnswer<>(caller).send(() -> edge.clients(request.getLeasesList()));
   }
 
   void holders(StreamObserver<HoldersResponse> caller) {
@@ -84,22 +83,7 @@ public final class ActivityCalls {
   private void search(Consumer<HoldersResponse> found, Consumer<String> fail) {
     HeldLocks locks = new HeldLocks(state.get().ownership());
     longReads.inspect(
-        state.get().view(),
-        new RangeReader.LongRead() {
-          @Override
-          public void run(StateView view, Runnable pause) {
-            found.accept(locks.complete(view));
-          }
-
-          @Override
-          public void failed(String why) {
-            fail.accept(why);
-          }
-        });
-  }
-
-  private <T extends Message> void answer(StreamObserver<T> caller, Supplier<T> report) {
-    new UnreadAnswer<>(caller).send(report);
+        state.get().view(), LongRead.of(view -> found.accept(locks.complete(view)), fail));
   }
 
   /** A report counts like every other answer until its caller has read it. */

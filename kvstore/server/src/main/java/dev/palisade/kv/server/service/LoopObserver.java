@@ -1,6 +1,8 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.server.port.ClientLoop;
+import dev.palisade.kv.server.port.ErrorStatus;
+import dev.palisade.proto.kv.Error;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -8,7 +10,7 @@ import io.grpc.stub.StreamObserver;
  * Sends the answer of a call. Any thread may give the answer; the thread that serves clients sends
  * it, so that an error of the call disturbs nothing else. Thread-safe.
  */
-final class LoopObserver<T> implements StreamObserver<T> {
+final class LoopObserver<T> {
   private final ServerCallStreamObserver<T> caller;
   private final ClientLoop loop;
 
@@ -24,19 +26,8 @@ final class LoopObserver<T> implements StreamObserver<T> {
     return caller.isCancelled();
   }
 
-  @Override
-  public void onNext(T response) {
-    loop.run(() -> caller.onNext(response));
-  }
-
-  @Override
-  public void onError(Throwable error) {
-    loop.run(() -> caller.onError(error));
-  }
-
-  @Override
-  public void onCompleted() {
-    loop.run(caller::onCompleted);
+  void refuse(Error error) {
+    loop.run(() -> caller.onError(ErrorStatus.of(error)));
   }
 
   /** The only response. */

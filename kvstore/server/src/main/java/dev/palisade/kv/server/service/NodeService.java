@@ -6,7 +6,7 @@ import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
-import dev.palisade.kv.edge.read.RangeReader;
+import dev.palisade.kv.edge.read.RangeReader.LongRead;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.edge.wire.WireMembers;
 import dev.palisade.kv.server.config.ServerConfig;
@@ -16,17 +16,16 @@ import dev.palisade.kv.server.observe.ServerFigures;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientLoop;
-import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.Progress;
 import dev.palisade.kv.state.RestorableStateMachine;
-import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.proto.forward.OperatorAnswer;
 import dev.palisade.proto.forward.OperatorRequest;
 import dev.palisade.proto.kv.ChangeMembershipRequest;
 import dev.palisade.proto.kv.ChangeMembershipResponse;
 import dev.palisade.proto.kv.ComparedStates;
+import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.HealthCheck;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.PeerProgress;
@@ -51,6 +50,7 @@ import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The status of this node in any role, and the actions of operators. */
@@ -113,7 +113,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
     if (statusCalls.add(new LoopObserver<>(caller, clients), request.getWithTermStarts())) {
       // A client that misses an answer asks for this before it sends its next renewal.
-      look(statusCalls, true, () -> statusCalls.onNext(statusNow()));
+      look(statusCalls::refuse, true, () -> statusCalls.answer(statusNow()));
     }
   }
 
@@ -121,12 +121,10 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   public void stateHash(StateHashRequest request, StreamObserver<StateHashResponse> caller) {
     LoopObserver<StateHashResponse> observer = new LoopObserver<>(caller, clients);
     if (request.getAtLeastIndex() < 0) {
-      observer.onError(
-          ErrorStatus.of(
-              WireErrors.invalid(
-                  "invalid index %s; expected 0 to %d"
-                      .formatted(
-                          Long.toUnsignedString(request.getAtLeastIndex()), Long.MAX_VALUE))));
+      observer.refuse(
+          WireErrors.invalid(
+              "invalid index %s; expected 0 to %d"
+                  .formatted(Long.toUnsignedString(request.getAtLeastIndex()), Long.MAX_VALUE)));
       return;
     }
     Deadline deadline = Context.current().getDeadline();
@@ -134,10 +132,9 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         deadline == null ? HASH_TIMEOUT_NANOS : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     String network = ClientConnection.current().network();
     if (!waitingHashes.take(network, 1)) {
-      observer.onError(
-          ErrorStatus.of(
-              WireErrors.overloaded(
-                  "%d calls are already waiting for a hash".formatted(waitingHashes.taken()))));
+      observer.refuse(
+          WireErrors.overloaded(
+              "%d calls are already waiting for a hash".formatted(waitingHashes.taken())));
       return;
     }
     hashWhenApplied(
@@ -150,28 +147,23 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
    */
   private void recompute(LoopObserver<StateHashResponse> observer) {
     if (!recomputing.tryAcquire()) {
-      observer.onError(
-          ErrorStatus.of(WireErrors.overloaded("another call is already recomputing the hash")));
+      observer.refuse(WireErrors.overloaded("another call is already recomputing the hash"));
       return;
     }
     StateHashResponse.Builder response = hashNow().toBuilder();
     longReads.runLong(
         new ClientConnection(null, System.nanoTime()),
         state.machine().view(),
-        new RangeReader.LongRead() {
-          @Override
-          public void run(StateView view, Runnable pause) {
-            byte[] hash = view.recomputeHash();
-            recomputing.release();
-            observer.answer(response.setHash(ByteString.copyFrom(hash)).build());
-          }
-
-          @Override
-          public void failed(String why) {
-            recomputing.release();
-            observer.onError(ErrorStatus.of(WireErrors.overloaded(why)));
-          }
-        });
+        LongRead.of(
+            view -> {
+              byte[] hash = view.recomputeHash();
+              recomputing.release();
+              observer.answer(response.setHash(ByteString.copyFrom(hash)).build());
+            },
+            why -> {
+              recomputing.release();
+              observer.refuse(WireErrors.overloaded(why));
+            }));
   }
 
   @Override
@@ -198,7 +190,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         OperationServices.remainingMillis(),
         answer -> {
           if (answer.hasError()) {
-            observer.onError(ErrorStatus.of(answer.getError()));
+            observer.refuse(answer.getError());
           } else {
             observer.answer(response.apply(answer));
           }
@@ -217,7 +209,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     if (replica.applier().appliedIndex() >= request.getAtLeastIndex()) {
       waited.run();
       look(
-          observer,
+          observer::refuse,
           false,
           () -> {
             if (request.getRecompute()) {
@@ -228,12 +220,11 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
           });
     } else if (System.nanoTime() - deadlineNanos > 0) {
       waited.run();
-      observer.onError(
-          ErrorStatus.of(
-              WireErrors.deadline(
-                  "index %d was not applied in time; this node has applied %d"
-                      .formatted(request.getAtLeastIndex(), replica.applier().appliedIndex()),
-                  dev.palisade.proto.kv.Error.Outcome.REFUSED)));
+      observer.refuse(
+          WireErrors.deadline(
+              "index %d was not applied in time; this node has applied %d"
+                  .formatted(request.getAtLeastIndex(), replica.applier().appliedIndex()),
+              Error.Outcome.REFUSED));
     } else {
       timer.schedule(
           () -> hashWhenApplied(request, observer, deadlineNanos, waited),
@@ -336,17 +327,14 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   }
 
   /** Runs between two batches of the applier, or if it may overtake, also during a long entry. */
-  private void look(StreamObserver<?> observer, boolean mayOvertake, Runnable looked) {
+  private void look(Consumer<Error> refuse, boolean mayOvertake, Runnable looked) {
     replica.readForObserver(
         new ObserverRead(
             System.nanoTime() + LOOK_TIMEOUT_NANOS,
             looked,
             () ->
-                observer.onError(
-                    ErrorStatus.of(
-                        WireErrors.deadline(
-                            "the state was busy for too long",
-                            dev.palisade.proto.kv.Error.Outcome.REFUSED))),
+                refuse.accept(
+                    WireErrors.deadline("the state was busy for too long", Error.Outcome.REFUSED)),
             mayOvertake));
   }
 }

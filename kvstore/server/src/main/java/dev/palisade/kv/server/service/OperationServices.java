@@ -4,10 +4,9 @@ import dev.palisade.kv.edge.ClientCall;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientConnection;
-import dev.palisade.kv.server.port.ClusterHeader;
 import dev.palisade.kv.server.port.ConsoleHeader;
 import dev.palisade.kv.server.port.ErrorStatus;
-import dev.palisade.kv.server.port.OnceHeader;
+import dev.palisade.kv.server.port.OperationHeaders;
 import dev.palisade.proto.kv.AccessGrpc;
 import dev.palisade.proto.kv.FencesGrpc;
 import dev.palisade.proto.kv.KvGrpc;
@@ -174,8 +173,7 @@ public final class OperationServices {
             result -> answer(caller, result, response));
     caller.setOnCancelHandler(call::over);
     caller.setOnCloseHandler(call::over);
-    OnceHeader.copyTo(operation);
-    ClusterHeader.copyTo(operation);
+    OperationHeaders.copyTo(operation);
     Operation complete = operation.setTimeoutMillis(remainingMillis()).build();
     if (ConsoleHeader.marks(complete)) {
       call.runUncounted(complete);

@@ -2,16 +2,16 @@ package dev.palisade.kv.server.service;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.node.ObserverRead;
-import dev.palisade.kv.edge.read.RangeReader;
+import dev.palisade.kv.edge.read.RangeReader.LongRead;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.port.ClientLoop;
-import dev.palisade.kv.server.port.ErrorStatus;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.prefixes.Amount;
 import dev.palisade.kv.state.prefixes.Growth;
 import dev.palisade.kv.state.prefixes.PrefixTree;
 import dev.palisade.kv.state.prefixes.Sizes;
+import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Error.Outcome;
 import dev.palisade.proto.kv.GrowingPrefix;
 import dev.palisade.proto.kv.PrefixAmount;
@@ -22,6 +22,7 @@ import dev.palisade.raft.replica.Replica;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,48 +64,42 @@ public final class PrefixesCall {
     LoopObserver<PrefixesResponse> caller = new LoopObserver<>(observer, clients);
     String problem = problemOf(request);
     if (problem != null) {
-      caller.onError(ErrorStatus.of(WireErrors.invalid(problem)));
+      caller.refuse(WireErrors.invalid(problem));
       return;
     }
     if (!places.tryAcquire()) {
-      caller.onError(
-          ErrorStatus.of(
-              WireErrors.overloaded(
-                  "%d calls already wait for a count of prefixes; try again"
-                      .formatted(PrefixTree.MOST_PREFIXES))));
+      caller.refuse(
+          WireErrors.overloaded(
+              "%d calls already wait for a count of prefixes; try again"
+                  .formatted(PrefixTree.MOST_PREFIXES)));
       return;
     }
-    Runnable looked =
-        () -> {
-          StateView view = views.get();
-          long wallMillis = System.currentTimeMillis();
-          longReads.inspect(
-              view,
-              new RangeReader.LongRead() {
-                @Override
-                public void run(StateView state, Runnable pause) {
-                  if (!caller.isCancelled()) {
-                    caller.answer(answer(request, state, wallMillis));
-                  }
-                  places.release();
-                }
-
-                @Override
-                public void failed(String why) {
-                  places.release();
-                  caller.onError(ErrorStatus.of(WireErrors.overloaded(why)));
-                }
-              });
-        };
-    Runnable missed =
-        () -> {
+    Consumer<Error> refuse =
+        why -> {
           places.release();
-          caller.onError(
-              ErrorStatus.of(
-                  WireErrors.deadline("the state was busy for too long", Outcome.REFUSED)));
+          caller.refuse(why);
         };
     replica.readForObserver(
-        new ObserverRead(System.nanoTime() + VIEW_TIMEOUT_NANOS, looked, missed));
+        new ObserverRead(
+            System.nanoTime() + VIEW_TIMEOUT_NANOS,
+            () -> count(request, caller, refuse),
+            () ->
+                refuse.accept(
+                    WireErrors.deadline("the state was busy for too long", Outcome.REFUSED))));
+  }
+
+  private void count(
+      PrefixesRequest request, LoopObserver<PrefixesResponse> caller, Consumer<Error> refuse) {
+    StateView view = views.get();
+    long wallMillis = System.currentTimeMillis();
+    Consumer<StateView> count =
+        state -> {
+          if (!caller.isCancelled()) {
+            caller.answer(answer(request, state, wallMillis));
+          }
+          places.release();
+        };
+    longReads.inspect(view, LongRead.of(count, why -> refuse.accept(WireErrors.overloaded(why))));
   }
 
   private static @Nullable String problemOf(PrefixesRequest request) {

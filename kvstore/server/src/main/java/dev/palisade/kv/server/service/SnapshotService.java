@@ -79,10 +79,9 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
     LoopObserver<TakeSnapshotResponse> observer = new LoopObserver<>(caller, clients);
     String network = ClientConnection.current().network();
     if (!takes.take(network, 1)) {
-      observer.onError(
-          ErrorStatus.of(
-              WireErrors.overloaded(
-                  "%d calls are already waiting for a snapshot".formatted(takes.taken()))));
+      observer.refuse(
+          WireErrors.overloaded(
+              "%d calls are already waiting for a snapshot".formatted(takes.taken())));
       return;
     }
     long began = System.nanoTime();

@@ -1,8 +1,8 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.state.store.TermStart;
+import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.StatusResponse;
-import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Calls that wait for this node's status. They all get the same one, so that the applying thread
  * builds one status between two batches, however many calls there are. Thread-safe.
  */
-final class StatusCalls implements StreamObserver<StatusResponse> {
+final class StatusCalls {
   private record Call(LoopObserver<StatusResponse> observer, boolean wantsTerms) {}
 
   private final Supplier<List<TermStart>> termStarts;
@@ -33,8 +33,7 @@ final class StatusCalls implements StreamObserver<StatusResponse> {
     return calls;
   }
 
-  @Override
-  public void onNext(StatusResponse status) {
+  void answer(StatusResponse status) {
     List<Call> calls = take();
     StatusResponse withTerms =
         calls.stream().anyMatch(Call::wantsTerms) ? withTerms(status) : status;
@@ -49,13 +48,7 @@ final class StatusCalls implements StreamObserver<StatusResponse> {
     return more.build();
   }
 
-  @Override
-  public void onError(Throwable why) {
-    take().forEach(call -> call.observer.onError(why));
-  }
-
-  @Override
-  public void onCompleted() {
-    // Each call ends with its answer.
+  void refuse(Error why) {
+    take().forEach(call -> call.observer.refuse(why));
   }
 }

@@ -23,31 +23,19 @@ public final class WireFigures {
 
   public static NodeFigures of(NodeReadings node) {
     OperationCounts counts = node.operations();
-    NodeFigures.Builder figures =
-        NodeFigures.newBuilder()
-            .setAtMillis(System.currentTimeMillis())
-            .setPuts(counts.arrivedOf(RequestCase.PUT))
-            .setGets(counts.arrivedOf(RequestCase.GET))
-            .setWrites(durations(WRITES.stream().map(counts::timesOf).toList()))
-            .setReads(durations(READS.stream().map(counts::timesOf).toList()))
-            .setLogSyncs(durations(List.of(node.node().logSyncs())))
-            .setWatches(node.edge().watching().open())
-            .setLaggingWatches(node.edge().watching().lagging())
-            .setConnections(node.traffic().connections().used());
-    long operations = 0;
-    long failures = 0;
-    long overloaded = 0;
-    for (RequestCase kind : OperationCounts.KINDS) {
-      operations += counts.arrivedOf(kind);
-      overloaded += counts.failedOf(kind, ErrorCode.OVERLOADED);
-      for (ErrorCode error : OperationCounts.ERRORS) {
-        failures += error == ErrorCode.NOT_LEADER ? 0 : counts.failedOf(kind, error);
-      }
-    }
-    return figures
-        .setOperations(operations)
-        .setFailures(failures)
-        .setOverloaded(overloaded)
+    return NodeFigures.newBuilder()
+        .setAtMillis(System.currentTimeMillis())
+        .setPuts(counts.arrivedOf(RequestCase.PUT))
+        .setGets(counts.arrivedOf(RequestCase.GET))
+        .setWrites(durations(WRITES.stream().map(counts::timesOf).toList()))
+        .setReads(durations(READS.stream().map(counts::timesOf).toList()))
+        .setLogSyncs(durations(List.of(node.node().logSyncs())))
+        .setWatches(node.edge().watching().open())
+        .setLaggingWatches(node.edge().watching().lagging())
+        .setConnections(node.traffic().connections().used())
+        .setOperations(OperationCounts.KINDS.stream().mapToLong(counts::arrivedOf).sum())
+        .setFailures(counts.failures())
+        .setOverloaded(counts.failedWith(ErrorCode.OVERLOADED))
         .addQueues(queue("operations in flight", node.edge().operations()))
         .addQueues(queue("calls that wait for locks", node.edge().waitingCalls()))
         .addQueues(queue("bytes of operations", node.edge().operationBytes()))

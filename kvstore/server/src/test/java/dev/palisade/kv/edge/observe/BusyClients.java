@@ -22,10 +22,10 @@ public final class BusyClients {
         }
       }
     }
-    counts.proposed(50_000);
-    counts.confirmed(70_000);
-    counts.read(20_000);
-    counts.answered(5_000);
+    counts.untilProposed().record(50_000);
+    counts.untilConfirmed().record(70_000);
+    counts.untilRead().record(20_000);
+    counts.untilAnswered().record(5_000);
     return counts;
   }
 

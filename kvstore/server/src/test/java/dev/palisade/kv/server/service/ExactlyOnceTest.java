@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.palisade.kv.server.OperationStream;
 import dev.palisade.kv.server.ServerCluster;
-import dev.palisade.kv.server.port.OnceHeader;
+import dev.palisade.kv.server.port.OperationHeaders;
 import dev.palisade.proto.kv.CloseSessionRequest;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.GetRequest;
@@ -82,7 +82,7 @@ class ExactlyOnceTest {
   /** A unary call, which carries session and sequence in its metadata. */
   private static PutResponse put(ServerCluster cluster, Once once, String value) {
     Metadata headers = new Metadata();
-    headers.put(OnceHeader.KEY, once);
+    headers.put(OperationHeaders.ONCE, once);
     return cluster.atLeader(
         leader ->
             cluster

@@ -249,7 +249,8 @@ class TakeoverTest {
                       flags.putAll(ids);
                       return assertDoesNotThrow(
                           () -> ServerConfig.load(flags, Map.of(), Optional.empty()));
-                    }))
+                    },
+                    () -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("broken.pem");
     assertThat(folder.isBarred()).isFalse();

@@ -1,7 +1,6 @@
-package dev.palisade.kv.etcd.watch;
+package dev.palisade.kv.etcd.call;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.kv.etcd.call.LongMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
