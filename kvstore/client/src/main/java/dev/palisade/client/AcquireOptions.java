@@ -1,5 +1,6 @@
 package dev.palisade.client;
 
+import dev.palisade.proto.kv.LockMode;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,21 +13,14 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class AcquireOptions {
-  /** Who may hold a lock at the same time. */
-  enum Mode {
-    EXCLUSIVE,
-    SHARED,
-    PERMITS
-  }
-
-  private record Share(Mode mode, long permits, long limit) {}
+  private record Share(LockMode mode, long permits, long limit) {}
 
   private static final AcquireOptions STANDARD =
       new AcquireOptions(
           Duration.ofSeconds(10),
           null,
           "process " + ProcessHandle.current().pid(),
-          new Share(Mode.EXCLUSIVE, 0, 0),
+          new Share(LockMode.EXCLUSIVE, 0, 0),
           Probes.NONE);
 
   private final Duration ttl;
@@ -92,7 +86,7 @@ public final class AcquireOptions {
    * Shares the lock with other holders that use this option: the read lock of a read-write lock.
    */
   public AcquireOptions shared() {
-    return new AcquireOptions(ttl, wait, holder, new Share(Mode.SHARED, 0, 0), probes);
+    return new AcquireOptions(ttl, wait, holder, new Share(LockMode.SHARED, 0, 0), probes);
   }
 
   /**
@@ -106,7 +100,8 @@ public final class AcquireOptions {
       throw new IllegalArgumentException(
           "permits must be 1 to the limit of " + limit + ", was " + permits);
     }
-    return new AcquireOptions(ttl, wait, holder, new Share(Mode.PERMITS, permits, limit), probes);
+    return new AcquireOptions(
+        ttl, wait, holder, new Share(LockMode.PERMITS, permits, limit), probes);
   }
 
   /**
@@ -140,7 +135,7 @@ public final class AcquireOptions {
     return holder;
   }
 
-  Mode mode() {
+  LockMode mode() {
     return share.mode();
   }
 

@@ -1,6 +1,5 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
 import dev.palisade.proto.kv.CheckRequest;
 import dev.palisade.proto.kv.DeclareExternalRequest;
 import dev.palisade.proto.kv.DeleteFenceRequest;
@@ -8,13 +7,11 @@ import dev.palisade.proto.kv.FenceHistoryRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.ListFencesRequest;
 import dev.palisade.proto.kv.ListFencesResponse;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProtectRequest;
 import dev.palisade.proto.kv.ReleaseRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.UnprotectRequest;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The requests about fences. */
@@ -22,33 +19,21 @@ final class FenceRequests {
   private FenceRequests() {}
 
   static Request<FenceToken> grant(GrantRequest grant) {
-    return new Request<>(Result.OutcomeCase.GRANT, Call.Kind.MUTATION, Optional.empty(), grant) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setGrant(grant);
-      }
-
-      @Override
-      FenceToken read(Result result) {
-        return new FenceToken(grant.getFence(), result.getGrant().getToken(), result.getCluster());
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.GRANT,
+        grant,
+        operation -> operation.setGrant(grant),
+        result ->
+            new FenceToken(grant.getFence(), result.getGrant().getToken(), result.getCluster()));
   }
 
   static Request<Long> release(FenceToken token) {
     ReleaseRequest release = ReleaseRequest.newBuilder().setGuard(KvRequests.guard(token)).build();
-    return new Request<>(
-        Result.OutcomeCase.RELEASE, Call.Kind.MUTATION, Optional.empty(), release) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setRelease(release);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getRelease().getRevision();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.RELEASE,
+        release,
+        operation -> operation.setRelease(release),
+        result -> result.getRelease().getRevision());
   }
 
   static Request<FenceCheck> check(String fence, long tokenOrZero, ReadOptions options) {
@@ -59,17 +44,12 @@ final class FenceRequests {
             .setConsistency(KvRequests.consistencyOf(options))
             .build();
     return new Request<>(
-        Result.OutcomeCase.CHECK, KvRequests.kindOf(options), options.timeout(), check) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setCheck(check);
-      }
-
-      @Override
-      FenceCheck read(Result result) {
-        return WireResults.check(result.getCheck());
-      }
-    };
+        Result.OutcomeCase.CHECK,
+        KvRequests.kindOf(options),
+        options.timeout(),
+        check,
+        operation -> operation.setCheck(check),
+        result -> WireResults.check(result.getCheck()));
   }
 
   static Request<FenceHistory> history(String fence, ReadOptions options) {
@@ -79,17 +59,12 @@ final class FenceRequests {
             .setConsistency(KvRequests.consistencyOf(options))
             .build();
     return new Request<>(
-        Result.OutcomeCase.FENCE_HISTORY, KvRequests.kindOf(options), options.timeout(), history) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setFenceHistory(history);
-      }
-
-      @Override
-      FenceHistory read(Result result) {
-        return WireResults.history(fence, result.getFenceHistory());
-      }
-    };
+        Result.OutcomeCase.FENCE_HISTORY,
+        KvRequests.kindOf(options),
+        options.timeout(),
+        history,
+        operation -> operation.setFenceHistory(history),
+        result -> WireResults.history(fence, result.getFenceHistory()));
   }
 
   static Request<Long> declareExternal(String fence, long mark) {
@@ -98,18 +73,11 @@ final class FenceRequests {
             .setFence(Utf8.checked("fence name", fence))
             .setMark(mark)
             .build();
-    return new Request<>(
-        Result.OutcomeCase.DECLARE_EXTERNAL, Call.Kind.MUTATION, Optional.empty(), declare) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setDeclareExternal(declare);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getDeclareExternal().getRevision();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.DECLARE_EXTERNAL,
+        declare,
+        operation -> operation.setDeclareExternal(declare),
+        result -> result.getDeclareExternal().getRevision());
   }
 
   static Request<Long> protect(Bytes prefix, String fence) {
@@ -132,18 +100,11 @@ final class FenceRequests {
   }
 
   private static Request<Long> protect(ProtectRequest protect) {
-    return new Request<>(
-        Result.OutcomeCase.PROTECT, Call.Kind.MUTATION, Optional.empty(), protect) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setProtect(protect);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getProtect().getRevision();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.PROTECT,
+        protect,
+        operation -> operation.setProtect(protect),
+        result -> result.getProtect().getRevision());
   }
 
   static Request<Long> unprotect(Bytes prefix, List<FenceToken> tokens) {
@@ -152,35 +113,21 @@ final class FenceRequests {
             .setPrefix(prefix.content())
             .addAllGuards(KvRequests.guards(tokens))
             .build();
-    return new Request<>(
-        Result.OutcomeCase.UNPROTECT, Call.Kind.MUTATION, Optional.empty(), unprotect) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setUnprotect(unprotect);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getUnprotect().getRevision();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.UNPROTECT,
+        unprotect,
+        operation -> operation.setUnprotect(unprotect),
+        result -> result.getUnprotect().getRevision());
   }
 
   static Request<Boolean> delete(String fence, boolean force) {
     DeleteFenceRequest delete =
         DeleteFenceRequest.newBuilder().setFence(fence).setForce(force).build();
-    return new Request<>(
-        Result.OutcomeCase.DELETE_FENCE, Call.Kind.MUTATION, Optional.empty(), delete) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setDeleteFence(delete);
-      }
-
-      @Override
-      Boolean read(Result result) {
-        return result.getDeleteFence().getExisted();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.DELETE_FENCE,
+        delete,
+        operation -> operation.setDeleteFence(delete),
+        result -> result.getDeleteFence().getExisted());
   }
 
   static Request<FenceList> page(FenceList after, int limit, ReadOptions options) {
@@ -202,16 +149,11 @@ final class FenceRequests {
     }
     ListFencesRequest list = page.build();
     return new Request<>(
-        Result.OutcomeCase.LIST_FENCES, KvRequests.kindOf(options), options.timeout(), list) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setListFences(list);
-      }
-
-      @Override
-      T read(Result result) {
-        return convert.apply(result.getListFences());
-      }
-    };
+        Result.OutcomeCase.LIST_FENCES,
+        KvRequests.kindOf(options),
+        options.timeout(),
+        list,
+        operation -> operation.setListFences(list),
+        result -> convert.apply(result.getListFences()));
   }
 }

@@ -3,6 +3,7 @@ package dev.palisade.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +78,7 @@ public final class FencedLock implements Lock {
     turn.acquireUninterruptibly();
     try {
       takeUninterruptibly(timed);
-    } catch (ExecutionException failure) {
+    } catch (CompletionException failure) {
       throw failed(failure);
     }
   }
@@ -103,7 +104,7 @@ public final class FencedLock implements Lock {
     try {
       takeUninterruptibly(options.wait(Duration.ZERO));
       return true;
-    } catch (ExecutionException failure) {
+    } catch (CompletionException failure) {
       if (failure.getCause() instanceof FencedException) {
         return false;
       }
@@ -249,23 +250,12 @@ public final class FencedLock implements Lock {
   }
 
   /** As {@link #take}, but an interrupt only stays set. */
-  private void takeUninterruptibly(AcquireOptions options) throws ExecutionException {
+  private void takeUninterruptibly(AcquireOptions options) {
     CompletableFuture<LockHandle> pending = start(options);
-    boolean interrupted = false;
     try {
-      while (true) {
-        try {
-          own(pending.get());
-          return;
-        } catch (InterruptedException interrupt) {
-          interrupted = true;
-        }
-      }
+      own(pending.join());
     } finally {
       leaveUnlessHeld(pending);
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 
@@ -326,7 +316,7 @@ public final class FencedLock implements Lock {
     }
   }
 
-  private static RuntimeException failed(ExecutionException failure) {
+  private static RuntimeException failed(Exception failure) {
     return failure.getCause() instanceof PalisadeException
         ? ((PalisadeException) failure.getCause()).withStackOfCaller()
         : new IllegalStateException("the lock failed in the client itself", failure.getCause());

@@ -69,30 +69,16 @@ final class KeptLeases implements AutoCloseable {
 
   /** A new lease, renewed from now on; if the future is cancelled, the lease is given back. */
   CompletableFuture<KeptLease> grant(Request<LeaseRequests.Granted> request) {
-    CompletableFuture<KeptLease> result = new CompletableFuture<>();
-    calls
-        .start(request)
-        .whenComplete(
-            (granted, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-              }
-              KeptLease lease =
-                  new KeptLease(this, granted.lease(), granted.cluster(), granted.window());
-              keep(lease);
-              if (!result.complete(lease)) {
-                lease.release();
-              }
-            });
-    return result;
+    return Handover.of(calls.start(request), this::keep, KeptLease::release);
   }
 
-  private void keep(KeptLease lease) {
+  private KeptLease keep(LeaseRequests.Granted granted) {
+    KeptLease lease = new KeptLease(this, granted.lease(), granted.cluster(), granted.window());
     live.add(lease);
     onKeepersThread(
         () -> lease.keptBy(keeper().keep(lease.id(), clusterOf(lease), lease.window(), lease)),
         () -> lease.end(LossReason.CLIENT_CLOSED));
+    return lease;
   }
 
   /** The cluster that granted a lease, even if it got its identity only afterwards. */

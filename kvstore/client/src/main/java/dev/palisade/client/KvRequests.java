@@ -7,12 +7,10 @@ import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.GetResponse;
 import dev.palisade.proto.kv.Guard;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.PutRequest;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.TxnRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -60,17 +58,13 @@ final class KvRequests {
       builder.addAllGuards(guards(options.tokens()));
     }
     PutRequest put = builder.build();
-    return new Request<>(Result.OutcomeCase.PUT, Call.Kind.MUTATION, options.timeout(), put) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setPut(put).setLeaseCluster(options.leaseCluster());
-      }
-
-      @Override
-      PutResult read(Result result) {
-        return WireResults.put(result.getPut());
-      }
-    };
+    return new Request<>(
+        Result.OutcomeCase.PUT,
+        Call.Kind.MUTATION,
+        options.timeout(),
+        put,
+        operation -> operation.setPut(put).setLeaseCluster(options.leaseCluster()),
+        result -> WireResults.put(result.getPut()));
   }
 
   static Request<GetResult> get(Bytes key, ReadOptions options) {
@@ -91,22 +85,14 @@ final class KvRequests {
         .addAllGuards(guards(options.tokens()));
     options.asOf().ifPresent(token -> builder.setAsOfToken(guard(token)));
     GetRequest get = builder.build();
-    return new Request<>(Result.OutcomeCase.GET, kindOf(options), options.timeout(), get) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setGet(get).setCluster(options.clusterOrZero());
-      }
-
-      @Override
-      Duration hedgeAfter() {
-        return options.hedgeAfter();
-      }
-
-      @Override
-      T read(Result result) {
-        return reader.apply(result.getGet());
-      }
-    };
+    return new Request<>(
+            Result.OutcomeCase.GET,
+            kindOf(options),
+            options.timeout(),
+            get,
+            operation -> operation.setGet(get).setCluster(options.clusterOrZero()),
+            result -> reader.apply(result.getGet()))
+        .hedgedAfter(options.hedgeAfter());
   }
 
   static Request<DeleteResult> delete(KeyRange range, WriteOptions options) {
@@ -117,17 +103,13 @@ final class KvRequests {
             .addAllGuards(guards(options.forDelete().tokens()))
             .setReturnPrevious(options.returnsPrevious())
             .build();
-    return new Request<>(Result.OutcomeCase.DELETE, Call.Kind.MUTATION, options.timeout(), delete) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setDelete(delete);
-      }
-
-      @Override
-      DeleteResult read(Result result) {
-        return WireResults.delete(result.getDelete());
-      }
-    };
+    return new Request<>(
+        Result.OutcomeCase.DELETE,
+        Call.Kind.MUTATION,
+        options.timeout(),
+        delete,
+        operation -> operation.setDelete(delete),
+        result -> WireResults.delete(result.getDelete()));
   }
 
   static Request<RangeResult> range(RangeQuery query, ReadOptions options) {
@@ -154,42 +136,30 @@ final class KvRequests {
                 builder.setWhole(
                     selection.toBuilder().setMaxBytes(query.isInKeyOrder() ? PAGE_BYTES : 0)));
     RangeRequest range = builder.build();
-    return new Request<>(Result.OutcomeCase.RANGE, kindOf(options), options.timeout(), range) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setRange(range).setCluster(options.clusterOrZero());
-      }
-
-      @Override
-      Duration hedgeAfter() {
-        return options.hedgeAfter();
-      }
-
-      @Override
-      RangeResult read(Result result) {
-        RangeResult answer = WireResults.range(result.getRange());
-        if (range.hasWhole() && answer.count() < 0) { // So answers 0.1.0, which ignores the field.
-          throw Refusals.unknownToNode(what());
-        }
-        return rest.isPresent() ? answer : answer.ofNothing();
-      }
-    };
+    return new Request<>(
+            Result.OutcomeCase.RANGE,
+            kindOf(options),
+            options.timeout(),
+            range,
+            operation -> operation.setRange(range).setCluster(options.clusterOrZero()),
+            result -> {
+              RangeResult answer = WireResults.range(result.getRange());
+              if (range.hasWhole() && answer.count() < 0) {
+                // So answers 0.1.0, which ignores the field.
+                throw Refusals.unknownToNode("range");
+              }
+              return rest.isPresent() ? answer : answer.ofNothing();
+            })
+        .hedgedAfter(options.hedgeAfter());
   }
 
   static Request<Long> compact(long revision, long keep) {
     CompactRequest compact =
         CompactRequest.newBuilder().setRevision(revision).setKeep(keep).build();
-    return new Request<>(
-        Result.OutcomeCase.COMPACT, Call.Kind.MUTATION, Optional.empty(), compact) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setCompact(compact);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getCompact().getCompactedRevision();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.COMPACT,
+        compact,
+        operation -> operation.setCompact(compact),
+        result -> result.getCompact().getCompactedRevision());
   }
 }

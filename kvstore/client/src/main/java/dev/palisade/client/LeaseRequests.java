@@ -9,13 +9,14 @@ import dev.palisade.proto.kv.GrantLeaseRequest;
 import dev.palisade.proto.kv.LeaseTimeToLiveRequest;
 import dev.palisade.proto.kv.ListLeasesRequest;
 import dev.palisade.proto.kv.ListLeasesResponse;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RenewLeasesRequest;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.RevokeLeaseRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The requests about leases. */
@@ -60,61 +61,48 @@ final class LeaseRequests {
             .setLease(lease)
             .setTtlMillis(requireTtl(ttl).toMillis())
             .build();
-    return new Request<>(Result.OutcomeCase.GRANT_LEASE, Call.Kind.MUTATION, timeout, grant) {
-      private @Nullable ClockReading firstSent;
-
-      @Override
-      void fill(Operation.Builder operation) {
-        if (firstSent == null) {
-          firstSent = platform.clocks(); // A later attempt may get the answer to the first one.
-        }
-        operation.setGrantLease(grant);
-      }
-
-      @Override
-      Granted read(Result result) {
-        ClockReading sent = firstSent == null ? platform.clocks() : firstSent;
-        return new Granted(
-            result.getGrantLease().getLease(),
-            result.getCluster(),
-            new LeaseWindow(sent, result.getGrantLease().getTtlMillis() * 1_000_000));
-      }
-    };
+    AtomicReference<@Nullable ClockReading> firstSent = new AtomicReference<>();
+    return new Request<>(
+        Result.OutcomeCase.GRANT_LEASE,
+        Call.Kind.MUTATION,
+        timeout,
+        grant,
+        operation -> {
+          if (firstSent.get() == null) {
+            // A later attempt may get the answer to the first one.
+            firstSent.set(platform.clocks());
+          }
+          operation.setGrantLease(grant);
+        },
+        result -> {
+          ClockReading sent = Objects.requireNonNullElseGet(firstSent.get(), platform::clocks);
+          return new Granted(
+              result.getGrantLease().getLease(),
+              result.getCluster(),
+              new LeaseWindow(sent, result.getGrantLease().getTtlMillis() * 1_000_000));
+        });
   }
 
   /** Whether the lease exists and has its full time again. */
   static Request<Boolean> renew(long lease) {
     RenewLeasesRequest renew = RenewLeasesRequest.newBuilder().addLeases(lease).build();
-    return new Request<>(
-        Result.OutcomeCase.RENEW_LEASES, Call.Kind.REPEATABLE, Optional.empty(), renew) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setRenewLeases(renew);
-      }
-
-      @Override
-      Boolean read(Result result) {
-        return result.getRenewLeases().getEndedCount() == 0;
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.RENEW_LEASES,
+        renew,
+        operation -> operation.setRenewLeases(renew),
+        result -> result.getRenewLeases().getEndedCount() == 0);
   }
 
   static Request<Optional<LeaseState>> state(long lease) {
     LeaseTimeToLiveRequest ask = LeaseTimeToLiveRequest.newBuilder().setLease(lease).build();
-    return new Request<>(
-        Result.OutcomeCase.LEASE_TIME_TO_LIVE, Call.Kind.REPEATABLE, Optional.empty(), ask) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setLeaseTimeToLive(ask);
-      }
-
-      @Override
-      Optional<LeaseState> read(Result result) {
-        return result.getLeaseTimeToLive().hasState()
-            ? Optional.of(stateOf(result.getLeaseTimeToLive().getState()))
-            : Optional.empty();
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.LEASE_TIME_TO_LIVE,
+        ask,
+        operation -> operation.setLeaseTimeToLive(ask),
+        result ->
+            result.getLeaseTimeToLive().hasState()
+                ? Optional.of(stateOf(result.getLeaseTimeToLive().getState()))
+                : Optional.empty());
   }
 
   private static LeaseState stateOf(dev.palisade.proto.kv.LeaseState state) {
@@ -134,17 +122,13 @@ final class LeaseRequests {
    */
   static Request<Boolean> revoke(long lease, Call.Kind kind) {
     RevokeLeaseRequest revoke = RevokeLeaseRequest.newBuilder().setLease(lease).build();
-    return new Request<>(Result.OutcomeCase.REVOKE_LEASE, kind, Optional.empty(), revoke) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setRevokeLease(revoke);
-      }
-
-      @Override
-      Boolean read(Result result) {
-        return result.getRevokeLease().getExisted();
-      }
-    };
+    return new Request<>(
+        Result.OutcomeCase.REVOKE_LEASE,
+        kind,
+        Optional.empty(),
+        revoke,
+        operation -> operation.setRevokeLease(revoke),
+        result -> result.getRevokeLease().getExisted());
   }
 
   static Request<Boolean> revokeFenced(long lease, List<FenceToken> tokens) {
@@ -156,35 +140,23 @@ final class LeaseRequests {
             .setLease(lease)
             .addAllGuards(KvRequests.guards(tokens))
             .build();
-    return new Request<>(
-        Result.OutcomeCase.REVOKE_LEASE, Call.Kind.MUTATION, Optional.empty(), revoke) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setFencedRevoke(revoke);
-      }
-
-      @Override
-      Boolean read(Result result) {
-        return result.getRevokeLease().getExisted();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.REVOKE_LEASE,
+        revoke,
+        operation -> operation.setFencedRevoke(revoke),
+        result -> result.getRevokeLease().getExisted());
   }
 
   static Request<LeaseList> page(long afterLease) {
     ListLeasesRequest list = ListLeasesRequest.newBuilder().setAfterLease(afterLease).build();
-    return new Request<>(
-        Result.OutcomeCase.LIST_LEASES, Call.Kind.REPEATABLE, Optional.empty(), list) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setListLeases(list);
-      }
-
-      @Override
-      LeaseList read(Result result) {
-        ListLeasesResponse page = result.getListLeases();
-        return new LeaseList(
-            page.getLeasesList().stream().map(LeaseRequests::stateOf).toList(), page.getMore());
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.LIST_LEASES,
+        list,
+        operation -> operation.setListLeases(list),
+        result -> {
+          ListLeasesResponse page = result.getListLeases();
+          return new LeaseList(
+              page.getLeasesList().stream().map(LeaseRequests::stateOf).toList(), page.getMore());
+        });
   }
 }

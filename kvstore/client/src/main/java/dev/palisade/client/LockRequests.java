@@ -8,10 +8,8 @@ import dev.palisade.proto.kv.AwaitRequest;
 import dev.palisade.proto.kv.AwaitResponse;
 import dev.palisade.proto.kv.ListPlacesRequest;
 import dev.palisade.proto.kv.ListPlacesResponse;
-import dev.palisade.proto.kv.LockMode;
 import dev.palisade.proto.kv.ObserveRequest;
 import dev.palisade.proto.kv.ObserveResponse;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.ProclaimRequest;
 import dev.palisade.proto.kv.Result;
 import java.time.Duration;
@@ -36,31 +34,18 @@ final class LockRequests {
             .setLock(Utf8.checked("lock name", lock))
             .setLease(lease)
             .setHolder(options.holder())
-            .setMode(modeOf(options))
+            .setMode(options.mode())
             .setPermits(options.permits())
             .setLimit(options.limit())
             .setOnlyIfFree(options.waitsNot())
             .build();
     return new Request<>(
-        Result.OutcomeCase.ACQUIRE, Call.Kind.MUTATION, Optional.of(atMost), acquire) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setAcquire(acquire);
-      }
-
-      @Override
-      AcquireResponse read(Result result) {
-        return result.getAcquire();
-      }
-    };
-  }
-
-  private static LockMode modeOf(AcquireOptions options) {
-    return switch (options.mode()) {
-      case EXCLUSIVE -> LockMode.EXCLUSIVE;
-      case SHARED -> LockMode.SHARED;
-      case PERMITS -> LockMode.PERMITS;
-    };
+        Result.OutcomeCase.ACQUIRE,
+        Call.Kind.MUTATION,
+        Optional.of(atMost),
+        acquire,
+        operation -> operation.setAcquire(acquire),
+        Result::getAcquire);
   }
 
   /**
@@ -77,22 +62,13 @@ final class LockRequests {
             .setAtMostMillis((int) atMost.toMillis())
             .build();
     return new Request<>(
-        Result.OutcomeCase.AWAIT, Call.Kind.REPEATABLE, Optional.of(timeout), await) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setAwait(await);
-      }
-
-      @Override
-      AwaitResponse read(Result result) {
-        return result.getAwait();
-      }
-
-      @Override
-      Duration patience() {
-        return atMost;
-      }
-    };
+            Result.OutcomeCase.AWAIT,
+            Call.Kind.REPEATABLE,
+            Optional.of(timeout),
+            await,
+            operation -> operation.setAwait(await),
+            Result::getAwait)
+        .withPatience(atMost);
   }
 
   /** Returns the revision of the value. */
@@ -102,18 +78,11 @@ final class LockRequests {
             .setGuard(KvRequests.guard(token))
             .setValue(value.content())
             .build();
-    return new Request<>(
-        Result.OutcomeCase.PROCLAIM, Call.Kind.MUTATION, Optional.empty(), proclaim) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setProclaim(proclaim);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getProclaim().getRevision();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.PROCLAIM,
+        proclaim,
+        operation -> operation.setProclaim(proclaim),
+        result -> result.getProclaim().getRevision());
   }
 
   /**
@@ -133,25 +102,13 @@ final class LockRequests {
             .setAtMostMillis((int) atMost.toMillis())
             .build();
     return new Request<>(
-        Result.OutcomeCase.OBSERVE,
-        Call.Kind.REPEATABLE,
-        atMost.isZero() ? Optional.empty() : Optional.of(atMost.plus(SPARE)),
-        observe) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setObserve(observe);
-      }
-
-      @Override
-      ObserveResponse read(Result result) {
-        return result.getObserve();
-      }
-
-      @Override
-      Duration patience() {
-        return atMost;
-      }
-    };
+            Result.OutcomeCase.OBSERVE,
+            Call.Kind.REPEATABLE,
+            atMost.isZero() ? Optional.empty() : Optional.of(atMost.plus(SPARE)),
+            observe,
+            operation -> operation.setObserve(observe),
+            Result::getObserve)
+        .withPatience(atMost);
   }
 
   static Optional<Leader> leaderOf(String election, ObserveResponse answer, long cluster) {
@@ -173,30 +130,25 @@ final class LockRequests {
             .setLock(Utf8.checked("lock name", lock))
             .setAfterTicket(afterTicket)
             .build();
-    return new Request<>(
-        Result.OutcomeCase.LIST_PLACES, Call.Kind.REPEATABLE, Optional.empty(), list) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setListPlaces(list);
-      }
-
-      @Override
-      LockQueue read(Result result) {
-        ListPlacesResponse page = result.getListPlaces();
-        return new LockQueue(
-            page.getPlacesList().stream()
-                .map(
-                    place ->
-                        new LockQueue.Place(
-                            place.getTicket(),
-                            place.getToken(),
-                            place.getPosition(),
-                            place.getLease(),
-                            place.getHolder()))
-                .toList(),
-            page.getWaiting(),
-            page.getMore());
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.LIST_PLACES,
+        list,
+        operation -> operation.setListPlaces(list),
+        result -> {
+          ListPlacesResponse page = result.getListPlaces();
+          return new LockQueue(
+              page.getPlacesList().stream()
+                  .map(
+                      place ->
+                          new LockQueue.Place(
+                              place.getTicket(),
+                              place.getToken(),
+                              place.getPosition(),
+                              place.getLease(),
+                              place.getHolder()))
+                  .toList(),
+              page.getWaiting(),
+              page.getMore());
+        });
   }
 }

@@ -7,13 +7,15 @@ import dev.palisade.proto.kv.Result;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A request, and how to read its answer.
  *
  * @param <T> the answer
  */
-abstract class Request<T> {
+final class Request<T> {
   /** The size of what the wire format adds to a request: id, timeout, session, sequence. */
   private static final int ENVELOPE_BYTES = 80;
 
@@ -21,39 +23,80 @@ abstract class Request<T> {
   final Optional<Duration> timeout;
   final int bytes;
   private final Result.OutcomeCase expected;
+  private final Consumer<Operation.Builder> filler;
+  private final Function<Result, T> reader;
 
+  private Duration patience = Duration.ZERO;
+  private Duration hedgeAfter = Duration.ZERO;
   private volatile long cluster = Origins.UNKNOWN;
 
   /**
    * @param expected the type of its answer
    * @param message the request as it is sent, without session and sequence
+   * @param filler puts the message into an operation, for each attempt
+   * @param reader reads an answer of the expected type; it throws {@link RefusedException} if that
+   *     shows that the node ignored a part of a read
    */
   Request(
       Result.OutcomeCase expected,
       Call.Kind kind,
       Optional<Duration> timeout,
-      MessageLite message) {
+      MessageLite message,
+      Consumer<Operation.Builder> filler,
+      Function<Result, T> reader) {
     this.expected = expected;
     this.kind = kind;
     this.timeout = timeout;
     this.bytes = message.getSerializedSize() + ENVELOPE_BYTES;
+    this.filler = filler;
+    this.reader = reader;
   }
 
-  abstract void fill(Operation.Builder operation);
+  /** A change, with the client's default timeout. */
+  static <T> Request<T> mutation(
+      Result.OutcomeCase expected,
+      MessageLite message,
+      Consumer<Operation.Builder> filler,
+      Function<Result, T> reader) {
+    return new Request<>(expected, Call.Kind.MUTATION, Optional.empty(), message, filler, reader);
+  }
+
+  /** A request that may run twice, with the client's default timeout. */
+  static <T> Request<T> repeatable(
+      Result.OutcomeCase expected,
+      MessageLite message,
+      Consumer<Operation.Builder> filler,
+      Function<Result, T> reader) {
+    return new Request<>(expected, Call.Kind.REPEATABLE, Optional.empty(), message, filler, reader);
+  }
+
+  void fill(Operation.Builder operation) {
+    filler.accept(operation);
+  }
+
+  Request<T> withPatience(Duration atMost) {
+    patience = atMost;
+    return this;
+  }
+
+  Request<T> hedgedAfter(Duration delay) {
+    hedgeAfter = delay;
+    return this;
+  }
 
   /** Says which cluster its numbers come from. Call it before the request starts. */
-  final Request<T> of(long origin) {
+  Request<T> of(long origin) {
     cluster = origin;
     return this;
   }
 
   /** The cluster that its numbers come from, if known; after the answer, the one that gave it. */
-  final long cluster() {
+  long cluster() {
     return cluster;
   }
 
   /** The request as listeners see it: without id, session and deadline. */
-  final Operation onWire() {
+  Operation onWire() {
     Operation.Builder operation = Operation.newBuilder();
     fill(operation);
     return operation.build();
@@ -61,27 +104,20 @@ abstract class Request<T> {
 
   /** How long the server may hold its answer back, because it waits for something to happen. */
   Duration patience() {
-    return Duration.ZERO;
+    return patience;
   }
 
   /** How long it may take before it is also sent to a second node; zero for any time. */
   Duration hedgeAfter() {
-    return Duration.ZERO;
+    return hedgeAfter;
   }
-
-  /**
-   * Reads an answer of the expected kind.
-   *
-   * @throws RefusedException if it shows that the node ignored a part of a read
-   */
-  abstract T read(Result result);
 
   /**
    * Reads an answer.
    *
    * @throws IllegalStateException if the answer has another type
    */
-  final T readChecked(Result result) {
+  T readChecked(Result result) {
     if (result.getOutcomeCase() != expected) {
       throw new IllegalStateException(
           "the server answered a "
@@ -91,11 +127,11 @@ abstract class Request<T> {
               + "; use a client of the server's version");
     }
     cluster = result.getCluster();
-    return read(result);
+    return reader.apply(result);
   }
 
   /** A verb, for messages. */
-  final String what() {
+  String what() {
     return expected.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 }

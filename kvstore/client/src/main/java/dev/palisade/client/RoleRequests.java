@@ -1,6 +1,5 @@
 package dev.palisade.client;
 
-import dev.palisade.client.engine.Call;
 import dev.palisade.proto.kv.AccessCredential;
 import dev.palisade.proto.kv.AccessPrincipal;
 import dev.palisade.proto.kv.AccessRange;
@@ -10,7 +9,6 @@ import dev.palisade.proto.kv.ChangeAccessRequest;
 import dev.palisade.proto.kv.EndHoldingsRequest;
 import dev.palisade.proto.kv.ListAccessRequest;
 import dev.palisade.proto.kv.ListAccessResponse;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.WhoRequest;
 import java.util.List;
@@ -22,98 +20,70 @@ final class RoleRequests {
   private RoleRequests() {}
 
   static Request<Long> change(ChangeAccessRequest change) {
-    return new Request<>(
-        Result.OutcomeCase.CHANGE_ACCESS, Call.Kind.MUTATION, Optional.empty(), change) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setChangeAccess(change);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getChangeAccess().getCredential();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.CHANGE_ACCESS,
+        change,
+        operation -> operation.setChangeAccess(change),
+        result -> result.getChangeAccess().getCredential());
   }
 
   static Request<RoleList> list() {
     ListAccessRequest list = ListAccessRequest.getDefaultInstance();
-    return new Request<>(
-        Result.OutcomeCase.LIST_ACCESS, Call.Kind.REPEATABLE, Optional.empty(), list) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setListAccess(list);
-      }
-
-      @Override
-      RoleList read(Result result) {
-        ListAccessResponse found = result.getListAccess();
-        return new RoleList(
-            found.getEnforced(),
-            found.getRolesList().stream().map(RoleRequests::role).collect(Collectors.toList()),
-            found.getPrincipalsList().stream()
-                .map(RoleRequests::principal)
-                .collect(Collectors.toList()));
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.LIST_ACCESS,
+        list,
+        operation -> operation.setListAccess(list),
+        result -> {
+          ListAccessResponse found = result.getListAccess();
+          return new RoleList(
+              found.getEnforced(),
+              found.getRolesList().stream().map(RoleRequests::role).collect(Collectors.toList()),
+              found.getPrincipalsList().stream()
+                  .map(RoleRequests::principal)
+                  .collect(Collectors.toList()));
+        });
   }
 
   static Request<List<Holding>> holdings() {
     ListAccessRequest list = ListAccessRequest.getDefaultInstance();
-    return new Request<>(
-        Result.OutcomeCase.LIST_ACCESS, Call.Kind.REPEATABLE, Optional.empty(), list) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setListAccess(list);
-      }
-
-      @Override
-      List<Holding> read(Result result) {
-        return result.getListAccess().getHoldingsList().stream()
-            .map(
-                each ->
-                    new Holding(
-                        each.getPrincipal(),
-                        each.getSessions(),
-                        each.getAnswers(),
-                        each.getAnswerBytes(),
-                        each.getLeases(),
-                        each.getPlaceBytes()))
-            .collect(Collectors.toUnmodifiableList());
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.LIST_ACCESS,
+        list,
+        operation -> operation.setListAccess(list),
+        result ->
+            result.getListAccess().getHoldingsList().stream()
+                .map(
+                    each ->
+                        new Holding(
+                            each.getPrincipal(),
+                            each.getSessions(),
+                            each.getAnswers(),
+                            each.getAnswerBytes(),
+                            each.getLeases(),
+                            each.getPlaceBytes()))
+                .collect(Collectors.toUnmodifiableList()));
   }
 
   static Request<Long> endHoldings(String principal) {
     EndHoldingsRequest end = EndHoldingsRequest.newBuilder().setPrincipal(principal).build();
-    return new Request<>(
-        Result.OutcomeCase.END_HOLDINGS, Call.Kind.MUTATION, Optional.empty(), end) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setEndHoldings(end);
-      }
-
-      @Override
-      Long read(Result result) {
-        return result.getEndHoldings().getLeasesLeft();
-      }
-    };
+    return Request.mutation(
+        Result.OutcomeCase.END_HOLDINGS,
+        end,
+        operation -> operation.setEndHoldings(end),
+        result -> result.getEndHoldings().getLeasesLeft());
   }
 
   static Request<Principal> who() {
     WhoRequest who = WhoRequest.getDefaultInstance();
-    return new Request<>(Result.OutcomeCase.WHO, Call.Kind.REPEATABLE, Optional.empty(), who) {
-      @Override
-      void fill(Operation.Builder operation) {
-        operation.setWho(who);
-      }
-
-      @Override
-      Principal read(Result result) {
-        return new Principal(
-            result.getWho().getPrincipal(), List.copyOf(result.getWho().getRolesList()), List.of());
-      }
-    };
+    return Request.repeatable(
+        Result.OutcomeCase.WHO,
+        who,
+        operation -> operation.setWho(who),
+        result ->
+            new Principal(
+                result.getWho().getPrincipal(),
+                List.copyOf(result.getWho().getRolesList()),
+                List.of()));
   }
 
   static AccessRole wire(Role role) {

@@ -3,7 +3,6 @@ package dev.palisade.client;
 import dev.palisade.client.engine.Call;
 import dev.palisade.proto.kv.Compare;
 import dev.palisade.proto.kv.Consistency;
-import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.proto.kv.TxnOperation;
 import dev.palisade.proto.kv.TxnRequest;
@@ -38,18 +37,16 @@ final class TxnRequests {
             .addAllGuards(KvRequests.guards(settings.guardsToSend()))
             .build();
     Request<T> request =
-        new Request<>(Result.OutcomeCase.TXN, kindOf(txn), settings.timeout(), sent) {
-          @Override
-          void fill(Operation.Builder operation) {
-            operation.setTxn(sent).setLeaseCluster(settings.leaseCluster());
-          }
-
-          @Override
-          T read(Result result) {
-            BranchResult root = WireResults.txn(sent, result.getTxn(), result.getCluster());
-            return convert.apply(isWrapped ? (BranchResult) root.results().get(0) : root);
-          }
-        };
+        new Request<>(
+            Result.OutcomeCase.TXN,
+            kindOf(txn),
+            settings.timeout(),
+            sent,
+            operation -> operation.setTxn(sent).setLeaseCluster(settings.leaseCluster()),
+            result -> {
+              BranchResult root = WireResults.txn(sent, result.getTxn(), result.getCluster());
+              return convert.apply(isWrapped ? (BranchResult) root.results().get(0) : root);
+            });
     return request.of(settings.tokenCluster());
   }
 
