@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
 /** Runs a cluster of real processes on this machine. */
 @Command(
     name = "cluster",
-    mixinStandardHelpOptions = true,
     description = {
       "Run a cluster of real processes on this machine.",
       "",
@@ -58,13 +57,12 @@ final class ClusterCommand extends ParentCommand {
 
   @Command(
       name = "up",
-      mixinStandardHelpOptions = true,
       description = {
         "Start a cluster and wait for its leader.",
         "",
         "If the cluster exists already, this starts its stopped nodes and resumes its paused ones."
       })
-  int up(
+  void up(
       @Option(
               names = "--nodes",
               paramLabel = "N",
@@ -123,7 +121,6 @@ final class ClusterCommand extends ParentCommand {
                   + String.join(",", cluster.file().clientEndpoints())
                   + "\n"
                   + etcdLine(cluster.file()));
-      return ExitCode.OK;
     }
   }
 
@@ -163,17 +160,11 @@ final class ClusterCommand extends ParentCommand {
     return existing.get();
   }
 
-  @Command(
-      name = "down",
-      mixinStandardHelpOptions = true,
-      description = "Stop all nodes. Keeps their data unless you give --wipe.")
-  int down(
+  @Command(name = "down", description = "Stop all nodes. Keeps their data unless you give --wipe.")
+  void down(
       @Option(names = "--wipe", description = "Also delete all data of the cluster.") boolean wipe)
       throws IOException, InterruptedException {
-    if (!Files.isDirectory(options.folder())) {
-      throw none();
-    }
-    try (FolderLock lock = FolderLock.take(options.folder())) {
+    try (FolderLock lock = FolderLock.take(existingFolder())) {
       LocalCluster cluster = open();
       cluster.stopAll();
       if (wipe) {
@@ -183,19 +174,17 @@ final class ClusterCommand extends ParentCommand {
       options.show(
           () -> Json.object().put("folder", cluster.folder().toString()).put("wiped", wipe),
           () -> "cluster " + text + "\n");
-      return ExitCode.OK;
     }
   }
 
   @Command(
       name = "status",
-      mixinStandardHelpOptions = true,
       description = {
         "Show the nodes' processes and roles.",
         "",
         "Exits with 5 if a node is not running or there is no leader."
       })
-  int status() throws IOException, InterruptedException {
+  void status() throws IOException, InterruptedException {
     LocalCluster cluster = open();
     List<NodeView> views;
     List<String> endpoints = cluster.file().clientEndpoints();
@@ -242,44 +231,36 @@ final class ClusterCommand extends ParentCommand {
         text -> {
           throw new CommandFailed(ExitCode.UNHEALTHY, text);
         });
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "kill",
-      mixinStandardHelpOptions = true,
-      description = "Kill a node with SIGKILL, as a crash would.")
-  int kill(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
+  @Command(name = "kill", description = "Kill a node with SIGKILL, as a crash would.")
+  void kill(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
       throws IOException, InterruptedException {
     try (FolderLock lock = FolderLock.take(existingFolder())) {
-      return act(node, open().kill(node), "killed");
+      act(node, open().kill(node), "killed");
     }
   }
 
-  @Command(
-      name = "pause",
-      mixinStandardHelpOptions = true,
-      description = "Freeze a node with SIGSTOP, as a long pause would.")
-  int pause(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
+  @Command(name = "pause", description = "Freeze a node with SIGSTOP, as a long pause would.")
+  void pause(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
       throws IOException, InterruptedException {
     try (FolderLock lock = FolderLock.take(existingFolder())) {
-      return act(node, open().pause(node), "paused");
+      act(node, open().pause(node), "paused");
     }
   }
 
-  @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resume a paused node.")
-  int resume(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
+  @Command(name = "resume", description = "Resume a paused node.")
+  void resume(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
       throws IOException, InterruptedException {
     try (FolderLock lock = FolderLock.take(existingFolder())) {
-      return act(node, open().resume(node), "resumed");
+      act(node, open().resume(node), "resumed");
     }
   }
 
   @Command(
       name = "restart",
-      mixinStandardHelpOptions = true,
       description = "Stop a node if it runs, start it, and wait until it follows a leader.")
-  int restart(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
+  void restart(@Parameters(paramLabel = "NODE", description = "Number of the node.") int node)
       throws IOException, InterruptedException {
     try (FolderLock lock = FolderLock.take(existingFolder())) {
       LocalCluster cluster = open();
@@ -288,19 +269,18 @@ final class ClusterCommand extends ParentCommand {
       if (hasQuorum(cluster)) {
         LocalClusterStart.awaitLeader(cluster, LocalClusterStart.patience(options));
       }
-      return act(node, started, "restarted");
+      act(node, started, "restarted");
     }
   }
 
   @Command(
       name = "add",
-      mixinStandardHelpOptions = true,
       description = {
         "Start a new node and add it to the cluster as a voter.",
         "",
         "It gets the next unused number. With --learner it receives the log but does not vote."
       })
-  int add(@Option(names = "--learner", description = "Add it as a learner.") boolean learner)
+  void add(@Option(names = "--learner", description = "Add it as a learner.") boolean learner)
       throws IOException, InterruptedException {
     try (FolderLock lock = FolderLock.take(existingFolder())) {
       LocalCluster cluster = open();
@@ -333,19 +313,17 @@ final class ClusterCommand extends ParentCommand {
                     .put("etcd_endpoint", node.etcdEndpoint().orElse(null)),
             () -> "node " + number + " added as a " + (learner ? "learner\n" : "voter\n"));
       }
-      return ExitCode.OK;
     }
   }
 
   @Command(
       name = "remove",
-      mixinStandardHelpOptions = true,
       description = {
         "Remove a node from the cluster permanently, and stop it.",
         "",
         "Keeps its data, which the cluster no longer needs, unless you give --delete."
       })
-  int remove(
+  void remove(
       @Parameters(paramLabel = "NODE", description = "Number of the node.") int node,
       @Option(names = "--delete", description = "Delete its data and its log file.") boolean delete,
       @Mixin Force force)
@@ -370,7 +348,7 @@ final class ClusterCommand extends ParentCommand {
       if (delete) {
         cluster.delete(node);
       }
-      return act(node, true, delete ? "removed and deleted" : "removed");
+      act(node, true, delete ? "removed and deleted" : "removed");
     }
   }
 
@@ -392,7 +370,7 @@ final class ClusterCommand extends ParentCommand {
     return running > nodes.size() / 2;
   }
 
-  private int act(int node, boolean done, String verb) {
+  private void act(int node, boolean done, String verb) {
     if (!done) {
       throw new CommandFailed(
           ExitCode.ERROR, "node " + node + " is not running; start it with 'palisade cluster up'");
@@ -400,7 +378,6 @@ final class ClusterCommand extends ParentCommand {
     options.show(
         () -> Json.object().put("node", node).put("done", verb),
         () -> "node " + node + " " + verb + "\n");
-    return ExitCode.OK;
   }
 
   private Path existingFolder() {

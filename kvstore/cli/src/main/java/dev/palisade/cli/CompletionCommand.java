@@ -1,8 +1,6 @@
 package dev.palisade.cli;
 
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -10,14 +8,13 @@ import picocli.CommandLine.Parameters;
 /** Prints a script that completes commands and options. */
 @Command(
     name = "completion",
-    mixinStandardHelpOptions = true,
     description = {
       "Print a completion script for a shell.",
       "",
       "  bash: source <(palisade completion bash)",
       "  zsh:  source <(palisade completion zsh)"
     })
-final class CompletionCommand implements Callable<Integer> {
+final class CompletionCommand implements Runnable {
   private enum Shell {
     bash,
     zsh
@@ -33,13 +30,12 @@ final class CompletionCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (shell == Shell.zsh) {
       // The script is written for bash; zsh understands it once its own completion is loaded.
       options.environment().out().println("autoload -U +X compinit && compinit");
     }
     options.environment().out().print(AutoComplete.bash("palisade", Palisade.commandLine(options)));
     options.environment().out().flush();
-    return ExitCode.OK;
   }
 }

@@ -5,16 +5,12 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.LogEvent;
 import dev.palisade.cli.output.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Explains an event in a node's log. */
-@Command(
-    name = "explain",
-    mixinStandardHelpOptions = true,
-    description = "Explain why a node logs an event, and what to do.")
-final class ExplainCommand implements Callable<Integer> {
+@Command(name = "explain", description = "Explain why a node logs an event, and what to do.")
+final class ExplainCommand implements Runnable {
   private final GlobalOptions options;
 
   @Parameters(paramLabel = "EVENT", description = "Its id, as in the log, for example P1002.")
@@ -25,7 +21,7 @@ final class ExplainCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     LogEvent event =
         LogEvent.all().stream()
             .filter(each -> each.id().equalsIgnoreCase(id))
@@ -45,6 +41,5 @@ final class ExplainCommand implements Callable<Integer> {
         () ->
             "%s: %s%n%nWhy: %s%nWhat to do: %s%n"
                 .formatted(event.id(), event.message(), event.cause(), event.remedy()));
-    return ExitCode.OK;
   }
 }

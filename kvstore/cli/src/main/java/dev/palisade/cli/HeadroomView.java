@@ -18,7 +18,7 @@ record HeadroomView(List<NodeStatus> nodes) {
       List.of("cpu", "disk", "log", "apply", "memory", "quota");
 
   static HeadroomView of(List<NodeView> views) {
-    return new HeadroomView(views.stream().flatMap(view -> view.status().stream()).toList());
+    return new HeadroomView(NodeView.statuses(views).toList());
   }
 
   /** One row for each node. */

@@ -29,7 +29,6 @@ import picocli.CommandLine.Command;
 /** Asks every node whether it is ready. Each also answers this at {@code /readyz}. */
 @Command(
     name = "health",
-    mixinStandardHelpOptions = true,
     description = {
       "Show whether each node can serve clients, and why not.",
       "",

@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "manual",
     hidden = true,
-    mixinStandardHelpOptions = true,
     description = "Write manual pages for man(1) into a folder.")
 final class ManualCommand implements Callable<Integer> {
   private static final int COLUMNS = 76;

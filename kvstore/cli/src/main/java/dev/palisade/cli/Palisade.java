@@ -25,11 +25,11 @@ import dev.palisade.cli.inspect.InspectCommand;
 import dev.palisade.cli.kv.CompactCommand;
 import dev.palisade.cli.kv.DeleteCommand;
 import dev.palisade.cli.kv.FenceCommand;
+import dev.palisade.cli.kv.FenceOptions;
 import dev.palisade.cli.kv.GetCommand;
 import dev.palisade.cli.kv.PutCommand;
 import dev.palisade.cli.kv.QuotaCommand;
 import dev.palisade.cli.kv.RangeCommand;
-import dev.palisade.cli.kv.TokenFactory;
 import dev.palisade.cli.kv.TxnCommand;
 import dev.palisade.cli.kv.WatchCommand;
 import dev.palisade.cli.load.BenchCommand;
@@ -41,6 +41,7 @@ import dev.palisade.cli.top.TopCommand;
 import dev.palisade.cli.transfer.ExportCommand;
 import dev.palisade.cli.transfer.ImportCommand;
 import dev.palisade.cli.transfer.RewindCommand;
+import dev.palisade.client.FenceToken;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -151,20 +152,19 @@ public final class Palisade implements Runnable {
    * are left out: to describe them all to the parser takes longer than most commands.
    */
   private static CommandLine commandLine(GlobalOptions options, String first) {
-    CommandLine root =
-        new CommandLine(new Palisade(options), new TokenFactory(options.environment().variables()));
+    CommandLine root = new CommandLine(new Palisade(options));
     Map<String, Function<GlobalOptions, Object>> all = subcommands();
     if (!all.containsKey(first)) {
       providers().forEach(each -> all.putAll(each.commands()));
     }
     Function<GlobalOptions, Object> only = all.get(first);
     if (only == null) {
-      all.forEach((name, command) -> root.addSubcommand(name, command.apply(options)));
-      root.addSubcommand(new CompletionCommand(options));
-      root.addSubcommand(new ManualCommand(options));
+      all.forEach((name, command) -> root.addSubcommand(name, withHelp(command.apply(options))));
+      root.addSubcommand(withHelp(new CompletionCommand(options)));
+      root.addSubcommand(withHelp(new ManualCommand(options)));
       root.addSubcommand(new CommandLine.HelpCommand());
     } else {
-      root.addSubcommand(first, only.apply(options));
+      root.addSubcommand(first, withHelp(only.apply(options)));
     }
     CommandEnvironment environment = options.environment();
     root.setOut(new PrintWriter(environment.out(), true, StandardCharsets.UTF_8));
@@ -173,12 +173,25 @@ public final class Palisade implements Runnable {
         CommandLine.Help.defaultColorScheme(environment.isTerminal() ? Ansi.ON : Ansi.OFF));
     root.setParameterExceptionHandler((e, args) -> usage(options, e, JsonFlag.in(args)));
     root.setExecutionExceptionHandler((e, line, result) -> failed(options, e));
+    root.registerConverter(FenceToken.class, new FenceOptions.TokenText(environment.variables()));
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setExpandAtFiles(false); // A key may begin with @; arguments are used unchanged.
     CommandGroup.useInHelpOf(root);
     root.setUsageHelpAutoWidth(false);
     root.setUsageHelpWidth(helpColumns(options.environment()));
     return root;
+  }
+
+  /** Gives a command and its subcommands --help and --version, unless they declare their own. */
+  private static CommandLine withHelp(Object command) {
+    CommandLine line = command instanceof CommandLine wired ? wired : new CommandLine(command);
+    CommandSpec own = line.getCommandSpec();
+    if (own.findOption("--help") == null) {
+      // Not as a mixin: picocli expects that one before the parameters of a method.
+      CommandSpec.create().mixinStandardHelpOptions(true).options().forEach(own::addOption);
+    }
+    line.getSubcommands().values().forEach(Palisade::withHelp);
+    return line;
   }
 
   /** The subcommands of this module, by name. {@link CommandGroup} orders them for the help. */

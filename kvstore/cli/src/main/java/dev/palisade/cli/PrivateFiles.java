@@ -1,9 +1,6 @@
 package dev.palisade.cli;
 
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
+import dev.palisade.cli.watchdog.Libc;
 
 /**
  * Hides the files of this process from other users: files get mode 0600 and folders 0700,
@@ -20,30 +17,11 @@ final class PrivateFiles {
 
   /** Sets the umask. Does nothing on systems without one. */
   static void fromNowOn() {
-    if (System.getProperty(LAUNCHER_PROPERTY) != null) {
+    if (System.getProperty(LAUNCHER_PROPERTY) != null || !Libc.has("umask")) {
       return;
     }
-    Linker linker = Linker.nativeLinker();
-    linker
-        .defaultLookup()
-        .find("umask")
-        .ifPresent(
-            address ->
-                set(
-                    linker.downcallHandle(
-                        address,
-                        FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))));
-  }
-
-  private static void set(MethodHandle umask) {
-    try {
-      int before = (int) umask.invokeExact(OWNER_ONLY);
-      // For the command of 'palisade lock'; the launcher sets the same property.
-      System.setProperty("palisade.caller.umask", Integer.toOctalString(before & 0777));
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable e) {
-      throw new IllegalStateException("umask failed", e);
-    }
+    int before = Libc.call("umask", OWNER_ONLY);
+    // For the command of 'palisade lock'; the launcher sets the same property.
+    System.setProperty("palisade.caller.umask", Integer.toOctalString(before & 0777));
   }
 }

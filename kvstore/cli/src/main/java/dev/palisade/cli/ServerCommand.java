@@ -29,7 +29,6 @@ import picocli.CommandLine.Option;
 /** Runs one node in the foreground until it is stopped. */
 @Command(
     name = "server",
-    mixinStandardHelpOptions = true,
     description = {
       "Run one node in the foreground. SIGTERM stops it gracefully.",
       "",

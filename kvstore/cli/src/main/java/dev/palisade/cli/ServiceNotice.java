@@ -1,13 +1,10 @@
 package dev.palisade.cli;
 
+import dev.palisade.cli.watchdog.Libc;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,9 +18,9 @@ final class ServiceNotice {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final String VARIABLE = "NOTIFY_SOCKET";
 
-  private static final int AF_UNIX = 1;
-  private static final int SOCK_DGRAM = 2;
-  private static final int SOCK_CLOEXEC = 0x80000;
+  static final int AF_UNIX = 1;
+  static final int SOCK_DGRAM = 2;
+  static final int SOCK_CLOEXEC = 0x80000;
   private static final int MSG_NOSIGNAL = 0x4000;
 
   /** The family, then the path. */
@@ -55,31 +52,20 @@ final class ServiceNotice {
     }
   }
 
-  private long send(Arena arena, MemorySegment message) {
+  private int send(Arena arena, MemorySegment message) {
     MemorySegment address = address(arena, socket);
-    try {
-      int descriptor = (int) function("socket", 3).invokeExact(AF_UNIX, socketKind(), 0);
-      long sent =
-          (long)
-              sendTo()
-                  .invokeExact(
-                      descriptor,
-                      message,
-                      message.byteSize(),
-                      MSG_NOSIGNAL,
-                      address,
-                      (int) address.byteSize());
-      int ignored = (int) function("close", 1).invokeExact(descriptor);
-      return sent;
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable e) {
-      throw new IllegalStateException("calling C failed", e);
-    }
-  }
-
-  static int socketKind() {
-    return SOCK_DGRAM | SOCK_CLOEXEC;
+    int descriptor = Libc.call("socket", AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    int sent =
+        Libc.call(
+            "sendto",
+            descriptor,
+            message.address(),
+            message.byteSize(),
+            MSG_NOSIGNAL,
+            address.address(),
+            address.byteSize());
+    Libc.call("close", descriptor);
+    return sent;
   }
 
   /** The address of a socket; a name that begins with @ belongs to a socket without a file. */
@@ -103,30 +89,5 @@ final class ServiceNotice {
     }
     // The length matters for a name without a file: zeros would belong to it.
     return address.asSlice(0, 2L + path.length + (isAbstract ? 0 : 1));
-  }
-
-  /** A function of C that takes this many integers and returns one. */
-  static MethodHandle function(String name, int parameters) {
-    ValueLayout[] layouts = new ValueLayout[parameters];
-    Arrays.fill(layouts, ValueLayout.JAVA_INT);
-    return function(name, FunctionDescriptor.of(ValueLayout.JAVA_INT, layouts));
-  }
-
-  static MethodHandle function(String name, FunctionDescriptor descriptor) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), descriptor);
-  }
-
-  private static MethodHandle sendTo() {
-    return function(
-        "sendto",
-        FunctionDescriptor.of(
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_INT,
-            ValueLayout.ADDRESS,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_INT,
-            ValueLayout.ADDRESS,
-            ValueLayout.JAVA_INT));
   }
 }

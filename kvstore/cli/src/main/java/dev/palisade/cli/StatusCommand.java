@@ -10,7 +10,6 @@ import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
-import dev.palisade.client.PalisadeClient;
 import dev.palisade.kv.health.Warnings;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Command;
 /** Asks every node for its status. */
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
     description = {
       "Show role, term, log positions, revision and time of every node.",
       "",
@@ -39,10 +37,8 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<NodeView> views;
-    try (PalisadeClient client = Connection.open(options)) {
-      views = NodeView.ask(client, options.endpoints());
-    }
+    List<NodeView> views =
+        Connection.call(options, client -> NodeView.ask(client, options.endpoints()));
     return report(options, views);
   }
 
@@ -142,12 +138,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /** Committed entries, as far as any node knows, that this one has not applied. */
   private static long lag(List<NodeView> views, NodeStatus status) {
-    long committed =
-        views.stream()
-            .flatMap(view -> view.status().stream())
-            .mapToLong(NodeStatus::commitIndex)
-            .max()
-            .orElse(0);
+    long committed = NodeView.commitIndex(views);
     return Math.max(0, committed - status.appliedIndex());
   }
 }

@@ -1,6 +1,5 @@
 package dev.palisade.cli.audit;
 
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
@@ -14,7 +13,6 @@ import picocli.CommandLine.Parameters;
 /** The audit log of a node. */
 @Command(
     name = "audit",
-    mixinStandardHelpOptions = true,
     description = {
       "Read and check the audit log of a node: the folder 'audit' in its data folder.",
       "",
@@ -30,13 +28,12 @@ public final class AuditCommand extends ParentCommand {
 
   @Command(
       name = "verify",
-      mixinStandardHelpOptions = true,
       description = {
         "Check that no record was changed, removed or inserted.",
         "",
         "Keep the last hash elsewhere: only a comparison with it shows that the end is complete."
       })
-  int verify(@Parameters(paramLabel = "FOLDER", description = "The audit log.") String folder)
+  void verify(@Parameters(paramLabel = "FOLDER", description = "The audit log.") String folder)
       throws IOException {
     AuditReader.Verdict verdict = AuditReader.read(options.environment().path(folder), _ -> {});
     options.show(
@@ -48,14 +45,12 @@ public final class AuditCommand extends ParentCommand {
         () ->
             "%,d records are intact, %,d were lost before they were written\nlast hash %s\n"
                 .formatted(verdict.records(), verdict.lost(), verdict.lastHash()));
-    return ExitCode.OK;
   }
 
   @Command(
       name = "show",
-      mixinStandardHelpOptions = true,
       description = "Print the records, one JSON object a line, and check them.")
-  int show(
+  void show(
       @Parameters(paramLabel = "FOLDER", description = "The audit log.") String folder,
       @Option(
               names = "--who",
@@ -71,6 +66,5 @@ public final class AuditCommand extends ParentCommand {
             options.environment().out().println(line);
           }
         });
-    return ExitCode.OK;
   }
 }

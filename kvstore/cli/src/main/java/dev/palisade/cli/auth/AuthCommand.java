@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
 /** Roles and principals. */
 @Command(
     name = "auth",
-    mixinStandardHelpOptions = true,
     description = {
       "Decide who may do what. Everybody may do everything until 'palisade auth enable'.",
       "",
@@ -52,9 +51,8 @@ public final class AuthCommand extends ParentCommand {
 
   @Command(
       name = "role",
-      mixinStandardHelpOptions = true,
       description = "Define a role, or replace it. It allows what at least one rule allows.")
-  int role(
+  void role(
       @Parameters(index = "0", paramLabel = "NAME", description = "Name of the role.") String name,
       @Parameters(
               index = "1..*",
@@ -65,27 +63,23 @@ public final class AuthCommand extends ParentCommand {
                     + " end, or * for all."
               })
           List<Role.Rule> rules) {
-    return change("role " + name, client -> client.roles().put(new Role(name, rules)));
+    change("role " + name, client -> client.roles().put(new Role(name, rules)));
   }
 
-  @Command(
-      name = "drop-role",
-      mixinStandardHelpOptions = true,
-      description = "Take a role from all principals, and drop it.")
-  int dropRole(@Parameters(paramLabel = "NAME", description = "Name of the role.") String name) {
-    return change("dropped role " + name, client -> client.roles().drop(name));
+  @Command(name = "drop-role", description = "Take a role from all principals, and drop it.")
+  void dropRole(@Parameters(paramLabel = "NAME", description = "Name of the role.") String name) {
+    change("dropped role " + name, client -> client.roles().drop(name));
   }
 
   @Command(
       name = "add",
-      mixinStandardHelpOptions = true,
       description = {
         "Add a principal, or change its roles, and add credentials.",
         "",
         "A new principal without --token or --password-file is recognized by the certificate of"
             + " 'palisade certs client NAME'."
       })
-  int add(
+  void add(
       @Parameters(paramLabel = "NAME", description = "Name of the principal.") String name,
       @Option(
               names = "--roles",
@@ -108,34 +102,32 @@ public final class AuthCommand extends ParentCommand {
       throws IOException {
     String password = passwordFile == null ? null : firstLineOf(passwordFile);
     List<String> made = new ArrayList<>();
-    int exit =
-        change(
-            "principal " + name,
-            client -> {
-              Steps steps = new Steps();
-              Roles access = client.roles();
-              Principal before = find(client, name);
-              boolean needsCertificate = before == null && !token && password == null;
-              try {
-                putPrincipal(access, name, before, roles, steps);
-                if (certificate != null || needsCertificate) {
-                  long id = access.addCertificate(name, certificate == null ? name : certificate);
-                  steps.took("it has the certificate", () -> access.revoke(name, id));
-                }
-                if (password != null) {
-                  access.setPassword(name, password.toCharArray());
-                  steps.took("it has the password");
-                }
-                if (token) {
-                  made.add(access.addToken(name));
-                }
-              } catch (PalisadeException failure) {
-                throw steps.failed(failure, "see 'palisade auth list'");
-              }
-            });
+    change(
+        "principal " + name,
+        client -> {
+          Steps steps = new Steps();
+          Roles access = client.roles();
+          Principal before = find(client, name);
+          boolean needsCertificate = before == null && !token && password == null;
+          try {
+            putPrincipal(access, name, before, roles, steps);
+            if (certificate != null || needsCertificate) {
+              long id = access.addCertificate(name, certificate == null ? name : certificate);
+              steps.took("it has the certificate", () -> access.revoke(name, id));
+            }
+            if (password != null) {
+              access.setPassword(name, password.toCharArray());
+              steps.took("it has the password");
+            }
+            if (token) {
+              made.add(access.addToken(name));
+            }
+          } catch (PalisadeException failure) {
+            throw steps.failed(failure, "see 'palisade auth list'");
+          }
+        });
     made.forEach(
         secret -> options.show(() -> Json.object().put("token", secret), () -> secret + "\n"));
-    return exit;
   }
 
   private static void putPrincipal(
@@ -175,51 +167,42 @@ public final class AuthCommand extends ParentCommand {
 
   @Command(
       name = "drop",
-      mixinStandardHelpOptions = true,
       description =
           "Drop a principal. Its sessions and watches end within a second, and its leases run out.")
-  int drop(@Parameters(paramLabel = "NAME", description = "Name of the principal.") String name) {
-    return change("dropped principal " + name, client -> client.roles().dropPrincipal(name));
+  void drop(@Parameters(paramLabel = "NAME", description = "Name of the principal.") String name) {
+    change("dropped principal " + name, client -> client.roles().dropPrincipal(name));
   }
 
   @Command(
       name = "revoke",
-      mixinStandardHelpOptions = true,
       description = "Revoke one credential of a principal. 'palisade auth list' shows their ids.")
-  int revoke(
+  void revoke(
       @Parameters(index = "0", paramLabel = "NAME", description = "Name of the principal.")
           String name,
       @Parameters(index = "1", paramLabel = "ID", description = "Id of the credential.")
           long credential) {
-    return change(
-        "revoked credential " + credential, client -> client.roles().revoke(name, credential));
+    change("revoked credential " + credential, client -> client.roles().revoke(name, credential));
   }
 
   @Command(
       name = "holdings",
-      mixinStandardHelpOptions = true,
       description = "Show how many sessions, kept answers, leases and places each principal has.")
-  int holdings() {
-    List<Holding> found;
-    try (PalisadeClient client = Connection.open(options)) {
-      found = client.roles().holdings();
-    }
+  void holdings() {
+    List<Holding> found = Connection.call(options, client -> client.roles().holdings());
     options.show(
         () -> HoldingPrinter.json(found),
         () -> options.fit(HoldingPrinter.table(found)).toString());
-    return ExitCode.OK;
   }
 
   @Command(
       name = "end",
-      mixinStandardHelpOptions = true,
       description = {
         "End the sessions and leases of a principal, also a dropped one.",
         "",
         "Its locks pass on at once, while their holders may still believe that they have them. The"
             + " store refuses their tokens."
       })
-  int end(@Parameters(paramLabel = "NAME", description = "Name of the principal.") String name) {
+  void end(@Parameters(paramLabel = "NAME", description = "Name of the principal.") String name) {
     try (PalisadeClient client = Connection.open(options)) {
       long before = Long.MAX_VALUE;
       for (long left; (left = client.roles().endHoldings(name)) > 0; before = left) {
@@ -232,34 +215,30 @@ public final class AuthCommand extends ParentCommand {
       }
     }
     options.note("ended the sessions and leases of " + name);
-    return ExitCode.OK;
   }
 
   @Command(
       name = "enable",
-      mixinStandardHelpOptions = true,
       description = {
         "Enforce roles: from now on, a role must allow each call.",
         "",
         "Refused unless this command itself comes from a principal with the role 'root'."
       })
-  int enable() {
-    return change("callers need roles", client -> client.roles().enforce(true));
+  void enable() {
+    change("callers need roles", client -> client.roles().enforce(true));
   }
 
   @Command(
       name = "disable",
-      mixinStandardHelpOptions = true,
       description = "From now on, everybody who can connect may do everything.")
-  int disable() {
-    return change("everybody may do everything", client -> client.roles().enforce(false));
+  void disable() {
+    change("everybody may do everything", client -> client.roles().enforce(false));
   }
 
   @Command(
       name = "who",
-      mixinStandardHelpOptions = true,
       description = "Show the principal that this command authenticates as, and its roles.")
-  int who() {
+  void who() {
     try (PalisadeClient client = Connection.open(options)) {
       Principal self = client.roles().whoAmI();
       options.show(
@@ -269,18 +248,11 @@ public final class AuthCommand extends ParentCommand {
                   ? "no principal\n"
                   : self.name() + " with the roles " + String.join(", ", self.roles()) + "\n");
     }
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Show all roles and principals, without their secrets.")
-  int list() {
-    RoleList found;
-    try (PalisadeClient client = Connection.open(options)) {
-      found = client.roles().list();
-    }
+  @Command(name = "list", description = "Show all roles and principals, without their secrets.")
+  void list() {
+    RoleList found = Connection.call(options, client -> client.roles().list());
     Table roles = new Table("ROLE", "ALLOWS");
     found
         .roles()
@@ -306,7 +278,6 @@ public final class AuthCommand extends ParentCommand {
             (found.enforced() ? "callers need roles\n" : "everybody may do everything\n")
                 + options.fit(roles)
                 + options.fit(principals));
-    return ExitCode.OK;
   }
 
   private static Json json(RoleList found) {
@@ -341,13 +312,12 @@ public final class AuthCommand extends ParentCommand {
                 .toList());
   }
 
-  private int change(String what, Consumer<PalisadeClient> change) {
+  private void change(String what, Consumer<PalisadeClient> change) {
     try (PalisadeClient client = Connection.open(options)) {
       change.accept(client);
       awaitAllNodes(client);
     }
     options.note(what);
-    return ExitCode.OK;
   }
 
   /** A node that has not applied the change yet still decides by the roles before it. */

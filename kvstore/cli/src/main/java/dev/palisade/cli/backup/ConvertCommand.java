@@ -22,7 +22,6 @@ import picocli.CommandLine.Parameters;
 /** Converts the data folders of a cluster from state format 2. */
 @Command(
     name = "convert",
-    mixinStandardHelpOptions = true,
     description = {
       "Convert the data folders of a stopped cluster from state format 2.",
       "",

@@ -6,10 +6,7 @@ import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.kv.backup.recovery.DisasterRecovery;
 import dev.palisade.raft.EntryId;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,7 +16,6 @@ import picocli.CommandLine.Option;
 /** Starts a new cluster from the data of one remaining node. */
 @Command(
     name = "recover",
-    mixinStandardHelpOptions = true,
     description = {
       "Start a new cluster from the data of one remaining node. The last resort.",
       "",
@@ -155,13 +151,7 @@ public final class RecoverCommand implements Callable<Integer> {
         .println(
             "Acknowledged writes that never reached this node will be lost. Never start a node of"
                 + " the old cluster again.");
-    options.environment().err().print("Type '" + PHRASE + "' to continue: ");
-    options.environment().err().flush();
-    String typed =
-        new BufferedReader(
-                new InputStreamReader(options.environment().in(), StandardCharsets.UTF_8))
-            .readLine();
-    if (typed == null || !typed.strip().equals(PHRASE)) {
+    if (!options.environment().confirms("Type '" + PHRASE + "' to continue: ", PHRASE)) {
       throw new CommandFailed(ExitCode.USAGE, "not confirmed; nothing was changed");
     }
   }

@@ -1,5 +1,6 @@
 package dev.palisade.cli.backup;
 
+import com.google.common.collect.Comparators;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.base.ExitCode;
@@ -40,10 +41,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Snapshots of a running cluster, and backups. */
-@Command(
-    name = "snapshot",
-    mixinStandardHelpOptions = true,
-    description = "Take snapshots; save, verify and restore backups.")
+@Command(name = "snapshot", description = "Take snapshots; save, verify and restore backups.")
 public final class SnapshotCommand extends ParentCommand {
   /** A snapshot of a large state takes long. */
   private static final Duration LEAST_TAKING = Duration.ofSeconds(60);
@@ -58,18 +56,17 @@ public final class SnapshotCommand extends ParentCommand {
 
   @Command(
       name = "now",
-      mixinStandardHelpOptions = true,
       description = {
         "Make every node take a snapshot; it can then delete the log before it.",
         "",
         "The nodes take turns, so that a majority is never busy. If a node fails, the others still"
             + " take theirs; the command names it at the end and exits with 5."
       })
-  int now() {
+  void now() {
     Table table = new Table("NODE", "INDEX", "TERM", "BYTES", "MILLIS");
     List<Json> taken = new ArrayList<>();
     Map<String, String> failures = new LinkedHashMap<>();
-    Duration patience = longest(options.timeout(), LEAST_TAKING);
+    Duration patience = Comparators.max(options.timeout(), LEAST_TAKING);
     try (PalisadeClient client = Connection.builder(options).timeout(patience).build()) {
       for (String endpoint : options.endpoints()) {
         options.progress("snapshot of " + endpoint + " …");
@@ -106,23 +103,17 @@ public final class SnapshotCommand extends ParentCommand {
                   failures.size() + taken.size(),
                   String.join("; ", failures.values())));
     }
-    return ExitCode.OK;
-  }
-
-  private static Duration longest(Duration left, Duration right) {
-    return left.compareTo(right) > 0 ? left : right;
   }
 
   @Command(
       name = "save",
-      mixinStandardHelpOptions = true,
       description = {
         "Save the state of the running cluster to one file.",
         "",
         "The file contains the state at one revision, with checksums, and includes everything that"
             + " was acknowledged before the command started. Clients can keep working."
       })
-  int save(
+  void save(
       @Parameters(paramLabel = "FILE", description = "Where to save it.") String name,
       @Option(
               names = "--from",
@@ -147,7 +138,6 @@ public final class SnapshotCommand extends ParentCommand {
         showBackup("saved", file, write(snapshot, file, key), null);
       }
     }
-    return ExitCode.OK;
   }
 
   private BackupHeader write(SnapshotReader snapshot, Path file, @Nullable BackupKey key)
@@ -193,13 +183,12 @@ public final class SnapshotCommand extends ParentCommand {
 
   @Command(
       name = "to-etcd",
-      mixinStandardHelpOptions = true,
       description = {
         "Write a snapshot file that etcd restores.",
         "",
         "It has the keys, their history, leases, users and roles of the running cluster, or of --data or --backup. The command lists what cannot go along. To lose no write, stop all nodes and use --data. It works on a copy of the state next to FILE."
       })
-  int toEtcd(@Mixin ToEtcd export, @Mixin KeyFile keyFile) throws IOException {
+  void toEtcd(@Mixin ToEtcd export, @Mixin KeyFile keyFile) throws IOException {
     export.run(
         options,
         keyFile.read(options),
@@ -209,18 +198,16 @@ public final class SnapshotCommand extends ParentCommand {
             write(snapshot, file, null);
           }
         });
-    return ExitCode.OK;
   }
 
   @Command(
       name = "position",
-      mixinStandardHelpOptions = true,
       description = {
         "Print how far the log of a stopped node goes, for 'snapshot to-etcd --positions'.",
         "",
         "The result is NODE:INDEX@TERM:CHECKSUM. The command works on a copy of the log in $TMPDIR."
       })
-  int position(
+  void position(
       @Option(
               names = "--data",
               required = true,
@@ -233,14 +220,12 @@ public final class SnapshotCommand extends ParentCommand {
           new FinalState(options.environment().path(data), scratch.resolve("log")).position();
       options.show(() -> Json.object().put("position", position), () -> position + "\n");
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "list",
-      mixinStandardHelpOptions = true,
       description = "Show which moments the archive of a continuous backup can restore.")
-  int list(
+  void list(
       @Parameters(paramLabel = "ARCHIVE", description = "A folder, or s3://BUCKET/PREFIX.")
           String name,
       @Mixin KeyFile keyFile)
@@ -248,25 +233,21 @@ public final class SnapshotCommand extends ParentCommand {
     try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
       archive.list();
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "from-etcd",
-      mixinStandardHelpOptions = true,
       description = {
         "Save the data of a running etcd as a backup.",
         "",
         "It converts etcd's snapshot: keys with their history and revisions, leases, users and roles. It lists what exceeds Palisade's limits. If authentication is enabled, it needs a user with the role root."
       })
-  int fromEtcd(@Mixin EtcdMove move, @Mixin KeyFile keyFile) throws IOException {
+  void fromEtcd(@Mixin EtcdMove move, @Mixin KeyFile keyFile) throws IOException {
     move.run(options, keyFile.read(options));
-    return ExitCode.OK;
   }
 
   @Command(
       name = "verify",
-      mixinStandardHelpOptions = true,
       description = {
         "Check every byte of a backup, without a cluster.",
         "",
@@ -276,7 +257,7 @@ public final class SnapshotCommand extends ParentCommand {
         "",
         "It converts a snapshot file of etcd in $TMPDIR, and lists what exceeds the limits."
       })
-  int verify(
+  void verify(
       @Parameters(
               paramLabel = "FILE",
               description = "The backup, or the folder or bucket of an archive.")
@@ -289,7 +270,7 @@ public final class SnapshotCommand extends ParentCommand {
       try (NamedArchive archive = new NamedArchive(options, name, keyFile)) {
         archive.verify(deep);
       }
-      return ExitCode.OK;
+      return;
     }
     Path file = options.environment().path(name);
     if (EtcdFile.isOne(file, keyFile)) {
@@ -297,7 +278,7 @@ public final class SnapshotCommand extends ParentCommand {
         EtcdFile.Report report = etcd.verify(deep);
         options.show(report::json, report::text);
       }
-      return ExitCode.OK;
+      return;
     }
     try (BackupFile backup = BackupFile.open(file, keyFile.read(options))) {
       List<String> defects = backup.verify();
@@ -312,12 +293,10 @@ public final class SnapshotCommand extends ParentCommand {
         showBackup("verified:", file, backup.header(), null);
       }
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "rehearse",
-      mixinStandardHelpOptions = true,
       description = {
         "Restore the continuous backup as a test, and compare it with the running cluster.",
         "",
@@ -325,15 +304,13 @@ public final class SnapshotCommand extends ParentCommand {
             + " restores it in $TMPDIR, and recomputes the hash from every row. It changes neither"
             + " the cluster nor the archive. Exits with 1 if the hashes differ, or it meets damage."
       })
-  int rehearse(@Mixin RehearseCommand rehearsal, @Mixin KeyFile keyFile)
+  void rehearse(@Mixin RehearseCommand rehearsal, @Mixin KeyFile keyFile)
       throws IOException, InterruptedException {
     rehearsal.run(options, keyFile);
-    return ExitCode.OK;
   }
 
   @Command(
       name = "restore",
-      mixinStandardHelpOptions = true,
       description = {
         "Create the folder of one node of a new cluster from a backup.",
         "",
@@ -345,7 +322,7 @@ public final class SnapshotCommand extends ParentCommand {
         "",
         "FILE may be a snapshot file of etcd 3.4 to 3.6. Data that was never in Palisade goes on at its revision, unless you give --revision-jump."
       })
-  int restore(
+  void restore(
       @Parameters(
               paramLabel = "FILE",
               description = "The backup, or the folder or bucket of an archive.")
@@ -407,7 +384,6 @@ public final class SnapshotCommand extends ParentCommand {
                 + "%nwhen all nodes are restored, start it with:%n  ".formatted()
                 + cluster.startLine(folder)
                 + "\n");
-    return ExitCode.OK;
   }
 
   private record Restored(StateSummary state, Json source) {}

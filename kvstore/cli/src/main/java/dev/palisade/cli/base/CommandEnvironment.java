@@ -1,9 +1,12 @@
 package dev.palisade.cli.base;
 
 import dev.palisade.cli.output.ResultStream;
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -83,5 +86,13 @@ public record CommandEnvironment(
   /** A path given by the user. */
   public Path path(String given) {
     return workingFolder.resolve(given).normalize();
+  }
+
+  /** Prompts on standard error, and returns whether the user types this phrase. */
+  public boolean confirms(String prompt, String phrase) throws IOException {
+    err.print(prompt);
+    err.flush();
+    String typed = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+    return typed != null && typed.strip().equals(phrase);
   }
 }

@@ -35,4 +35,9 @@ public final class CommandFailed extends RuntimeException {
   public Optional<Json> evidence() {
     return evidence;
   }
+
+  /** The same failure, with this text at the end of its message. */
+  public CommandFailed followedBy(String text) {
+    return new CommandFailed(exitCode, getMessage() + text, evidence);
+  }
 }

@@ -9,11 +9,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** How commands reach the cluster and its nodes. */
 public final class Connection {
   private Connection() {}
+
+  /** Opens a client for one call, and closes it again. */
+  public static <T> T call(GlobalOptions options, Function<PalisadeClient, T> call) {
+    try (PalisadeClient client = open(options)) {
+      return call.apply(client);
+    }
+  }
 
   /** A client with the user's endpoints, timeout and identity; it connects when first used. */
   public static PalisadeClient open(GlobalOptions options) {

@@ -3,6 +3,7 @@ package dev.palisade.cli.certs;
 import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
+import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.local.LocalCertificates;
 import dev.palisade.cli.output.Json;
@@ -21,7 +22,6 @@ import picocli.CommandLine.ScopeType;
 /** Creates a CA, and issues certificates for nodes and clients. */
 @Command(
     name = "certs",
-    mixinStandardHelpOptions = true,
     description = {
       "Create a CA, and issue certificates for nodes and clients.",
       "",
@@ -46,11 +46,8 @@ public final class CertsCommand extends ParentCommand {
     this.options = options;
   }
 
-  @Command(
-      name = "init",
-      mixinStandardHelpOptions = true,
-      description = "Create the CA of a cluster.")
-  int init(
+  @Command(name = "init", description = "Create the CA of a cluster.")
+  void init(
       @Option(
               names = "--cluster-id",
               paramLabel = "N",
@@ -75,14 +72,10 @@ public final class CertsCommand extends ParentCommand {
             start its nodes with --cluster-id %d; keep ca/ca.key away from them
             """
                 .formatted(id, folder, id));
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "node",
-      mixinStandardHelpOptions = true,
-      description = "Issue a certificate for a node.")
-  int node(
+  @Command(name = "node", description = "Issue a certificate for a node.")
+  void node(
       @Parameters(index = "0", paramLabel = "NODE", description = "Id of the node.") int node,
       @Parameters(
               index = "1..*",
@@ -95,23 +88,19 @@ public final class CertsCommand extends ParentCommand {
     if (node < 1 || node > 999_999_999) {
       throw new CommandFailed(ExitCode.USAGE, "node " + node + " is not an id from 1 to 999999999");
     }
-    return issued("node " + node, certificates().issueNode(node, hosts));
+    issued("node " + node, certificates().issueNode(node, hosts));
   }
 
-  @Command(
-      name = "client",
-      mixinStandardHelpOptions = true,
-      description = "Issue a certificate for a client.")
-  int client(
+  @Command(name = "client", description = "Issue a certificate for a client.")
+  void client(
       @Parameters(paramLabel = "NAME", description = "Name of the client, for example 'billing'.")
           String name)
       throws IOException {
-    return issued("client " + name, certificates().issueClient(name));
+    issued("client " + name, certificates().issueClient(name));
   }
 
   @Command(
       name = "rotate",
-      mixinStandardHelpOptions = true,
       description = {
         "Replace all certificates and their keys.",
         "",
@@ -120,7 +109,7 @@ public final class CertsCommand extends ParentCommand {
             + " --drop-old-ca'. After each step, copy the folders to their machines and wait until"
             + " all nodes and clients use them."
       })
-  int rotate(
+  void rotate(
       @Option(names = "--new-ca", description = "Create another CA, and trust both.")
           boolean newAuthority,
       @Option(names = "--drop-old-ca", description = "Trust only the newest CA.") boolean dropOld)
@@ -131,47 +120,43 @@ public final class CertsCommand extends ParentCommand {
     }
     CertificateFolder certificates = certificates();
     if (newAuthority) {
-      return changed("trust the new CA as well", certificates.addAuthority());
+      changed("trust the new CA as well", certificates.addAuthority());
+    } else if (dropOld) {
+      changed("trust only the newest CA", certificates.dropOldAuthorities());
+    } else {
+      changed("have new certificates", certificates.renewAll());
     }
-    return dropOld
-        ? changed("trust only the newest CA", certificates.dropOldAuthorities())
-        : changed("have new certificates", certificates.renewAll());
   }
 
   @Command(
       name = "revoke",
-      mixinStandardHelpOptions = true,
       description = {
         "Revoke all certificates of a node or a client, and delete its folder.",
         "",
         "Copy the changed folders to the nodes: they then refuse new connections with them."
       })
-  int revoke(
+  void revoke(
       @Parameters(paramLabel = "FOLDER", description = "Its folder, for example 'node-4'.")
           String holder)
       throws IOException {
-    return changed("refuse the certificate of " + holder, certificates().revoke(holder));
+    changed("refuse the certificate of " + holder, certificates().revoke(holder));
   }
 
   private CertificateFolder certificates() {
-    if (days < 1 || days > MOST_DAYS) {
-      throw new CommandFailed(ExitCode.USAGE, "--days is " + days + "; expected 1 to " + MOST_DAYS);
-    }
+    OptionRange.check("--days", days, 1, MOST_DAYS);
     return LocalCertificates.in(options.folder(), Duration.ofDays(days));
   }
 
-  private int issued(String whose, Path folder) {
+  private void issued(String whose, Path folder) {
     options.show(
         () -> Json.object().put("folder", folder.toString()),
         () -> "certificate of " + whose + " for --tls " + folder + "\n");
-    return ExitCode.OK;
   }
 
-  private int changed(String how, List<Path> folders) {
+  private void changed(String how, List<Path> folders) {
     List<String> names = folders.stream().map(folder -> folder.getFileName().toString()).toList();
     options.show(
         () -> Json.object().put("changed", names),
         () -> String.join(", ", names) + " now " + how + "\n");
-    return ExitCode.OK;
   }
 }

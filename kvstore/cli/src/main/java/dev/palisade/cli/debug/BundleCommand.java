@@ -36,7 +36,6 @@ import picocli.CommandLine.Option;
 /** Collects the debug files of all nodes into one archive. */
 @Command(
     name = "bundle",
-    mixinStandardHelpOptions = true,
     description = {
       "Collect diagnostic data from all nodes in one zip file.",
       "",

@@ -8,7 +8,6 @@ import picocli.CommandLine.Command;
 /** Commands that help to find the cause of a past failure, also on another machine. */
 @Command(
     name = "debug",
-    mixinStandardHelpOptions = true,
     description = "Collect diagnostic data from all nodes, and draw a timeline of events.")
 public final class DebugCommand extends ParentCommand {
 

@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** Draws the events of a debug bundle. */
 @Command(
     name = "timeline",
-    mixinStandardHelpOptions = true,
     description = {
       "Draw what happened on all nodes on one time axis, from a file of 'palisade debug bundle'.",
       "",

@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 /** Shows in less than a minute, on this machine, what Palisade does. */
 @Command(
     name = "demo",
-    mixinStandardHelpOptions = true,
     description = {
       "Show step by step, on a temporary cluster of three processes, what Palisade does.",
       "",

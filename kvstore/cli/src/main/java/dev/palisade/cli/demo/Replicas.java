@@ -3,7 +3,6 @@ package dev.palisade.cli.demo;
 import dev.palisade.cli.base.Connection;
 import dev.palisade.cli.nodes.NodeView;
 import dev.palisade.cli.output.BytesText;
-import dev.palisade.client.NodeStatus;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.StateHash;
 import java.io.IOException;
@@ -42,12 +41,7 @@ public final class Replicas {
     List<StateHash> answers = List.of();
     try (PalisadeClient client = Connection.builder(endpoints, CALL, Optional.empty()).build()) {
       for (int i = 0; i < TRIES; i++) {
-        long target =
-            NodeView.ask(client, endpoints).stream()
-                .flatMap(view -> view.status().stream())
-                .mapToLong(NodeStatus::commitIndex)
-                .max()
-                .orElse(0);
+        long target = NodeView.commitIndex(NodeView.ask(client, endpoints));
         answers = new ArrayList<>();
         for (String endpoint : endpoints) {
           answers.add(client.nodes().stateHash(endpoint, target));

@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
 /** Shows the leader of an election, or takes part in it. */
 @Command(
     name = "elect",
-    mixinStandardHelpOptions = true,
     description = {
       "Show the leader of an election, or take part in it.",
       "",

@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** Grants, renews and ends leases. */
 @Command(
     name = "lease",
-    mixinStandardHelpOptions = true,
     description = {
       "Work with leases.",
       "",
@@ -40,9 +39,8 @@ public final class LeaseCommand extends ParentCommand {
 
   @Command(
       name = "grant",
-      mixinStandardHelpOptions = true,
       description = "Grant a lease and print its id. It ends after TTL unless you renew it.")
-  int grant(
+  void grant(
       @Parameters(
               paramLabel = "TTL",
               converter = TtlText.class,
@@ -54,14 +52,12 @@ public final class LeaseCommand extends ParentCommand {
           () -> Json.object().put("lease", lease).put("ttl_ms", ttl.toMillis()),
           () -> lease + "\n");
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "renew",
-      mixinStandardHelpOptions = true,
       description = "Renew a lease for its full TTL. Exits with 3 if it has ended.")
-  int renew(
+  void renew(
       @Parameters(
               paramLabel = "LEASE",
               converter = LeaseId.Converter.class,
@@ -74,35 +70,30 @@ public final class LeaseCommand extends ParentCommand {
       }
     }
     options.show(() -> Json.object().put("lease", lease).put("renewed", true), () -> "renewed\n");
-    return ExitCode.OK;
   }
 
   @Command(
       name = "ttl",
-      mixinStandardHelpOptions = true,
       description = "Show how much time a lease has left. Exits with 3 if it has ended.")
-  int ttl(
+  void ttl(
       @Parameters(
               paramLabel = "LEASE",
               converter = LeaseId.Converter.class,
               description = LeaseId.HELP)
           LeaseId id) {
     long lease = id.number();
-    LeaseState state;
-    try (PalisadeClient client = Connection.open(options)) {
-      state = client.leases().state(id.resolve(client)).orElseThrow(() -> ended(lease));
-    }
+    LeaseState state =
+        Connection.call(options, client -> client.leases().state(id.resolve(client)))
+            .orElseThrow(() -> ended(lease));
     options.show(() -> json(state), () -> options.fit(table(List.of(state))).toString());
-    return ExitCode.OK;
   }
 
   @Command(
       name = "revoke",
-      mixinStandardHelpOptions = true,
       description =
           "End a lease now, delete its keys and release its locks. Exits with 3 if it had already"
               + " ended.")
-  int revoke(
+  void revoke(
       @Parameters(
               paramLabel = "LEASE",
               converter = LeaseId.Converter.class,
@@ -116,19 +107,14 @@ public final class LeaseCommand extends ParentCommand {
       }
     }
     options.show(() -> Json.object().put("lease", lease).put("revoked", true), () -> "revoked\n");
-    return ExitCode.OK;
   }
 
-  @Command(name = "list", mixinStandardHelpOptions = true, description = "Show all leases.")
-  int list() {
-    List<LeaseState> leases;
-    try (PalisadeClient client = Connection.open(options)) {
-      leases = client.leases().list();
-    }
+  @Command(name = "list", description = "Show all leases.")
+  void list() {
+    List<LeaseState> leases = Connection.call(options, client -> client.leases().list());
     options.show(
         () -> Json.object().put("leases", leases.stream().map(LeaseCommand::json).toList()),
         () -> leases.isEmpty() ? "no leases\n" : options.fit(table(leases)).toString());
-    return ExitCode.OK;
   }
 
   private static CommandFailed ended(long lease) {

@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
 /** Runs a command while it holds a lock. */
 @Command(
     name = "lock",
-    mixinStandardHelpOptions = true,
     description = {
       "Run a command while holding a lock.",
       "",

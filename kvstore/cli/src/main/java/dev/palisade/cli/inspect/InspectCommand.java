@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
 /** Inspects the files of a node. */
 @Command(
     name = "inspect",
-    mixinStandardHelpOptions = true,
     description = {
       "Inspect a node's log, state or snapshots without running the node.",
       "",
@@ -48,9 +47,8 @@ public final class InspectCommand extends ParentCommand {
 
   @Command(
       name = "log",
-      mixinStandardHelpOptions = true,
       description = "Show the segments and the damage of a log; with --records, every record.")
-  int log(
+  void log(
       @Parameters(paramLabel = "PATH", description = "A node's folder, or that of its log.")
           String name,
       @Option(names = "--records", description = "Also print a line for each record.")
@@ -72,14 +70,12 @@ public final class InspectCommand extends ParentCommand {
     }
     show(LogPrinter.json(report), LogPrinter.text(report));
     failIf(report.isDamaged(), folder);
-    return ExitCode.OK;
   }
 
   @Command(
       name = "state",
-      mixinStandardHelpOptions = true,
       description = "Show the contents of a node's state, and check every block and every row.")
-  int state(
+  void state(
       @Parameters(
               paramLabel = "PATH",
               description = "A node's folder, or that of its state, or of a database or snapshot.")
@@ -92,14 +88,10 @@ public final class InspectCommand extends ParentCommand {
     DatabaseReport report = StateInspection.database(StateInspection.database(given), !quick);
     show(StatePrinter.json(report), StatePrinter.text(report));
     failIf(!report.problems().isEmpty(), report.folder());
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "snapshot",
-      mixinStandardHelpOptions = true,
-      description = "Show snapshots or a backup, and check every byte.")
-  int snapshot(
+  @Command(name = "snapshot", description = "Show snapshots or a backup, and check every byte.")
+  void snapshot(
       @Parameters(
               paramLabel = "PATH",
               description =
@@ -115,14 +107,13 @@ public final class InspectCommand extends ParentCommand {
         EtcdFile.Report report = file.verify(false);
         show(Json.object().put("snapshots", List.of(report.json())), report.text());
       }
-      return ExitCode.OK;
+      return;
     }
     List<BackupReport> reports = BackupReport.allAt(given);
     show(
         Json.object().put("snapshots", reports.stream().map(StatePrinter::json).toList()),
         String.join("", reports.stream().map(StatePrinter::text).toList()));
     failIf(reports.stream().anyMatch(report -> !report.snapshot().problems().isEmpty()), given);
-    return ExitCode.OK;
   }
 
   private void show(Json result, String text) {

@@ -1,11 +1,9 @@
 package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.Connection;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.Json;
 import dev.palisade.client.PalisadeClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,7 +12,6 @@ import picocli.CommandLine.Parameters;
 /** Drops old versions. */
 @Command(
     name = "compact",
-    mixinStandardHelpOptions = true,
     description = {
       "Drop the old versions that only reads before a given revision can see.",
       "",
@@ -22,7 +19,7 @@ import picocli.CommandLine.Parameters;
           + " keep-revisions is their number. Afterwards the store refuses reads of earlier"
           + " revisions."
     })
-public final class CompactCommand implements Callable<Integer> {
+public final class CompactCommand implements Runnable {
   private final GlobalOptions options;
 
   @ArgGroup(multiplicity = "1")
@@ -49,7 +46,7 @@ public final class CompactCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (until.revision < 0 || until.keep < 0 || (until.revision == 0 && until.keep == 0)) {
       throw new IllegalArgumentException(
           "give a revision, or --keep with a number of revisions, above 0");
@@ -62,6 +59,5 @@ public final class CompactCommand implements Callable<Integer> {
     options.show(
         () -> Json.object().put("compacted_revision", compacted),
         () -> "revisions from " + compacted + " on can be read\n");
-    return ExitCode.OK;
   }
 }

@@ -11,7 +11,6 @@ import dev.palisade.client.DeleteResult;
 import dev.palisade.client.KeyRange;
 import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.WriteOptions;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,13 +19,12 @@ import picocli.CommandLine.Parameters;
 /** Deletes keys. */
 @Command(
     name = "del",
-    mixinStandardHelpOptions = true,
     description = {
       "Delete a key, the keys of a range (--to, --from-key) or those with a prefix (--prefix).",
       "",
       "Exits with 3 if there was nothing to delete."
     })
-public final class DeleteCommand implements Callable<Integer> {
+public final class DeleteCommand implements Runnable {
   private final GlobalOptions options;
 
   @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range.")
@@ -48,7 +46,7 @@ public final class DeleteCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     KeyRange range = keys.range(bytes.parse(key), null, bytes.form());
     WriteOptions write = fences.writeOptions();
     DeleteResult result;
@@ -75,6 +73,5 @@ public final class DeleteCommand implements Callable<Integer> {
                 + ", revision "
                 + result.revision()
                 + "\n");
-    return ExitCode.OK;
   }
 }

@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
 /** Fences: grants, checks, protected prefixes. */
 @Command(
     name = "fence",
-    mixinStandardHelpOptions = true,
     description = {
       "Work with fences.",
       "",
@@ -43,9 +42,8 @@ public final class FenceCommand extends ParentCommand {
 
   @Command(
       name = "grant",
-      mixinStandardHelpOptions = true,
       description = "Mint a token that is higher than all before it. Prints the token.")
-  int grant(
+  void grant(
       @Parameters(paramLabel = "FENCE", description = "Name of the fence.") String fence,
       @Option(
               names = "--holder",
@@ -58,7 +56,6 @@ public final class FenceCommand extends ParentCommand {
       @Option(
               names = "--parent",
               paramLabel = "NAME:TOKEN",
-              converter = FenceOptions.TokenText.class,
               description = "A live token of another fence, which the new one cannot outlive.")
           @Nullable FenceToken parent) {
     if (ifFree && parent != null) {
@@ -75,25 +72,17 @@ public final class FenceCommand extends ParentCommand {
           () -> Json.object().put("fence", fence).put("token", token.token()).put("holder", holder),
           () -> token.token() + "\n");
     }
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "release",
-      mixinStandardHelpOptions = true,
-      description = "End a grant: the store refuses its token from now on.")
-  int release(
-      @Parameters(
-              paramLabel = "NAME:TOKEN",
-              converter = FenceOptions.TokenText.class,
-              description = "The fence and its token.")
+  @Command(name = "release", description = "End a grant: the store refuses its token from now on.")
+  void release(
+      @Parameters(paramLabel = "NAME:TOKEN", description = "The fence and its token.")
           FenceToken token) {
-    return change(client -> client.fences().release(token));
+    change(client -> client.fences().release(token));
   }
 
   @Command(
       name = "check",
-      mixinStandardHelpOptions = true,
       description = {
         "Show a fence, and whether a token of it is live.",
         "",
@@ -116,11 +105,7 @@ public final class FenceCommand extends ParentCommand {
               ? client.fences().state(fence)
               : client.fences().check(new FenceToken(fence, token), reads.readOptions());
     }
-    FenceState state =
-        check
-            .state()
-            .orElseThrow(
-                () -> new CommandFailed(ExitCode.NOT_FOUND, "there is no fence '" + fence + "'"));
+    FenceState state = check.state().orElseThrow(() -> notFound(fence));
     options.show(
         () -> {
           Json json = FencePrinter.json(state);
@@ -140,32 +125,27 @@ public final class FenceCommand extends ParentCommand {
 
   @Command(
       name = "history",
-      mixinStandardHelpOptions = true,
       description = {
         "Show who had a fence, and which tokens it refused: the newest 16 of each.",
         "",
         "Exits with 3 if there is no such fence."
       })
-  int history(
+  void history(
       @Parameters(paramLabel = "FENCE", description = "Name of the fence.") String fence,
       @Mixin ReadFlags reads) {
-    FenceHistory history;
-    try (PalisadeClient client = Connection.open(options)) {
-      history = client.fences().history(fence, reads.readOptions());
-    }
+    FenceHistory history =
+        Connection.call(options, client -> client.fences().history(fence, reads.readOptions()));
     if (history.state().isEmpty()) {
-      throw new CommandFailed(ExitCode.NOT_FOUND, "there is no fence '" + fence + "'");
+      throw notFound(fence);
     }
     options.show(() -> HistoryPrinter.json(history), () -> HistoryPrinter.text(history, options));
-    return ExitCode.OK;
   }
 
   @Command(
       name = "protect",
-      mixinStandardHelpOptions = true,
       description =
           "Require a live token of a fence, or an etcd lock, for every write below a prefix.")
-  int protect(
+  void protect(
       @Parameters(index = "0", paramLabel = "PREFIX", description = "Prefix of the keys.")
           String prefix,
       @Parameters(
@@ -182,40 +162,34 @@ public final class FenceCommand extends ParentCommand {
           @Nullable String lockKey,
       @Mixin BytesOptions bytes) {
     if (fence != null && lockKey == null) {
-      return change(client -> client.fences().protect(bytes.parse(prefix), fence));
-    }
-    if (fence != null || lockKey == null || lockKey.isEmpty()) {
+      change(client -> client.fences().protect(bytes.parse(prefix), fence));
+    } else if (fence == null && lockKey != null && !lockKey.isEmpty()) {
+      change(client -> client.fences().protectByLock(bytes.parse(prefix), bytes.parse(lockKey)));
+    } else {
       throw new CommandFailed(ExitCode.USAGE, "give either a FENCE or --lock-key KEY");
     }
-    return change(
-        client -> client.fences().protectByLock(bytes.parse(prefix), bytes.parse(lockKey)));
   }
 
   @Command(
       name = "unprotect",
-      mixinStandardHelpOptions = true,
       description = "Remove a protection. Needs a live token of its fence, if there is one.")
-  int unprotect(
+  void unprotect(
       @Parameters(paramLabel = "PREFIX", description = "The protected prefix.") String prefix,
       @Option(
               names = "--fence",
               paramLabel = "NAME:TOKEN",
-              converter = FenceOptions.TokenText.class,
               description = "A live token of the protecting fence.")
           @Nullable FenceToken token,
       @Mixin BytesOptions bytes) {
-    return change(
+    change(
         client ->
             token == null
                 ? client.fences().unprotect(bytes.parse(prefix))
                 : client.fences().unprotect(bytes.parse(prefix), token));
   }
 
-  @Command(
-      name = "external",
-      mixinStandardHelpOptions = true,
-      description = "Declare a fence whose tokens another system issues.")
-  int external(
+  @Command(name = "external", description = "Declare a fence whose tokens another system issues.")
+  void external(
       @Parameters(index = "0", paramLabel = "FENCE", description = "Name of the fence.")
           String fence,
       @Option(
@@ -224,12 +198,11 @@ public final class FenceCommand extends ParentCommand {
               defaultValue = "0",
               description = "Refuse tokens below this one from the start (default: 0).")
           long mark) {
-    return change(client -> client.fences().declareExternal(fence, mark));
+    change(client -> client.fences().declareExternal(fence, mark));
   }
 
   @Command(
       name = "delete",
-      mixinStandardHelpOptions = true,
       description = {
         "Remove a fence and its history. Its tokens stay refused.",
         "",
@@ -237,7 +210,7 @@ public final class FenceCommand extends ParentCommand {
             + " fences, and for tokens that nobody will release. Exits with 3 if there is no such"
             + " fence."
       })
-  int delete(
+  void delete(
       @Parameters(paramLabel = "FENCE", description = "Name of the fence.") String fence,
       @Option(
               names = "--force",
@@ -245,18 +218,14 @@ public final class FenceCommand extends ParentCommand {
           boolean force) {
     try (PalisadeClient client = Connection.open(options)) {
       if (!(force ? client.fences().forceDelete(fence) : client.fences().delete(fence))) {
-        throw new CommandFailed(ExitCode.NOT_FOUND, "there is no fence '" + fence + "'");
+        throw notFound(fence);
       }
     }
     options.show(() -> Json.object().put("deleted", fence), () -> "deleted fence " + fence + "\n");
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Show all fences and protected prefixes.")
-  int list(@Mixin ReadFlags reads, @Mixin BytesOptions bytes) {
+  @Command(name = "list", description = "Show all fences and protected prefixes.")
+  void list(@Mixin ReadFlags reads, @Mixin BytesOptions bytes) {
     FenceList list;
     Map<Bytes, Bytes> lockKeys = new HashMap<>();
     try (PalisadeClient client = Connection.open(options)) {
@@ -271,15 +240,17 @@ public final class FenceCommand extends ParentCommand {
     options.show(
         () -> FencePrinter.json(list, lockKeys, bytes),
         () -> FencePrinter.text(list, lockKeys, options, bytes));
-    return ExitCode.OK;
   }
 
-  private int change(ToLongFunction<PalisadeClient> change) {
+  private static CommandFailed notFound(String fence) {
+    return new CommandFailed(ExitCode.NOT_FOUND, "there is no fence '" + fence + "'");
+  }
+
+  private void change(ToLongFunction<PalisadeClient> change) {
     try (PalisadeClient client = Connection.open(options)) {
       long revision = change.applyAsLong(client);
       options.show(
           () -> Json.object().put("revision", revision), () -> "revision " + revision + "\n");
     }
-    return ExitCode.OK;
   }
 }

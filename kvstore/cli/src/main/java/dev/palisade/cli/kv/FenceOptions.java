@@ -16,7 +16,6 @@ public final class FenceOptions {
   @Option(
       names = "--fence",
       paramLabel = "NAME:TOKEN",
-      converter = TokenText.class,
       description = "Only if this token of the fence is live. May be repeated.")
   private List<FenceToken> tokens = new ArrayList<>();
 
@@ -52,17 +51,7 @@ public final class FenceOptions {
    * {@code NAME:TOKEN}; the name itself may contain colons. The token that {@code palisade lock}
    * gave its command is valid only in the cluster that granted it.
    */
-  static final class TokenText implements ITypeConverter<FenceToken> {
-    private final Map<String, String> variables;
-
-    TokenText() {
-      this(Map.of());
-    }
-
-    TokenText(Map<String, String> variables) {
-      this.variables = variables;
-    }
-
+  public record TokenText(Map<String, String> variables) implements ITypeConverter<FenceToken> {
     @Override
     public FenceToken convert(String text) {
       int colon = text.lastIndexOf(':');

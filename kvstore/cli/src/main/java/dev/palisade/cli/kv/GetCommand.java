@@ -15,7 +15,6 @@ import dev.palisade.client.RangeResult;
 import dev.palisade.client.ReadOptions;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Parameters;
 /** Reads one key, or all keys of a range. */
 @Command(
     name = "get",
-    mixinStandardHelpOptions = true,
     description = {
       "Read the value of a key, or the keys of a range.",
       "",
@@ -42,7 +40,7 @@ import picocli.CommandLine.Parameters;
           + " with 0 also if it finds none. It reads all pages, at one revision, and prints a table or"
           + " a JSON object for each."
     })
-public final class GetCommand implements Callable<Integer> {
+public final class GetCommand implements Runnable {
   private final GlobalOptions options;
 
   @Parameters(
@@ -77,12 +75,13 @@ public final class GetCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     Bytes first = bytes.parse(key);
     KeyRange range =
         keys.range(first, toExclusive == null ? null : bytes.parse(toExclusive), bytes.form());
     if (flags.isAnyGiven() || !range.equals(KeyRange.key(first))) {
-      return readRange(flags.query(range));
+      readRange(flags.query(range));
+      return;
     }
     GetResult result =
         explain.run(options, client -> client.get(first, fences.guard(reads.readOptions())));
@@ -91,10 +90,9 @@ public final class GetCommand implements Callable<Integer> {
     } finally {
       explain.note(options); // Also if there is no such key.
     }
-    return ExitCode.OK;
   }
 
-  private int readRange(RangeQuery query) {
+  private void readRange(RangeQuery query) {
     if (raw) {
       throw new IllegalArgumentException(
           "--raw writes one value; for a range, use --hex or -o json");
@@ -111,7 +109,6 @@ public final class GetCommand implements Callable<Integer> {
       options.note("stale, as of revision " + last.revision());
     }
     explain.note(options);
-    return ExitCode.OK;
   }
 
   /** Returns the last page. */

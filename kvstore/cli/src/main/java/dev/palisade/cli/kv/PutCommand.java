@@ -14,10 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Sets one key. */
-@Command(
-    name = "put",
-    mixinStandardHelpOptions = true,
-    description = "Set a key. Prints the revision of the write.")
+@Command(name = "put", description = "Set a key. Prints the revision of the write.")
 public final class PutCommand implements Callable<Integer> {
   private final GlobalOptions options;
 

@@ -1,7 +1,6 @@
 package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.Connection;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.ParentCommand;
 import dev.palisade.cli.output.Json;
@@ -18,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** Quotas of prefixes. */
 @Command(
     name = "quota",
-    mixinStandardHelpOptions = true,
     description = {
       "Limit how many bytes the keys below a prefix may take.",
       "",
@@ -35,32 +33,22 @@ public final class QuotaCommand extends ParentCommand {
     this.options = options;
   }
 
-  @Command(
-      name = "set",
-      mixinStandardHelpOptions = true,
-      description = "Set the quota of a prefix, or change its limit.")
-  int set(
+  @Command(name = "set", description = "Set the quota of a prefix, or change its limit.")
+  void set(
       @Parameters(index = "0", paramLabel = "PREFIX", description = "Prefix of the keys.")
           String prefix,
       @Parameters(index = "1", paramLabel = "BYTES", description = "The limit in bytes.")
           long limitBytes,
       @Mixin BytesOptions bytes) {
     Bytes parsed = bytes.parse(prefix);
-    long used;
-    try (PalisadeClient client = Connection.open(options)) {
-      used = client.quotas().set(parsed, limitBytes);
-    }
+    long used = Connection.call(options, client -> client.quotas().set(parsed, limitBytes));
     options.show(
         () -> json(new Quota(parsed, limitBytes, used, true), bytes),
         () -> String.format(Locale.ROOT, "%,d of %,d bytes are used%n", used, limitBytes));
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "remove",
-      mixinStandardHelpOptions = true,
-      description = "Remove the quota of a prefix.")
-  int remove(
+  @Command(name = "remove", description = "Remove the quota of a prefix.")
+  void remove(
       @Parameters(paramLabel = "PREFIX", description = "Prefix of the keys.") String prefix,
       @Mixin BytesOptions bytes) {
     Bytes parsed = bytes.parse(prefix);
@@ -70,23 +58,15 @@ public final class QuotaCommand extends ParentCommand {
     options.show(
         () -> bytes.put(Json.object(), "removed", parsed),
         () -> "removed the quota of '" + bytes.show(parsed) + "'\n");
-    return ExitCode.OK;
   }
 
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Show all quotas, and how much of each is used.")
-  int list(@Mixin BytesOptions bytes) {
-    List<Quota> quotas;
-    try (PalisadeClient client = Connection.open(options)) {
-      quotas = client.quotas().list();
-    }
+  @Command(name = "list", description = "Show all quotas, and how much of each is used.")
+  void list(@Mixin BytesOptions bytes) {
+    List<Quota> quotas = Connection.call(options, client -> client.quotas().list());
     options.show(
         () ->
             Json.object().put("quotas", quotas.stream().map(quota -> json(quota, bytes)).toList()),
         () -> quotas.isEmpty() ? "no quotas\n" : String.valueOf(options.fit(table(quotas, bytes))));
-    return ExitCode.OK;
   }
 
   private static Json json(Quota quota, BytesOptions bytes) {

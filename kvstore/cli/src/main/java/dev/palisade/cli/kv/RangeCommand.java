@@ -1,14 +1,11 @@
 package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.Connection;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.txn.RangeFlags;
 import dev.palisade.client.KeyRange;
-import dev.palisade.client.PalisadeClient;
 import dev.palisade.client.RangeQuery;
 import dev.palisade.client.RangeResult;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +15,6 @@ import picocli.CommandLine.Parameters;
 /** Reads a range of keys. */
 @Command(
     name = "range",
-    mixinStandardHelpOptions = true,
     description = {
       "Read keys in order: all, from a key, between two keys, or with a prefix.",
       "",
@@ -32,7 +28,7 @@ import picocli.CommandLine.Parameters;
           + " ones are cut and end in …. In scripts use --hex or -o json, which puts keys and"
           + " values that are not UTF-8 into the fields key_base64 and value_base64, in base64."
     })
-public final class RangeCommand implements Callable<Integer> {
+public final class RangeCommand implements Runnable {
   private final GlobalOptions options;
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "FROM", description = "The first key.")
@@ -61,11 +57,10 @@ public final class RangeCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    RangeResult result;
-    try (PalisadeClient client = Connection.open(options)) {
-      result = client.range(query(), fences.guard(reads.readOptions()));
-    }
+  public void run() {
+    RangeResult result =
+        Connection.call(
+            options, client -> client.range(query(), fences.guard(reads.readOptions())));
     KeyValuePrinter pairs = new KeyValuePrinter(options, bytes);
     options.show(() -> pairs.json(result, flags), () -> pairs.text(result, flags));
     if (result.more()) {
@@ -78,7 +73,6 @@ public final class RangeCommand implements Callable<Integer> {
     if (result.stale()) {
       options.note("stale, as of revision " + result.revision());
     }
-    return ExitCode.OK;
   }
 
   private RangeQuery query() {

@@ -36,7 +36,6 @@ final class ReadFlags {
   @Option(
       names = "--as-of-token",
       paramLabel = "NAME:TOKEN",
-      converter = FenceOptions.TokenText.class,
       description =
           "Read the state that the holder of this token left; for the newest 16 tokens of a fence.")
   private @Nullable FenceToken token;

@@ -23,7 +23,6 @@ import picocli.CommandLine.TypeConversionException;
 /** Compares, then runs one of two lists of operations, atomically. */
 @Command(
     name = "txn",
-    mixinStandardHelpOptions = true,
     description = {
       "Compare, then run one of two lists of operations, atomically, at one revision.",
       "",

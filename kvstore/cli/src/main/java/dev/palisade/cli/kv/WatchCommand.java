@@ -1,7 +1,6 @@
 package dev.palisade.cli.kv;
 
 import dev.palisade.cli.base.Connection;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.output.HlcText;
 import dev.palisade.cli.output.Json;
@@ -14,7 +13,6 @@ import dev.palisade.client.WatchOptions;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,7 +23,6 @@ import picocli.CommandLine.Parameters;
 /** Shows changes as they happen. */
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
     description = {
       "Show the changes of a key, or of all keys with a prefix, until you press Ctrl-C.",
       "",
@@ -36,7 +33,7 @@ import picocli.CommandLine.Parameters;
           + " names the oldest revision that can be read. With --fence, it exits with 6 when the"
           + " token ends."
     })
-public final class WatchCommand implements Callable<Integer> {
+public final class WatchCommand implements Runnable {
   private final GlobalOptions options;
 
   @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
@@ -72,7 +69,7 @@ public final class WatchCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     WatchOptions watch =
         fences.guard(from == null ? WatchOptions.fromNow() : WatchOptions.fromRevision(from));
     KeyRange range = range();
@@ -90,7 +87,6 @@ public final class WatchCommand implements Callable<Integer> {
         out.flush();
       }
     }
-    return ExitCode.OK;
   }
 
   /** Waits for the first changes, and says so if the cluster does not answer in the meantime. */

@@ -46,7 +46,6 @@ import picocli.CommandLine.Spec;
 /** Measures puts, gets, or both, in a closed or an open loop. */
 @Command(
     name = "bench",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure puts, linearizable gets, or a mix of both, or how long puts fail when the leader is"
           + " lost.",

@@ -47,7 +47,8 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
    * @param clientPort port for clients on the loopback address
    * @param peerPort port for the other nodes
    * @param etcdPort port for etcd's API; 0 if an earlier release last started the node
-   * @param standing whether it is an initial member, and still a member
+   * @param isFounder whether it is or was an initial member
+   * @param isThere whether it was not removed
    * @param hasLog whether it was seen to have a log: without one it must not restart
    * @param process the last process started for it, if any
    */
@@ -56,49 +57,34 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
       int clientPort,
       int peerPort,
       int etcdPort,
-      Standing standing,
+      boolean isFounder,
+      boolean isThere,
       boolean hasLog,
       Optional<ProcessIdentity> process) {
-    /** When a node joined, and whether it is still a member. */
-    public enum Standing {
-      /** An initial member. */
-      FOUNDER,
-      /** It was added later. */
-      ADDED,
-      /** An initial member that was removed. */
-      REMOVED_FOUNDER,
-      /** It was added later, and removed. */
-      REMOVED
+    /** A member that has never run. */
+    static Node unstarted(
+        int number, int clientPort, int peerPort, int etcdPort, boolean isFounder) {
+      return new Node(
+          number, clientPort, peerPort, etcdPort, isFounder, true, false, Optional.empty());
     }
 
     /** The same node with another process. */
     public Node with(Optional<ProcessIdentity> other) {
-      return new Node(number, clientPort, peerPort, etcdPort, standing, hasLog, other);
+      return new Node(number, clientPort, peerPort, etcdPort, isFounder, isThere, hasLog, other);
     }
 
     /** The same node, which has a log. */
     Node withLog() {
-      return new Node(number, clientPort, peerPort, etcdPort, standing, true, process);
+      return new Node(number, clientPort, peerPort, etcdPort, isFounder, isThere, true, process);
     }
 
     Node withEtcdPort(int port) {
-      return new Node(number, clientPort, peerPort, port, standing, hasLog, process);
+      return new Node(number, clientPort, peerPort, port, isFounder, isThere, hasLog, process);
     }
 
     /** The same node, removed. */
     public Node removed() {
-      Standing gone = isFounder() ? Standing.REMOVED_FOUNDER : Standing.REMOVED;
-      return new Node(number, clientPort, peerPort, etcdPort, gone, hasLog, process);
-    }
-
-    /** Whether it is or was an initial member. */
-    public boolean isFounder() {
-      return standing == Standing.FOUNDER || standing == Standing.REMOVED_FOUNDER;
-    }
-
-    /** Whether it was not removed. */
-    public boolean isThere() {
-      return standing == Standing.FOUNDER || standing == Standing.ADDED;
+      return new Node(number, clientPort, peerPort, etcdPort, isFounder, false, hasLog, process);
     }
 
     /** host:port for clients. */
@@ -214,16 +200,10 @@ public record ClusterFile(long clusterId, List<Node> nodes) {
         (int) number(values, prefix + "client-port"),
         (int) number(values, prefix + "peer-port"),
         Integer.parseInt(values.getOrDefault(prefix + "etcd-port", "0")),
-        standing(values.containsKey(prefix + "joins"), values.containsKey(prefix + "removed")),
+        !values.containsKey(prefix + "joins"),
+        !values.containsKey(prefix + "removed"),
         values.containsKey(prefix + "log"),
         process);
-  }
-
-  private static Node.Standing standing(boolean joins, boolean removed) {
-    if (joins) {
-      return removed ? Node.Standing.REMOVED : Node.Standing.ADDED;
-    }
-    return removed ? Node.Standing.REMOVED_FOUNDER : Node.Standing.FOUNDER;
   }
 
   private static long number(Map<String, String> values, String name) {

@@ -56,14 +56,8 @@ public final class LocalCluster {
     List<ClusterFile.Node> members = new ArrayList<>();
     for (int n = 1; n <= nodes; n++) {
       members.add(
-          new ClusterFile.Node(
-              n,
-              ports.get(2 * n - 2),
-              ports.get(2 * n - 1),
-              ports.get(2 * nodes + n - 1),
-              ClusterFile.Node.Standing.FOUNDER,
-              false,
-              Optional.empty()));
+          ClusterFile.Node.unstarted(
+              n, ports.get(2 * n - 2), ports.get(2 * n - 1), ports.get(2 * nodes + n - 1), true));
     }
     ClusterFile file = new ClusterFile(random.nextLong(1, Long.MAX_VALUE), members);
     file.write(folder);
@@ -86,14 +80,7 @@ public final class LocalCluster {
     }
     file =
         file.adding(
-            new ClusterFile.Node(
-                number,
-                ports.get(0),
-                ports.get(1),
-                ports.get(2),
-                ClusterFile.Node.Standing.ADDED,
-                false,
-                Optional.empty()));
+            ClusterFile.Node.unstarted(number, ports.get(0), ports.get(1), ports.get(2), false));
     file.write(folder);
     return number;
   }

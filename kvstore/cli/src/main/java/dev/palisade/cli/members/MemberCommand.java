@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
 /** Shows and changes the members of the cluster. */
 @Command(
     name = "member",
-    mixinStandardHelpOptions = true,
     description = {
       "Show and change the members of the cluster.",
       "",
@@ -44,75 +43,65 @@ public final class MemberCommand extends ParentCommand {
     this.options = options;
   }
 
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "Show the members as the leader knows them.")
-  int list() throws InterruptedException {
-    try (Members members = open()) {
+  @Command(name = "list", description = "Show the members as the leader knows them.")
+  void list() throws InterruptedException {
+    try (Members members = new Members(options)) {
       NodeStatus leader = members.leader();
       options.show(() -> json(leader), () -> table(leader).toString());
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "add",
-      mixinStandardHelpOptions = true,
       description = {
         "Add a node as a learner.",
         "",
         "Start the node before or after this command, with --join=true, and with itself and some"
             + " members in --members."
       })
-  int add(
+  void add(
       @Parameters(
               paramLabel = "ID=PEER,CLIENT",
               description =
                   "An id that was never used, and HOST:PORT for peers and for clients. For a node of 'palisade etcd', only its peer URL; start it afterwards.")
           String node)
       throws InterruptedException {
-    return change(adding(node));
+    change(adding(node));
   }
 
-  @Command(
-      name = "promote",
-      mixinStandardHelpOptions = true,
-      description = "Make a learner a voter, as soon as it has caught up.")
-  int promote(
+  @Command(name = "promote", description = "Make a learner a voter, as soon as it has caught up.")
+  void promote(
       @Parameters(paramLabel = "NODE", description = "Id of the learner.") int node,
       @Option(names = "--no-wait", description = "Fail at once if it has not caught up.")
           boolean atOnce,
       @Mixin Force force)
       throws InterruptedException {
     MembershipChange change = force.apply(MembershipChange.none().promote(positive(node)));
-    try (Members members = open()) {
+    try (Members members = new Members(options)) {
       Duration patience = atOnce ? Duration.ZERO : CATCH_UP;
-      return show(members.promote(change, node, patience, options::progress));
+      show(members.promote(change, node, patience, options::progress));
     }
   }
 
   @Command(
       name = "remove",
-      mixinStandardHelpOptions = true,
       description = "Remove a member permanently. The node then stops by itself.")
-  int remove(
+  void remove(
       @Parameters(paramLabel = "NODE", description = "Id of the member.") int node,
       @Mixin Force force)
       throws InterruptedException {
-    return change(force.apply(MembershipChange.none().remove(positive(node))));
+    change(force.apply(MembershipChange.none().remove(positive(node))));
   }
 
   @Command(
       name = "evict",
-      mixinStandardHelpOptions = true,
       description = {
         "Remove a member that may hang, and use the fence command to stop it reliably.",
         "",
         "The leader calls the program of its setting fence-command once. Without this setting, the"
             + " node is only removed."
       })
-  int evict(
+  void evict(
       @Parameters(paramLabel = "NODE", description = "Id of the member.") int node,
       @Option(
               names = "--reason",
@@ -122,19 +111,17 @@ public final class MemberCommand extends ParentCommand {
           String reason,
       @Mixin Force force)
       throws InterruptedException {
-    try (Members members = open()) {
+    try (Members members = new Members(options)) {
       members.requireMember(positive(node));
       String state = members.evict(node, reason, force.apply(MembershipChange.none()));
       options.show(
           () -> Json.object().put("node", node).put("fence_command", state),
           () -> "node %d evicted; the fence command %s\n".formatted(node, state));
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "replace",
-      mixinStandardHelpOptions = true,
       description = {
         "Replace a member by a new node.",
         "",
@@ -142,7 +129,7 @@ public final class MemberCommand extends ParentCommand {
             + " one step, so that the number of voters never drops. If the new node is a learner"
             + " already, the command goes on from there."
       })
-  int replace(
+  void replace(
       @Parameters(paramLabel = "OLD", description = "Id of the member that leaves.") int old,
       @Parameters(paramLabel = "ID=PEER,CLIENT", description = "The new node, as for 'member add'.")
           String node,
@@ -150,7 +137,7 @@ public final class MemberCommand extends ParentCommand {
       throws InterruptedException {
     MembershipChange add = adding(node);
 
-    try (Members members = open()) {
+    try (Members members = new Members(options)) {
       members.requireMember(positive(old));
       Steps steps = new Steps();
       List<NodeStatus.Member> all = members.leader().members();
@@ -167,18 +154,15 @@ public final class MemberCommand extends ParentCommand {
       }
       MembershipChange swap = force.apply(MembershipChange.none().promote(id).remove(old));
       try {
-        return show(members.promote(swap, id, CATCH_UP, options::progress));
+        show(members.promote(swap, id, CATCH_UP, options::progress));
       } catch (PalisadeException | CommandFailed failure) {
         throw steps.failed(failure, "see 'palisade member list', and repeat the command to go on");
       }
     }
   }
 
-  @Command(
-      name = "transfer",
-      mixinStandardHelpOptions = true,
-      description = "Hand leadership to another voter.")
-  int transfer(
+  @Command(name = "transfer", description = "Hand leadership to another voter.")
+  void transfer(
       @Parameters(
               paramLabel = "NODE",
               arity = "0..1",
@@ -191,24 +175,19 @@ public final class MemberCommand extends ParentCommand {
               description = "Do nothing unless this node leads. Use this before you stop it.")
           @Nullable Integer from)
       throws InterruptedException {
-    try (Members members = open()) {
+    try (Members members = new Members(options)) {
       int leader = from == null ? members.transfer(node) : members.transferFrom(from, node);
       options.show(() -> Json.object().put("leader", leader), () -> "node " + leader + " leads\n");
     }
-    return ExitCode.OK;
   }
 
-  private int change(MembershipChange change) throws InterruptedException {
-    try (Members members = open()) {
-      return show(members.change(change));
+  private void change(MembershipChange change) throws InterruptedException {
+    try (Members members = new Members(options)) {
+      show(members.change(change));
     }
   }
 
-  private Members open() {
-    return new Members(options);
-  }
-
-  private int show(List<NodeStatus.Member> members) {
+  private void show(List<NodeStatus.Member> members) {
     List<Json> json = new ArrayList<>();
     Table table = new Table("NODE", "VOTES", "PEERS", "CLIENTS");
     for (NodeStatus.Member member : members) {
@@ -220,7 +199,6 @@ public final class MemberCommand extends ParentCommand {
           clientsOf(member));
     }
     options.show(() -> Json.object().put("members", json), table::toString);
-    return ExitCode.OK;
   }
 
   private static Table table(NodeStatus leader) {

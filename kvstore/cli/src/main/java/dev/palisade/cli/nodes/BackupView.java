@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Shows how far the continuous backup reaches, and which nodes cannot continue it. */
 public record BackupView(List<NodeStatus> nodes) {
   public static BackupView of(List<NodeView> views) {
-    return new BackupView(views.stream().flatMap(view -> view.status().stream()).toList());
+    return new BackupView(NodeView.statuses(views).toList());
   }
 
   /** A paragraph; empty if no node has a target. */

@@ -48,11 +48,21 @@ public record NodeView(String endpoint, Optional<NodeStatus> status, String prob
   /** These answers, to be judged. */
   public static ClusterStatus cluster(List<NodeView> views) {
     return new ClusterStatus(
-        views.stream().flatMap(view -> view.status().stream()).map(NodeStatus::message).toList(),
+        statuses(views).map(NodeStatus::message).toList(),
         views.stream()
             .filter(view -> view.status().isEmpty())
             .map(view -> new ClusterStatus.Unanswered(view.endpoint(), view.problem().equals(LATE)))
             .toList());
+  }
+
+  /** The answers of the nodes that gave one. */
+  public static Stream<NodeStatus> statuses(List<NodeView> views) {
+    return views.stream().flatMap(view -> view.status().stream());
+  }
+
+  /** The highest commit index that one of the nodes knows. */
+  public static long commitIndex(List<NodeView> views) {
+    return statuses(views).mapToLong(NodeStatus::commitIndex).max().orElse(0);
   }
 
   private static CompletableFuture<NodeView> ask(PalisadeClient client, String endpoint) {

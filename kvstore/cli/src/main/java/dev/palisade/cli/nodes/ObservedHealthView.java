@@ -3,11 +3,11 @@ package dev.palisade.cli.nodes;
 import dev.palisade.cli.output.Json;
 import dev.palisade.cli.output.Table;
 import dev.palisade.client.NodeStatus;
-import dev.palisade.client.ObservedHealth;
-import dev.palisade.client.ObservedHealth.Failure;
-import dev.palisade.client.ObservedHealth.Link;
-import dev.palisade.client.ObservedHealth.Node;
 import dev.palisade.kv.health.ClusterStatus;
+import dev.palisade.proto.kv.Failure;
+import dev.palisade.proto.kv.ObservedHealth;
+import dev.palisade.proto.kv.ObservedLink;
+import dev.palisade.proto.kv.ObservedNode;
 import dev.palisade.proto.kv.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,69 +25,46 @@ import java.util.stream.Collectors;
 public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) {
   /** From the answers of all nodes. */
   public static ObservedHealthView of(List<NodeView> views) {
-    List<Node> nodes = new ArrayList<>();
-    List<Link> links = new ArrayList<>();
     ClusterStatus cluster = NodeView.cluster(views);
+    ObservedHealth.Builder health = ObservedHealth.newBuilder().addAllFailures(cluster.failures());
     for (StatusResponse observer : cluster.observers()) {
-      ObservedHealth ofGroup =
-          views.stream()
-              .flatMap(view -> view.status().stream())
-              .filter(status -> status.message().equals(observer))
-              .findFirst()
-              .orElseThrow()
-              .observed();
-      nodes.addAll(ofGroup.nodes());
-      links.addAll(ofGroup.links());
+      health.addAllNodes(observer.getObserved().getNodesList());
+      health.addAllLinks(observer.getObserved().getLinksList());
     }
-    List<Failure> failures =
-        cluster.failures().stream()
-            .map(
-                each ->
-                    new Failure(
-                        each.getKind(),
-                        each.getNode(),
-                        each.getTo(),
-                        each.getSentence(),
-                        each.getObserversList(),
-                        each.getAgeMillis()))
-            .toList();
     return new ObservedHealthView(
-        new ObservedHealth(nodes, links, failures),
-        views.stream()
-            .flatMap(view -> view.status().stream())
-            .map(NodeStatus::node)
-            .collect(Collectors.toSet()));
+        health.build(), NodeView.statuses(views).map(NodeStatus::node).collect(Collectors.toSet()));
   }
 
   /** One sentence for each failure. */
   public List<String> failures() {
-    return health.failures().stream()
+    return health.getFailuresList().stream()
         .map(
             failure ->
                 "%s (observed by %s, for %.0f s)"
                         .formatted(
-                            failure.sentence(),
+                            failure.getSentence(),
                             String.join(
-                                ", ", failure.observers().stream().map(id -> "n" + id).toList()),
-                            failure.ageMillis() / 1e3)
+                                ", ",
+                                failure.getObserversList().stream().map(id -> "n" + id).toList()),
+                            failure.getAgeMillis() / 1e3)
                     + (isOnlyCutOff(failure)
                         ? "\nn%d answers clients: check the network between the nodes"
-                            .formatted(failure.node())
+                            .formatted(failure.getNode())
                         : ""))
         .toList();
   }
 
   private boolean isOnlyCutOff(Failure failure) {
-    return failure.kind().equals("down") && answering.contains(failure.node());
+    return failure.getKind().equals("down") && answering.contains(failure.getNode());
   }
 
   /** One row for each node, with a column for each node that observes it. */
   public Table table() {
     TreeSet<Integer> observers = new TreeSet<>();
     TreeSet<Integer> nodes = new TreeSet<>();
-    health.nodes().forEach(node -> observers.add(node.node()));
+    health.getNodesList().forEach(node -> observers.add(node.getNode()));
     nodes.addAll(observers);
-    health.links().forEach(link -> nodes.add(link.from()));
+    health.getLinksList().forEach(link -> nodes.add(link.getFrom()));
     List<String> titles = new ArrayList<>(List.of("NODE", "DISK", "APPLY", "LATE", "QUEUE"));
     observers.forEach(observer -> titles.add("OBSERVED BY n" + observer));
     Table table = new Table(titles.toArray(String[]::new));
@@ -102,29 +79,29 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
   }
 
   private List<String> vitals(int node) {
-    for (Node each : health.nodes()) {
-      if (each.node() == node) {
+    for (ObservedNode each : health.getNodesList()) {
+      if (each.getNode() == node) {
         return List.of(
-            millis(each.diskMicros()),
-            millis(each.applyMicros()),
-            percent(each.latePermille()),
-            each.queueEntries() + (each.queueGrowing() ? ", growing" : ""));
+            millis(each.getDiskMicros()),
+            millis(each.getApplyMicros()),
+            percent(each.getLatePermille()),
+            each.getQueueEntries() + (each.getQueueGrowing() ? ", growing" : ""));
       }
     }
     return List.of("-", "-", "-", "-");
   }
 
   private String link(int from, int to) {
-    for (Link link : health.links()) {
-      if (link.from() == from && link.to() == to) {
+    for (ObservedLink link : health.getLinksList()) {
+      if (link.getFrom() == from && link.getTo() == to) {
         return String.format(
             Locale.ROOT,
             "phi %.1f, lost %s, %s, clock %+d ms%s",
-            link.phi(),
-            percent(link.lostPermille()),
-            millis(link.roundTripMicros()),
-            link.clockOffsetMillis(),
-            link.errors() == 0 ? "" : ", " + link.errors() + " errors");
+            link.getPhi(),
+            percent(link.getLostPermille()),
+            millis(link.getRoundTripMicros()),
+            link.getClockOffsetMillis(),
+            link.getErrors() == 0 ? "" : ", " + link.getErrors() + " errors");
       }
     }
     return "-";
@@ -139,54 +116,54 @@ public record ObservedHealthView(ObservedHealth health, Set<Integer> answering) 
   }
 
   public List<Json> failuresAsJson() {
-    return health.failures().stream().map(ObservedHealthView::json).toList();
+    return health.getFailuresList().stream().map(ObservedHealthView::json).toList();
   }
 
   public List<Json> linksAsJson() {
-    return health.links().stream().map(ObservedHealthView::json).toList();
+    return health.getLinksList().stream().map(ObservedHealthView::json).toList();
   }
 
   public List<Json> nodesAsJson() {
-    return health.nodes().stream().map(ObservedHealthView::json).toList();
+    return health.getNodesList().stream().map(ObservedHealthView::json).toList();
   }
 
   private static Json json(Failure failure) {
     return Json.object()
-        .put("kind", failure.kind())
-        .put("node", failure.node())
-        .put("to", failure.to() == 0 ? null : failure.to())
-        .put("sentence", failure.sentence())
-        .put("observers", failure.observers())
-        .put("age_millis", failure.ageMillis());
+        .put("kind", failure.getKind())
+        .put("node", failure.getNode())
+        .put("to", failure.getTo() == 0 ? null : failure.getTo())
+        .put("sentence", failure.getSentence())
+        .put("observers", failure.getObserversList())
+        .put("age_millis", failure.getAgeMillis());
   }
 
-  private static Json json(Node node) {
+  private static Json json(ObservedNode node) {
     return Json.object()
-        .put("node", node.node())
-        .put("disk_micros", node.diskMicros())
-        .put("usual_disk_micros", node.usualDiskMicros())
-        .put("apply_micros", node.applyMicros())
-        .put("usual_apply_micros", node.usualApplyMicros())
-        .put("commit_micros", node.commitMicros())
-        .put("usual_commit_micros", node.usualCommitMicros())
-        .put("late_permille", node.latePermille())
-        .put("queue_entries", node.queueEntries())
-        .put("queue_growing", node.queueGrowing());
+        .put("node", node.getNode())
+        .put("disk_micros", node.getDiskMicros())
+        .put("usual_disk_micros", node.getUsualDiskMicros())
+        .put("apply_micros", node.getApplyMicros())
+        .put("usual_apply_micros", node.getUsualApplyMicros())
+        .put("commit_micros", node.getCommitMicros())
+        .put("usual_commit_micros", node.getUsualCommitMicros())
+        .put("late_permille", node.getLatePermille())
+        .put("queue_entries", node.getQueueEntries())
+        .put("queue_growing", node.getQueueGrowing());
   }
 
-  private static Json json(Link link) {
+  private static Json json(ObservedLink link) {
     return Json.object()
-        .put("from", link.from())
-        .put("to", link.to())
-        .put("phi", link.phi())
-        .put("silent_millis", link.silentMillis())
-        .put("lost_permille", link.lostPermille())
-        .put("late_permille", link.latePermille())
-        .put("round_trip_micros", link.roundTripMicros())
-        .put("clock_offset_millis", link.clockOffsetMillis())
-        .put("clock_error_millis", link.clockErrorMillis())
-        .put("clock_drift_ppm", link.clockDriftPpm())
-        .put("replication_micros", link.replicationMicros())
-        .put("errors", link.errors());
+        .put("from", link.getFrom())
+        .put("to", link.getTo())
+        .put("phi", link.getPhi())
+        .put("silent_millis", link.getSilentMillis())
+        .put("lost_permille", link.getLostPermille())
+        .put("late_permille", link.getLatePermille())
+        .put("round_trip_micros", link.getRoundTripMicros())
+        .put("clock_offset_millis", link.getClockOffsetMillis())
+        .put("clock_error_millis", link.getClockErrorMillis())
+        .put("clock_drift_ppm", link.getClockDriftPpm())
+        .put("replication_micros", link.getReplicationMicros())
+        .put("errors", link.getErrors());
   }
 }

@@ -1,12 +1,12 @@
 package dev.palisade.cli.nodes;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The metrics of a node at one moment, as its page shows them.
@@ -31,7 +31,7 @@ public record Scrape(double seconds, Map<String, Double> series) {
 
   /** The rate per second at which the sum of these counters has risen since the earlier scrape. */
   public double rate(Scrape before, String name, String... labels) {
-    double rose = sum(name, List.of(labels)) - before.sum(name, List.of(labels));
+    double rose = sum(name, labels) - before.sum(name, labels);
     return Math.max(0, rose) / (seconds - before.seconds);
   }
 
@@ -44,7 +44,7 @@ public record Scrape(double seconds, Map<String, Double> series) {
     series.forEach(
         (key, value) -> {
           Matcher bound = BOUND.matcher(key);
-          if (isOf(key, name + "_bucket", List.of(labels)) && bound.find()) {
+          if (isOf(key, name + "_bucket", labels) && bound.find()) {
             double earlier = before.series.getOrDefault(key, 0.0);
             counts.merge(number(bound.group(1)), value - earlier, Double::sum);
           }
@@ -74,20 +74,16 @@ public record Scrape(double seconds, Map<String, Double> series) {
 
   /** The sum of the series with this name that have all of these labels; 0 if there is none. */
   public double sum(String name, String... labels) {
-    return sum(name, List.of(labels));
-  }
-
-  private double sum(String name, List<String> labels) {
     return series.entrySet().stream()
         .filter(each -> isOf(each.getKey(), name, labels))
         .mapToDouble(Map.Entry::getValue)
         .sum();
   }
 
-  private static boolean isOf(String key, String name, List<String> labels) {
+  private static boolean isOf(String key, String name, String... labels) {
     return key.startsWith(name)
         && (key.length() == name.length() || key.charAt(name.length()) == '{')
-        && labels.stream().allMatch(key::contains);
+        && Stream.of(labels).allMatch(key::contains);
   }
 
   private static double number(String text) {

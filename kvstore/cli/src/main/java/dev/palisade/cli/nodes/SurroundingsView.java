@@ -12,8 +12,7 @@ public record SurroundingsView(List<NodeStatus> nodes) {
   /** Of the nodes that say it. */
   public static SurroundingsView of(List<NodeView> views) {
     return new SurroundingsView(
-        views.stream()
-            .flatMap(view -> view.status().stream())
+        NodeView.statuses(views)
             .filter(status -> status.surroundings().electionTimeoutMillis() > 0)
             .toList());
   }

@@ -20,9 +20,7 @@ final class AllMembers {
     views.forEach(
         view -> view.status().ifPresent(it -> endpoints.putIfAbsent(it.node(), view.endpoint())));
     Optional<NodeStatus> newest =
-        views.stream()
-            .flatMap(view -> view.status().stream())
-            .max(Comparator.comparingLong(NodeStatus::appliedIndex));
+        NodeView.statuses(views).max(Comparator.comparingLong(NodeStatus::appliedIndex));
     if (newest.isEmpty()) {
       return views.stream().map(NodeView::endpoint).toList();
     }

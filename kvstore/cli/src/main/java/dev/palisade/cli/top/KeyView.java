@@ -1,10 +1,9 @@
 package dev.palisade.cli.top;
 
 import com.google.protobuf.ByteString;
-import dev.palisade.cli.base.CommandFailed;
-import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.LeaseId;
+import dev.palisade.cli.base.OptionRange;
 import dev.palisade.cli.kv.PastOptions;
 import dev.palisade.cli.output.BytesText;
 import dev.palisade.cli.output.HlcText;
@@ -34,7 +33,6 @@ import picocli.CommandLine.Spec;
 /** What happened to one key. */
 @Command(
     name = "key",
-    mixinStandardHelpOptions = true,
     description = {
       "Show what happened to a key, also a deleted one: its versions, and how to undo them.",
       "",
@@ -67,10 +65,7 @@ final class KeyView extends TopView {
   /** A history is longer than a screen, and people copy from it. */
   @Override
   Screen look(PalisadeClient client) {
-    if (limit < 1 || limit > MOST_CHANGES) {
-      throw new CommandFailed(
-          ExitCode.USAGE, "--limit is " + limit + "; expected 1 to " + MOST_CHANGES);
-    }
+    OptionRange.check("--limit", limit, 1, MOST_CHANGES);
     Bytes key = Bytes.wrap((isHex ? BytesText.HEX : BytesText.ESCAPED).parse(keyText));
     String name = BytesText.ESCAPED.show(key.toByteArray());
     GetResponse first = client.lastChange(key, past.readOptions()).message();

@@ -30,7 +30,6 @@ import picocli.CommandLine.Command;
 /** Shows the load of every node, and refreshes it. */
 @Command(
     name = "top",
-    mixinStandardHelpOptions = true,
     description = {
       "Show the load of every node, failures, fences, events and callers, until you press Ctrl-C.",
       "",
@@ -183,12 +182,7 @@ public final class TopCommand extends TopView {
   }
 
   private Table nodes(List<NodeView> views, AdminPages pages) throws InterruptedException {
-    long committed =
-        views.stream()
-            .flatMap(view -> view.status().stream())
-            .mapToLong(NodeStatus::commitIndex)
-            .max()
-            .orElse(0);
+    long committed = NodeView.commitIndex(views);
     Table table =
         new Table(
             "NODE",

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 /** Shows who causes the load. */
 @Command(
     name = "load",
-    mixinStandardHelpOptions = true,
     description = {
       "Show the busiest callers and prefixes, expensive requests, and watchers that lag.",
       "",

@@ -25,7 +25,6 @@ import picocli.CommandLine.Command;
 /** Shows who holds locks, and who waits. */
 @Command(
     name = "locks",
-    mixinStandardHelpOptions = true,
     description = {
       "Show who holds each lock or election, who waits, and who was refused below a protected prefix.",
       "",

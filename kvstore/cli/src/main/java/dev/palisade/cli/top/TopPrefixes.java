@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
 /** Shows what fills the store, as one node counts it. */
 @Command(
     name = "prefixes",
-    mixinStandardHelpOptions = true,
     description = {
       "Show what fills the store: the prefixes that grow, and the largest ones.",
       "",

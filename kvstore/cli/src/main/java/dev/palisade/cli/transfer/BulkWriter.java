@@ -101,12 +101,9 @@ final class BulkWriter {
     for (Sent each : sent) {
       made += each.answer.exceptionally(_ -> false).join() ? each.changes.size() : 0;
     }
-    CommandFailed failure = Failures.of(cause);
-    return new CommandFailed(
-        failure.exitCode(),
-        "%s; wrote %,d keys before that, and you can run the command again"
-            .formatted(failure.getMessage(), made),
-        failure.evidence());
+    return Failures.of(cause)
+        .followedBy(
+            "; wrote %,d keys before that, and you can run the command again".formatted(made));
   }
 
   private void sendBatch() {

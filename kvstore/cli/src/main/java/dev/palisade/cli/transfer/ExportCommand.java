@@ -24,7 +24,6 @@ import tools.jackson.core.json.JsonFactory;
 /** Prints keys as JSON lines. */
 @Command(
     name = "export",
-    mixinStandardHelpOptions = true,
     description = {
       "Print all keys, or those with a prefix, as JSON lines of one revision.",
       "",

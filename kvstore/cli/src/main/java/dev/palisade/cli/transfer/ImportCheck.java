@@ -95,11 +95,9 @@ final class ImportCheck {
     try {
       question.accept(preflight);
     } catch (CommandFailed | PalisadeException | CompletionException e) {
-      CommandFailed refusal = Failures.of(e);
       String advice =
           isDry ? "; a dry run fails as the import would, unless you give --input-only" : "";
-      throw new CommandFailed(
-          refusal.exitCode(), refusal.getMessage() + advice, refusal.evidence());
+      throw Failures.of(e).followedBy(advice);
     }
   }
 }

@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
 /** Writes the keys of a file. */
 @Command(
     name = "import",
-    mixinStandardHelpOptions = true,
     description = {
       "Write the keys from 'palisade export', 'etcdctl get -w json' or 'consul kv export'.",
       "",
@@ -92,9 +91,7 @@ public final class ImportCommand implements Callable<Integer> {
           checkEachKey(client);
         }
       } catch (IOException | CommandFailed | PalisadeException | CompletionException e) {
-        CommandFailed bad = Failures.of(e);
-        throw new CommandFailed(
-            bad.exitCode(), bad.getMessage() + "; nothing was written", bad.evidence());
+        throw Failures.of(e).followedBy("; nothing was written");
       }
       BulkWriter writer = new BulkWriter(client, fences.tokens());
       try {

@@ -20,10 +20,7 @@ import dev.palisade.kv.backup.archive.RestorePoint;
 import dev.palisade.kv.rocks.RocksStore;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.state.keys.StoredKeys;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,7 +33,6 @@ import picocli.CommandLine.Parameters;
 /** Puts a prefix of the running cluster back to an earlier moment. */
 @Command(
     name = "rewind",
-    mixinStandardHelpOptions = true,
     description = {
       "Put the keys with a prefix back to how they were at a time or a revision.",
       "",
@@ -169,13 +165,7 @@ public final class RewindCommand implements Callable<Integer> {
     if (yes || !options.environment().isTerminal() || options.wantsJson()) {
       return yes;
     }
-    options.environment().err().print("Type 'yes' to make these changes: ");
-    options.environment().err().flush();
-    String typed =
-        new BufferedReader(
-                new InputStreamReader(options.environment().in(), StandardCharsets.UTF_8))
-            .readLine();
-    return typed != null && typed.strip().equals("yes");
+    return options.environment().confirms("Type 'yes' to make these changes: ", "yes");
   }
 
   private int apply(RewindPlan plan, BulkWriter writer) {

@@ -133,10 +133,7 @@ final class RewindPlan {
    */
   void requirePossible() {
     if (obstacle != null) {
-      throw new CommandFailed(
-          obstacle.exitCode(),
-          obstacle.getMessage() + "; nothing was changed",
-          obstacle.evidence());
+      throw obstacle.followedBy("; nothing was changed");
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.Set;
  * What Java cannot do with processes, through the C library of a 64-bit Linux or macOS. Strings
  * have one character for each byte.
  */
-final class Libc {
+public final class Libc {
   static final boolean IS_LINUX = System.getProperty("os.name", "").equals("Linux");
 
   private static final long SIG_IGN = 1;
@@ -46,8 +46,13 @@ final class Libc {
 
   private Libc() {}
 
+  /** Whether this system has the function. */
+  public static boolean has(String function) {
+    return Linker.nativeLinker().defaultLookup().find(function).isPresent();
+  }
+
   /** Calls a function that returns an {@code int}. */
-  static int call(String function, long... arguments) {
+  public static int call(String function, long... arguments) {
     return (int) callForLong(function, arguments);
   }
 

@@ -8,6 +8,8 @@
  *       Witness                      in the caller's process group; a shell
  * </pre>
  *
+ * <p>{@link dev.palisade.cli.watchdog.Libc} also makes the other calls of C for the command.
+ *
  * <p>Imports the client, and the packages that all commands use. {@code CommandUnderALockIT} shows
  * it with real processes.
  */

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.palisade.cli.local.ClusterFile.Node.Standing;
 import dev.palisade.processes.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,14 +29,13 @@ class ClusterFileTest {
                     24001,
                     24002,
                     24009,
-                    Standing.FOUNDER,
+                    true,
+                    true,
                     true,
                     Optional.of(new ProcessIdentity(4711, "boot:99"))),
-                new ClusterFile.Node(
-                    2, 24003, 24004, 24010, Standing.REMOVED_FOUNDER, false, Optional.empty()),
-                new ClusterFile.Node(3, 24005, 24006, 0, Standing.ADDED, false, Optional.empty()),
-                new ClusterFile.Node(
-                    4, 24007, 24008, 0, Standing.REMOVED, false, Optional.empty())));
+                new ClusterFile.Node(2, 24003, 24004, 24010, true, false, false, Optional.empty()),
+                new ClusterFile.Node(3, 24005, 24006, 0, false, true, false, Optional.empty()),
+                new ClusterFile.Node(4, 24007, 24008, 0, false, false, false, Optional.empty())));
     file.write(folder);
     assertEquals(Optional.of(file), ClusterFile.read(folder));
     assertEquals(List.of("127.0.0.1:24001", "127.0.0.1:24005"), file.clientEndpoints());
@@ -60,8 +58,7 @@ class ClusterFileTest {
   void aNumberThatNoNodeHasIsRefused() {
     ClusterFile file =
         new ClusterFile(
-            1,
-            List.of(new ClusterFile.Node(1, 1, 2, 3, Standing.FOUNDER, false, Optional.empty())));
+            1, List.of(new ClusterFile.Node(1, 1, 2, 3, true, true, false, Optional.empty())));
     var e = assertThrows(IllegalArgumentException.class, () -> file.node(4));
     assertEquals("there is no node 4; this cluster has nodes 1 to 1", e.getMessage());
   }
