@@ -28,11 +28,13 @@ final class WideRequests {
 
   private final Endpoint etcd;
   private final Endpoint other;
+  private final String padding;
 
   /** Both stores must be empty, and at one revision. */
-  WideRequests(Endpoint etcd, Endpoint other) {
+  WideRequests(Endpoint etcd, Endpoint other, int valueBytes) {
     this.etcd = etcd;
     this.other = other;
+    padding = "x".repeat(valueBytes);
   }
 
   void run() throws IOException {
@@ -66,7 +68,7 @@ final class WideRequests {
     send(parse(ALL, RangeRequest.class));
   }
 
-  /** Writes 6 MB of different values; returns the revision. */
+  /** Writes different values; returns the revision. */
   private long fill() {
     long revision = 0;
     for (int first = 0; first < KEYS; first += PUTS_AT_ONCE) {
@@ -75,7 +77,7 @@ final class WideRequests {
         txn.addSuccessBuilder()
             .getRequestPutBuilder()
             .setKey(copyFromUtf8("wide/" + (100_000 + key)))
-            .setValue(copyFromUtf8(key * 7_919 % KEYS + "x".repeat(500)))
+            .setValue(copyFromUtf8(key * 7_919 % KEYS + padding))
             .setLease(LEASE);
       }
       revision = send(txn.build());
