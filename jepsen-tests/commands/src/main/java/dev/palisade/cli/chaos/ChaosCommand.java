@@ -47,7 +47,6 @@ import picocli.CommandLine.Parameters;
 /** Tests clusters of real processes under faults, and judges what clients saw. */
 @Command(
     name = "chaos",
-    mixinStandardHelpOptions = true,
     description = {
       "Test a cluster of real processes: partition, kill, pause and disturb its nodes while clients"
           + " work, and judge what the clients saw.",
@@ -89,7 +88,6 @@ public final class ChaosCommand extends ParentCommand {
 
   @Command(
       name = "run",
-      mixinStandardHelpOptions = true,
       description = {
         "Run the workloads and faults once, and print the verdict.",
         "",
@@ -153,7 +151,6 @@ public final class ChaosCommand extends ParentCommand {
 
   @Command(
       name = "list",
-      mixinStandardHelpOptions = true,
       description = "List workloads and faults, and why some are not available here.")
   void list(@Option(names = "--json", description = "The same as -o json.") boolean json) {
     CommandEnvironment environment = options.environment();
@@ -164,7 +161,6 @@ public final class ChaosCommand extends ParentCommand {
 
   @Command(
       name = "check",
-      mixinStandardHelpOptions = true,
       description = {
         "Judge a run again from its files, and draw its report again.",
         "",
@@ -188,7 +184,6 @@ public final class ChaosCommand extends ParentCommand {
 
   @Command(
       name = "report",
-      mixinStandardHelpOptions = true,
       description = "Draw the report of a run again from its files, and print its path.")
   void report(@Parameters(paramLabel = "DIR", description = DIRECTORY_TEXT) String directory)
       throws IOException {
@@ -200,7 +195,6 @@ public final class ChaosCommand extends ParentCommand {
 
   @Command(
       name = "trace",
-      mixinStandardHelpOptions = true,
       description = {
         "Print the history of a run with the Lamport stamp and the vector clock of each event.",
         "",

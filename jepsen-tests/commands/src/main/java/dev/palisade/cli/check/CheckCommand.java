@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
 /** Judges histories: are they linearizable? */
 @Command(
     name = "check",
-    mixinStandardHelpOptions = true,
     description = {
       "Decide whether recorded histories are linearizable.",
       "",

@@ -17,7 +17,6 @@ import picocli.CommandLine.Option;
 /** Compares how new nodes gain speed. */
 @Command(
     name = ScenarioDriver.COLD,
-    mixinStandardHelpOptions = true,
     description = {
       "Measure the first puts of new clusters of Palisade and etcd, and a restart.",
       "",

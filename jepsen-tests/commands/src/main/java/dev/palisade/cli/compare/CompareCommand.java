@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 /** Measures Palisade and other systems alternately. */
 @Command(
     name = "compare",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure Palisade and other systems alternately, under the same load on this machine.",
       "",

@@ -15,7 +15,6 @@ import picocli.CommandLine.Option;
 /** Compares stores of the size that a large cluster of Kubernetes has. */
 @Command(
     name = ScenarioDriver.LARGE,
-    mixinStandardHelpOptions = true,
     description = {
       "Measure Palisade and etcd with a large store: fill, update, watch, get, list and restart.",
       "",

@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** Runs trials of the failure detectors with real processes. */
 @Command(
     name = "detect",
-    mixinStandardHelpOptions = true,
     description = {
       "Make real nodes and links fail partially, and measure how soon a majority of the nodes names the failure.",
       "",

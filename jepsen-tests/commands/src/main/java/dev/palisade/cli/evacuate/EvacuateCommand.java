@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 /** Compares how real clusters deal with a leader whose disk fails. */
 @Command(
     name = "evacuate",
-    mixinStandardHelpOptions = true,
     description = {
       "Make the disk of a real leader hang or slow down for 30 s, and measure how long it leads and how long puts take meanwhile.",
       "",

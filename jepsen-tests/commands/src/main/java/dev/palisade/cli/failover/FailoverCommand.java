@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
 /** Makes one leader after another fail under a steady load, and measures how long puts fail. */
 @Command(
     name = "failover",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure how long puts fail when the leader is killed, paused or cut off.",
       "",

@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 /** Measures puts while one thing grows. */
 @Command(
     name = "growth",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure puts as the load, the data, the log or the cluster grows, and over a long time.",
       "",

@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** Measures locks that pass from one client to the next, renewals, and leases that end. */
 @Command(
     name = "leases",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure locks and leases on a temporary cluster of three processes.",
       "",

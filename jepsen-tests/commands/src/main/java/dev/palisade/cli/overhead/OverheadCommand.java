@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** Measures how much throughput a feature costs. */
 @Command(
     name = "overhead",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure how much throughput metrics, traces and TLS cost.",
       "",

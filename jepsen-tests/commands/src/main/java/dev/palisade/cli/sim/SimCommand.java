@@ -31,7 +31,6 @@ import picocli.CommandLine.Option;
 /** Simulates whole clusters in one thread each. */
 @Command(
     name = "sim",
-    mixinStandardHelpOptions = true,
     description = {
       "Simulate whole clusters with many faults, each in one thread and from one seed.",
       "",
@@ -49,10 +48,7 @@ public final class SimCommand extends ParentCommand {
     this.options = options;
   }
 
-  @Command(
-      name = "run",
-      mixinStandardHelpOptions = true,
-      description = "Run many seeds, until all are done or the time is up.")
+  @Command(name = "run", description = "Run many seeds, until all are done or the time is up.")
   int runSeeds(
       @Mixin SimOptions choices,
       @Mixin PinOptions set,
@@ -100,7 +96,6 @@ public final class SimCommand extends ParentCommand {
 
   @Command(
       name = "replay",
-      mixinStandardHelpOptions = true,
       description = "Run one seed again, and print its result or, with --trace, every event.")
   int replay(
       @Mixin SimOptions choices,
@@ -150,7 +145,6 @@ public final class SimCommand extends ParentCommand {
 
   @Command(
       name = "shrink",
-      mixinStandardHelpOptions = true,
       description = "Find the fewest faults with which a seed still fails in the same way.")
   int shrink(
       @Mixin SimOptions choices,
@@ -195,7 +189,6 @@ public final class SimCommand extends ParentCommand {
 
   @Command(
       name = "mutants",
-      mixinStandardHelpOptions = true,
       description = {
         "Simulate mutants, which are copies of Palisade that each lack one safety mechanism, until"
             + " an oracle detects them. Then simulate the original with the same seeds; it must not"
@@ -233,7 +226,6 @@ public final class SimCommand extends ParentCommand {
 
   @Command(
       name = "detect",
-      mixinStandardHelpOptions = true,
       description = {
         "Make nodes and links fail partially, and compare how soon failure detectors notice.",
         "",
@@ -279,7 +271,6 @@ public final class SimCommand extends ParentCommand {
 
   @Command(
       name = "evacuate",
-      mixinStandardHelpOptions = true,
       description = {
         "Make leaders fail partially, and measure how long they continue to lead.",
         "",
@@ -314,7 +305,6 @@ public final class SimCommand extends ParentCommand {
 
   @Command(
       name = "storm",
-      mixinStandardHelpOptions = true,
       description = {
         "Disturb a cluster at 70 %% of its capacity. Shows whether it keeps serving"
             + " as much as it can, and whether it has recovered 10 seconds later."

@@ -29,7 +29,6 @@ import picocli.CommandLine.Option;
 /** Runs drills, and prints what clients saw. */
 @Command(
     name = "storm",
-    mixinStandardHelpOptions = true,
     description = {
       "Disturb a cluster at 70 %% of its capacity for a while, and measure whether it recovers.",
       "",

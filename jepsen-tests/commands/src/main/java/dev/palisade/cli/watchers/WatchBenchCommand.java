@@ -33,7 +33,6 @@ import picocli.CommandLine.Option;
 /** Measures how long changes take to reach many watchers. */
 @Command(
     name = "watch",
-    mixinStandardHelpOptions = true,
     description = {
       "Measure the time from the start of a put until a watcher has the change.",
       "",

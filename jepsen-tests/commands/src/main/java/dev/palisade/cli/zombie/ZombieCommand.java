@@ -23,7 +23,6 @@ import picocli.CommandLine.Option;
 /** Stops a holder past its lease, and shows that its late writes are refused. */
 @Command(
     name = "zombie",
-    mixinStandardHelpOptions = true,
     description = {
       "Show what happens to a lock holder that is stopped for too long.",
       "",

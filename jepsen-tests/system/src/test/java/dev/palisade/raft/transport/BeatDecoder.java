@@ -71,7 +71,7 @@ public final class BeatDecoder implements Decoder {
   public List<byte[]> examples() {
     Detectors peer = new Detectors(PEER, DetectorSettings.DEFAULT, 6);
     List<Beat> beats = new ArrayList<>(tick(peer, 0));
-    Beat greeting = new Beat(5, 1, 0, 0, null, new TreeMap<>(), List.of());
+    Beat greeting = new Beat(5, 1, 0, 0, null, new TreeMap<>(), List.of(), List.of());
     for (int tick = 1; tick < TICKS_AFTER; tick++) {
       peer.received(SELF, greeting, at(tick));
       beats.addAll(tick(peer, tick));

@@ -392,16 +392,12 @@ public final class RocksStore implements Store {
 
   /**
    * Reads all tables and blob files in a checkpoint of this store, with pauses; the files are the
-   * same as the store's. Any thread.
+   * same as the store's. Of the files that were checked before, it reads only a few. One thread at
+   * a time.
    *
    * @throws StateDamagedException if a block differs from what was written
    * @throws StoreException if the disk fails
    */
-  public void verifyTables(Path checkpoint) throws IOException {
-    verify(checkpoint, Set.of(), new BackgroundThrottle()::rest);
-  }
-
-  /** The same, but of the files that were checked before only a few. One thread at a time. */
   void verify(Path checkpoint, Set<String> checkedBefore, Runnable pause) throws IOException {
     try {
       checks.run(checkpoint, checkedBefore, pause);

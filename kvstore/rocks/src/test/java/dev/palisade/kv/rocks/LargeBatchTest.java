@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,7 +62,7 @@ class LargeBatchTest {
     store.abandon();
 
     try (RocksStore again = new RocksStore(folder)) {
-      again.verifyTables(folder);
+      again.verify(folder, Set.of(), () -> {});
       assertThat(contentOf(again)).isEqualTo(contentOf(expected));
     }
   }

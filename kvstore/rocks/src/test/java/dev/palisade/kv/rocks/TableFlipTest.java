@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +55,7 @@ class TableFlipTest {
 
   private static String verify(RocksStore any, Path folder) throws IOException {
     try {
-      any.verifyTables(folder);
+      any.verify(folder, Set.of(), () -> {});
       return "nothing found";
     } catch (StateDamagedException e) {
       return "damage";

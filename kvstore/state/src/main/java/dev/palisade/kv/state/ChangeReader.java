@@ -87,14 +87,10 @@ public final class ChangeReader {
    *
    * @param fromRevision above the compacted revision
    * @param partBytes after this much heap a part ends, and a revision with further changes is wide
+   * @param enough the part ends with the revision that takes it to this many bytes
    * @param check is called at regular intervals, and can stop the read
    * @throws StateDamagedException if rows are missing or unreadable
    */
-  public Part read(long fromRevision, Wanted wanted, long partBytes, Runnable check) {
-    return read(fromRevision, wanted, partBytes, partBytes, check);
-  }
-
-  /** The same, but the part ends with the revision that takes it to {@code enough} bytes. */
   public Part read(long fromRevision, Wanted wanted, long partBytes, long enough, Runnable check) {
     Invariant.check(
         fromRevision > position.compactedRevision,

@@ -88,7 +88,7 @@ class ChangeReaderTest {
         new Command.Delete(new KeyRange(new byte[] {'a'}, null), List.of(), false));
 
     try (StateView view = kv.machine.view()) {
-      Part part = view.changes().read(3, _ -> Wish.CHANGE_AND_PREVIOUS, 200, () -> {});
+      Part part = view.changes().read(3, _ -> Wish.CHANGE_AND_PREVIOUS, 200, 200, () -> {});
       ChangeReader.StoredRevision wide = view.changes().open(4);
 
       assertThat(show(part)).containsExactly("3 b=2");
@@ -167,7 +167,7 @@ class ChangeReaderTest {
 
   private Part read(long from, Wish wish) {
     try (StateView view = kv.machine.view()) {
-      return view.changes().read(from, _ -> wish, 1 << 20, () -> {});
+      return view.changes().read(from, _ -> wish, 1 << 20, 1 << 20, () -> {});
     }
   }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * </pre>
  */
 class CodecsTest {
-  private static final Bounds BOUNDS = new Bounds(4, 8 << 20, 64 << 20, 5);
+  private static final Bounds BOUNDS = SmallBounds.of(4, 8 << 20, 64 << 20, 5);
 
   private final long firstSeed = Long.getLong("state.seed", 1);
   private final int runs =

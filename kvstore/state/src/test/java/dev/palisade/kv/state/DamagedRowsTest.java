@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Query;
@@ -254,7 +255,7 @@ class DamagedRowsTest {
             () -> damaged.machine.read(all(new At.Newest())),
             () -> damaged.machine.read(all(new At.Revision(3))),
             () -> damaged.machine.read(allDescending(new At.Revision(3))),
-            () -> damaged.machine.read(new Query.ListFences()),
+            () -> damaged.machine.read(new Query.ListFences("", new byte[0], Limits.FENCES_LISTED)),
             () -> damaged.machine.read(new Query.PastOfFence("f")),
             () -> damaged.machine.read(new Query.Get(bytes("a"), new At.Token(guard("f", 7)))),
             () -> apply(damaged, new Command.Grant("f", "y", false)),

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The machines of a cluster may speak different languages. */
 @Isolated("it changes the default locale of the JVM")
 class LocaleTest {
-  private static final Bounds LIMITS = new Bounds(4, 8 << 20, 64 << 20, 5, 8, 4_000);
+  private static final Bounds LIMITS = SmallBounds.of(4, 8 << 20, 64 << 20, 5, 8, 4_000);
 
   /** Sessions keep refusals for retries, so their texts are part of the state. */
   @Test

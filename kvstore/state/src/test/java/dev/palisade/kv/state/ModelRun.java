@@ -180,7 +180,7 @@ public final class ModelRun {
   /** Unlike the twin, it writes even small deletions in pieces. */
   private KvStateMachine open() {
     return new KvStateMachine(
-        crashing.store(), BOUNDS, StateSizes.STANDARD.withPieceKeys(1 + log.size() % 3));
+        crashing.store(), BOUNDS, SmallBounds.inPieces(StateSizes.STANDARD, 1 + log.size() % 3));
   }
 
   private void crash() {

@@ -166,14 +166,11 @@ final class ScriptedStore implements ScriptedWorld {
   private String limits(Command command) {
     Bounds standard = Bounds.STANDARD;
     bounds =
-        new Bounds(
-                command.intOption("sessions", standard.sessions()),
-                standard.sessionAnswerBytes(),
-                standard.totalAnswerBytes(),
-                command.intOption("answers", standard.answers()),
-                command.intOption("fences", standard.fences()),
-                standard.protectionBytes())
-            .withHandovers(command.intOption("handovers", standard.handovers()));
+        SmallBounds.ofCounts(
+            command.intOption("sessions", standard.sessions()),
+            command.intOption("answers", standard.answers()),
+            command.intOption("fences", standard.fences()),
+            command.intOption("handovers", standard.handovers()));
     machine = new KvStateMachine(store, bounds);
     return "limits set";
   }

@@ -26,6 +26,7 @@ final class ScriptedWatch {
               fromRevision,
               key -> Keys.contains(range, key) ? Wish.CHANGE : Wish.NOTHING,
               1 << 20,
+              1 << 20,
               () -> {});
       return part.revisions().isEmpty()
           ? "nothing"

@@ -35,18 +35,6 @@ public record Beat(
   /** The limit for reports in a beat. */
   public static final int MOST_REPORTS = 16;
 
-  /** One without probes. */
-  public Beat(
-      long run,
-      long number,
-      long sentNanos,
-      long sentWallMillis,
-      @Nullable Echo echo,
-      SortedMap<NodeId, Long> known,
-      List<Report> reports) {
-    this(run, number, sentNanos, sentWallMillis, echo, known, reports, List.of());
-  }
-
   /** One for a member of another group. It has the number 0, and nothing but probes. */
   static Beat of(List<SwimMessage> probes) {
     return new Beat(0, 0, 0, 0, null, new TreeMap<>(), List.of(), probes);

@@ -35,7 +35,7 @@ class DetectorsTest {
     ring.run(10);
     List<Report> reports = List.of(new Report(N3, version, Report.Vitals.IDLE, List.of()));
     TreeMap<NodeId, Long> known = new TreeMap<>(Map.of(N1, version));
-    ring.forge(N2, N1, new Beat(N2.value(), 1, 0, 0, null, known, reports));
+    ring.forge(N2, N1, new Beat(N2.value(), 1, 0, 0, null, known, reports, List.of()));
     ring.run(10);
     for (int node = 1; node <= 3; node++) {
       assertThat(ring.of(new NodeId(node)).health().reports())

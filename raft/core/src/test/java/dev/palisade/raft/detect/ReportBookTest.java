@@ -39,7 +39,7 @@ class ReportBookTest {
     TreeMap<NodeId, Long> claimed = new TreeMap<>();
     claimed.put(N1, Long.MAX_VALUE - 3); // Its next reports would use up the numbers.
     Moment now = new Moment(20_000 * MILLIS, 20_000);
-    ring.of(N1).received(N2, new Beat(7, 1, 0, 0, null, claimed, List.of()), now);
+    ring.of(N1).received(N2, new Beat(7, 1, 0, 0, null, claimed, List.of(), List.of()), now);
     ring.run(5);
     assertThat(ring.of(N3).health().reports())
         .extracting(Report::observer)

@@ -54,7 +54,7 @@ class BeatCodecTest {
                 new SwimMessage.Answer(3, List.of()),
                 new SwimMessage.Refusal(4, List.of())));
     assertThat(BeatCodec.decode(BeatCodec.encode(beat).getBeat())).isEqualTo(beat);
-    Beat first = new Beat(1, 1, 1, 1, null, new TreeMap<>(), List.of());
+    Beat first = new Beat(1, 1, 1, 1, null, new TreeMap<>(), List.of(), List.of());
     assertThat(BeatCodec.decode(BeatCodec.encode(first).getBeat())).isEqualTo(first);
   }
 

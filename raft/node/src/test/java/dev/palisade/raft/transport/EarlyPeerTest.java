@@ -46,7 +46,8 @@ class EarlyPeerTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId PEER = new NodeId(2);
   private static final long CLUSTER = 7;
-  private static final Beat BEAT = new Beat(1, 1, 1, 1, null, new TreeMap<>(), List.of());
+  private static final Beat BEAT =
+      new Beat(1, 1, 1, 1, null, new TreeMap<>(), List.of(), List.of());
 
   @TempDir Path directory;
   private final EventLoopGroup eventLoops =

@@ -41,15 +41,21 @@ public record Bounds(
     FORMAT_2
   }
 
-  private static final int STANDARD_LEASES = 100_000;
-  private static final long STANDARD_PLACE_BYTES = 8 << 20;
-
   /** Each rewrites the history of its fence, up to 20 KiB. */
   private static final int STANDARD_HANDOVERS = 1_000;
 
   /** The limits of a cluster. docs/operate/sizing.md lists how much heap they allow. */
   public static final Bounds STANDARD =
-      new Bounds(10_000, 8 << 20, 64 << 20, 24_576, 100_000, 4 << 20);
+      new Bounds(
+          10_000,
+          8 << 20,
+          64 << 20,
+          24_576,
+          100_000,
+          4 << 20,
+          100_000,
+          8 << 20,
+          STANDARD_HANDOVERS);
 
   /** For the log of a converted state, when it is applied outside of a cluster. */
   public static final Bounds FORMAT_2 =
@@ -87,45 +93,5 @@ public record Bounds(
         placeBytes,
         handovers,
         Rules.CURRENT);
-  }
-
-  /** Uses the defaults for leases and locks. */
-  public Bounds(
-      int sessions,
-      long sessionAnswerBytes,
-      long totalAnswerBytes,
-      int answers,
-      int fences,
-      long protectionBytes) {
-    this(
-        sessions,
-        sessionAnswerBytes,
-        totalAnswerBytes,
-        answers,
-        fences,
-        protectionBytes,
-        STANDARD_LEASES,
-        STANDARD_PLACE_BYTES,
-        STANDARD_HANDOVERS);
-  }
-
-  /** The same, but one command may grant another number of locks to those who wait. */
-  public Bounds withHandovers(int most) {
-    return new Bounds(
-        sessions,
-        sessionAnswerBytes,
-        totalAnswerBytes,
-        answers,
-        fences,
-        protectionBytes,
-        leases,
-        placeBytes,
-        most,
-        rules);
-  }
-
-  /** Uses the defaults for the number of answers, the bytes of prefixes, leases and locks. */
-  public Bounds(int sessions, long sessionAnswerBytes, long totalAnswerBytes, int fences) {
-    this(sessions, sessionAnswerBytes, totalAnswerBytes, 24_576, fences, 4 << 20);
   }
 }

@@ -54,12 +54,7 @@ public sealed interface Query {
    * @param afterPrefix only prefixes that follow this one, and no fences; empty for all
    * @param limit at most this many of both together
    */
-  record ListFences(String afterFence, byte[] afterPrefix, int limit) implements Scan {
-    /** The first page, with the highest limit. */
-    public ListFences() {
-      this("", new byte[0], Limits.FENCES_LISTED);
-    }
-  }
+  record ListFences(String afterFence, byte[] afterPrefix, int limit) implements Scan {}
 
   /** Reads the past of a fence. */
   record PastOfFence(String fence) implements Query {}

@@ -13,8 +13,4 @@ public record StateSizes(int versionCacheBytes, int valueCacheBytes, int pieceKe
 
   /** For a second state in a node, for which little heap is left. */
   public static final StateSizes SMALL = new StateSizes(2 << 20, 0, 10_000);
-
-  public StateSizes withPieceKeys(int keys) {
-    return new StateSizes(versionCacheBytes, valueCacheBytes, keys);
-  }
 }

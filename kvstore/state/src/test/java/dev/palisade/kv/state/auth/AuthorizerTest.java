@@ -15,6 +15,7 @@ import dev.palisade.kv.access.Role;
 import dev.palisade.kv.access.Rule;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.command.Command;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Query;
 import dev.palisade.kv.state.command.Request;
 import java.util.List;
@@ -54,7 +55,7 @@ class AuthorizerTest {
 
   @Test
   void theListOfFencesAlsoShowsPrefixesOfKeys() {
-    assertThat(denials(Needs.of(new Query.ListFences())))
+    assertThat(denials(Needs.of(new Query.ListFences("", new byte[0], Limits.FENCES_LISTED))))
         .containsExactly("see all fences", "read all keys");
   }
 

@@ -14,6 +14,7 @@ import dev.palisade.kv.model.NaiveModel;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.RandomRequests;
 import dev.palisade.kv.state.RandomWholeRequests;
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.codec.RequestCodec;
 import dev.palisade.kv.state.command.Bounds;
@@ -51,7 +52,7 @@ class RandomRolesTest {
   private static final String[] NAMES = {"ann", "bob", "cid", "dot", "eve"};
   private static final String[] BOUNDS = {"", "a", "a\0", "a/", "a/b", "b", "b\u0001", "c", "ÿ"};
   private static final Verb[] VERBS = Verb.values();
-  private static final Bounds LIMITS = new Bounds(4, 8 << 20, 64 << 20, 12, 8, 4_000);
+  private static final Bounds LIMITS = SmallBounds.of(4, 8 << 20, 64 << 20, 12, 8, 4_000);
 
   private final long seed = Long.getLong("roles.seed", 1);
   private final int operations = Integer.getInteger("roles.operations", 4_000);

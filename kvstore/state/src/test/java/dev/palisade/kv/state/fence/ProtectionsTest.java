@@ -7,14 +7,15 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static dev.palisade.kv.state.TestMachine.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.StateView;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.codec.RequestCodec;
-import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
 import dev.palisade.kv.state.command.Command.KeyRange;
 import dev.palisade.kv.state.command.Dialect;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.DeleteDone;
 import dev.palisade.kv.state.command.Outcome.Invalid;
@@ -147,7 +148,9 @@ class ProtectionsTest {
     kv.reopen();
 
     assertThat(kv.run(put("p/a", "1"))).isInstanceOf(Unguarded.class);
-    var listed = (Query.Answer.FencesListed) kv.machine.read(new Query.ListFences());
+    var listed =
+        (Query.Answer.FencesListed)
+            kv.machine.read(new Query.ListFences("", new byte[0], Limits.FENCES_LISTED));
     assertThat(listed.protections())
         .extracting(p -> new String(p.prefix()))
         .containsExactly("p/", "q/");
@@ -170,7 +173,7 @@ class ProtectionsTest {
 
   @Test
   void prefixesTakeBytesThatAreBoundedAlsoAfterARestart() {
-    TestMachine small = new TestMachine(new Bounds(3, 4_000, 10_000, 10, 10, 600));
+    TestMachine small = new TestMachine(SmallBounds.of(3, 4_000, 10_000, 10, 10, 600));
     small.grant("f", "x");
     Command first = new Command.Protect(bytes("a".repeat(200)), "f");
     Command second = new Command.Protect(bytes("b".repeat(200)), "f");
@@ -189,7 +192,7 @@ class ProtectionsTest {
   @Test
   void aListIsReadBesideWhatIsAppliedMeanwhile() {
     protect("p/", "f");
-    Query.ListFences all = new Query.ListFences();
+    Query.ListFences all = new Query.ListFences("", new byte[0], Limits.FENCES_LISTED);
     Query.Answer before = kv.machine.read(all);
     try (StateView view = kv.machine.view()) {
       kv.grant("later", "x");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.model.Descriptions;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
@@ -98,7 +99,7 @@ class WideDeletionsTest {
     TestMachine inPieces = new TestMachine().atLevel(FeatureLevel.ANY_SIZE);
     inPieces.machine =
         new KvStateMachine(
-            inPieces.store, Bounds.STANDARD, StateSizes.SMALL.withPieceKeys(pieceKeys));
+            inPieces.store, Bounds.STANDARD, SmallBounds.inPieces(StateSizes.SMALL, pieceKeys));
     Set<Class<?>> kinds = new HashSet<>();
     for (int round = 0; round < 600; round++) {
       Command[] batch =

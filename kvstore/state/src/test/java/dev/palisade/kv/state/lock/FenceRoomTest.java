@@ -5,10 +5,11 @@ import static dev.palisade.kv.state.TestMachine.guard;
 import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.TestMachine;
-import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Command.Guard;
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.LockShare;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Outcome.Fenced;
@@ -26,7 +27,7 @@ class FenceRoomTest {
   private final TestMachine store = withRoomFor(4).draining();
 
   private static TestMachine withRoomFor(int fences) {
-    return new TestMachine(new Bounds(10, 1 << 20, 1 << 20, fences));
+    return new TestMachine(SmallBounds.of(10, 1 << 20, 1 << 20, fences));
   }
 
   private Guard used(String fence) {
@@ -36,7 +37,8 @@ class FenceRoomTest {
   }
 
   private List<String> fences() {
-    return ((Query.Answer.FencesListed) store.machine.read(new Query.ListFences()))
+    return ((Query.Answer.FencesListed)
+            store.machine.read(new Query.ListFences("", new byte[0], Limits.FENCES_LISTED)))
         .fences().stream().map(Outcome.FenceState::fence).toList();
   }
 

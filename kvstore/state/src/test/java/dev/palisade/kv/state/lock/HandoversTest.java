@@ -3,6 +3,7 @@ package dev.palisade.kv.state.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.TestMachine;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
@@ -17,7 +18,9 @@ import org.junit.jupiter.api.Test;
 
 /** Locks that pass to the next client in later commands, because each grants only a few. */
 class HandoversTest {
-  private static final Bounds ONE_AT_A_TIME = Bounds.STANDARD.withHandovers(1);
+  private static final Bounds ONE_AT_A_TIME =
+      SmallBounds.ofCounts(
+          Bounds.STANDARD.sessions(), Bounds.STANDARD.answers(), Bounds.STANDARD.fences(), 1);
   private static final Command CONTINUE = new Command.CheckpointLeases(1, List.of());
 
   private final TestMachine kv = new TestMachine(ONE_AT_A_TIME);

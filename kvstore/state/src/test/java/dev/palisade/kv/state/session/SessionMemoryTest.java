@@ -4,8 +4,8 @@ import static dev.palisade.kv.state.TestMachine.guard;
 import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.TestMachine;
-import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.Outcome;
@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the state remembers of its sessions, and what it tells the leader about them. */
 class SessionMemoryTest {
-  private final TestMachine store = new TestMachine(new Bounds(3, 1 << 20, 1 << 20, 9)).draining();
+  private final TestMachine store =
+      new TestMachine(SmallBounds.of(3, 1 << 20, 1 << 20, 9)).draining();
 
   private List<Long> open() {
     return store.machine.sessions().stream().map(SessionView::id).toList();
@@ -78,7 +79,7 @@ class SessionMemoryTest {
 
   @Test
   void aRefusalForLackOfRoomDoesNotHitTheSequenceOneWindowLater() {
-    TestMachine small = new TestMachine(new Bounds(3, 0, 1 << 20, 9)).draining();
+    TestMachine small = new TestMachine(SmallBounds.of(3, 0, 1 << 20, 9)).draining();
     long session = small.openSession();
     small.run(session, 1, put("k", "v"));
     assertThat(small.run(session, 2, put("k", "v"))).isInstanceOf(Outcome.NoRoom.class);

@@ -6,8 +6,8 @@ import static dev.palisade.kv.state.TestMachine.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.model.Descriptions;
+import dev.palisade.kv.state.SmallBounds;
 import dev.palisade.kv.state.TestMachine;
-import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Dialect;
 import dev.palisade.kv.state.command.Outcome;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
-  private final TestMachine kv = new TestMachine(new Bounds(3, 4_000, 10_000, 10));
+  private final TestMachine kv = new TestMachine(SmallBounds.of(3, 4_000, 10_000, 10));
 
   @Test
   void aRepeatGetsTheFirstAnswerAndChangesNothing() {
@@ -199,7 +199,7 @@ class SessionsTest {
 
   @Test
   void whatWasRefusedForWantOfRoomNeverRunsOnceThereIsRoom() {
-    TestMachine small = new TestMachine(new Bounds(3, 4_000, 10_000, 2, 10, 10_000));
+    TestMachine small = new TestMachine(SmallBounds.of(3, 4_000, 10_000, 2, 10, 10_000));
     long first = small.openSession();
     long second = small.openSession();
     small.run(first, 1, put("a", "1"));

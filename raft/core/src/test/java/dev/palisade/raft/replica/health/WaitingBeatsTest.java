@@ -46,6 +46,6 @@ class WaitingBeatsTest {
         new Report.Link(LOUD, 0, 0, 0, 0, 0, Report.Clock.UNKNOWN, Report.Requests.NONE);
     Report report = new Report(LOUD, 1, Report.Vitals.IDLE, Collections.nCopies(links, link));
     List<Report> all = Collections.nCopies(reports, report);
-    return new Beat(1, 1, 0, 0, null, new TreeMap<>(), all);
+    return new Beat(1, 1, 0, 0, null, new TreeMap<>(), all, List.of());
   }
 }

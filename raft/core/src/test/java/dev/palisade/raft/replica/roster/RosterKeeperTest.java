@@ -319,6 +319,6 @@ class RosterKeeperTest {
   private static Beat beat(Beat.@Nullable Echo echo, NodeId reportedBy) {
     TreeMap<NodeId, Long> known = new TreeMap<>();
     known.put(reportedBy, 1L);
-    return new Beat(1, 1, 0, 0, echo, known, List.of());
+    return new Beat(1, 1, 0, 0, echo, known, List.of(), List.of());
   }
 }
