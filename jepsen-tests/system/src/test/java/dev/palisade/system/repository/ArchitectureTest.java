@@ -445,11 +445,11 @@ class ArchitectureTest {
   static final ArchRule roomsHaveNoCycles =
       slices().matching("dev.palisade.(**)").should().beFreeOfCycles();
 
-  /** Leaves out the generated classes: they are large, and no rule is about them. */
+  /** Leaves out generated classes, and the tests that modules share: no rule is about them. */
   static final class HandWritten implements ImportOption {
     @Override
     public boolean includes(Location location) {
-      return !location.contains("/dev/palisade/proto/");
+      return !location.contains("/dev/palisade/proto/") && !location.contains("-tests.jar");
     }
   }
 

@@ -18,7 +18,9 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("the JVM has one small buffer for the recordings of all nodes")
 class FlightRecordingTest {
   private static final NodeEvent SLOW =
       NodeEvent.newBuilder()

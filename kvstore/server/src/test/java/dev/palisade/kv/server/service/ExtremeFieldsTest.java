@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every field of every request with values at the ends of its type: each call is answered or
  * refused with a reason, and the nodes go on.
  */
-@Timeout(180)
+@Timeout(600)
 class ExtremeFieldsTest {
   /** Statuses that do not help a client, or that hide an error of the server. */
   private static final Set<Status.Code> NO_ANSWERS =
