@@ -8,7 +8,8 @@ import java.util.concurrent.locks.LockSupport;
  * nodes need.
  */
 public final class Pace {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long PAUSE_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(Boolean.getBoolean("tests.full") ? 2 : 20);
 
   private Pace() {}
 

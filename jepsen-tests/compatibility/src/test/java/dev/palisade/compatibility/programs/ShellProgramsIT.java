@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,7 +47,6 @@ class ShellProgramsIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("releases")
-  @Execution(ExecutionMode.CONCURRENT)
   void theScriptOfAReleaseStillWorks(String release) throws Exception {
     List<Integer> ports = FreePorts.choose(2, new Random());
     String clients = "127.0.0.1:" + ports.getFirst();

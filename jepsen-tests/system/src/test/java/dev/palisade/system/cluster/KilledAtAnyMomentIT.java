@@ -6,7 +6,6 @@ import dev.palisade.cli.demo.Replicas;
 import dev.palisade.cli.local.LocalCluster;
 import dev.palisade.cli.nodes.LocalClusterStart;
 import dev.palisade.client.PalisadeClient;
-import dev.palisade.system.Pace;
 import dev.palisade.system.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +93,7 @@ class KilledAtAnyMomentIT {
   private Callable<Counters> writer(Counters counters) {
     return () -> {
       while (!stopping) {
-        Pace.pause();
+        TimeUnit.MILLISECONDS.sleep(2); // So short that a kill meets writes in flight.
         long before = counters.acknowledgements();
         counters.step();
         if (counters.acknowledgements() > before) {

@@ -210,7 +210,7 @@ class MembersComeAndGoIT {
   }
 
   private void awaitWrites(Future<?> load) throws Exception {
-    long wanted = writes.get() + 100;
+    long wanted = writes.get() + (Boolean.getBoolean("tests.full") ? 100 : 20);
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS);
     while (writes.get() < wanted) {
       if (load.isDone()) {

@@ -51,11 +51,12 @@ class SameAsEtcdIT {
       return;
     }
     etcd = new RealEtcd(folder);
-    palisade = ProcessCluster.create(3);
+    palisade = ProcessCluster.create(IS_FULL ? 3 : 2);
     palisade.keepLeader();
     palisade.start();
     int leader = palisade.awaitLeader();
-    String follower = palisade.cluster().file().node(leader % 3 + 1).etcdEndpoint().orElseThrow();
+    String follower =
+        palisade.cluster().file().node(leader == 1 ? 2 : 1).etcdEndpoint().orElseThrow();
     addresses = new String[] {etcd.address(), follower};
   }
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Short runs of {@code palisade chaos} as a user starts them: verified, and nothing left. */
 @Timeout(240)
 class ChaosIT {
+  private static final boolean IS_FULL = Boolean.getBoolean("tests.full");
   private static final String WORKLOADS = "fenced-register,bank";
   private static final List<String> FAULTS = List.of("\"kill\":", "\"pause\":", "\"partition-");
   private static final int FEWEST_PAUSES = 10;
@@ -50,7 +51,7 @@ class ChaosIT {
   @Test
   @Timeout(900)
   void partitionsKillsAndPausesAreOutlivedAndVerified() throws Exception {
-    int exitCode = runUnderFaults(25);
+    int exitCode = runUnderFaults(IS_FULL ? 25 : 15);
     if (exitCode == ExitCode.OK && callsOf(directory()) <= FEWEST_CALLS) {
       exitCode = runUnderFaults(100); // A busy machine needs longer for as much.
     }
@@ -94,7 +95,15 @@ class ChaosIT {
 
   private int runUnderFaults(int seconds) throws Exception {
     int exitCode =
-        start("--nemesis", "partition,kill,pause", "--seconds", "" + seconds, "--seed", "1")
+        start(
+                "--nemesis",
+                "partition,kill,pause",
+                "--seconds",
+                "" + seconds,
+                "--seed",
+                "1",
+                "--rate",
+                IS_FULL ? "300" : "120")
             .waitFor();
     assertThat(nodesLeft()).isEmpty();
     return exitCode;
