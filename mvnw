@@ -36,6 +36,8 @@ if jdk=$(cd "$(dirname "$0")" && fail() { exit 1; } && . ./scripts/jdk && find_j
   MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS-}"
   # JUnit's default; unless it is named, JUnit prints advice for each class that Maven loads.
   MAVEN_OPTS="-Djunit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL $MAVEN_OPTS"
+  # As in the profile huge-pages.
+  [ "$(uname)" != Linux ] || MAVEN_OPTS="-XX:+UseTransparentHugePages -Xlog:pagesize=off $MAVEN_OPTS"
   export JAVA_HOME MAVEN_OPTS
 fi
 
@@ -46,7 +48,7 @@ quiet=yes
 for word in "$@"; do
   case $word in
   verify) verifies=yes ;;
-  -Dtests.verbose | -Dtests.verbose=true | -Dtest=* | -Dit.test=* | -P*advice*) quiet=no ;;
+  -Dtests.verbose | -Dtests.verbose=true | -Dtest=* | -Dit.test=* | -Dlint.advice*) quiet=no ;;
   clean | -[DPT]?* | -[BUeoq] | -ntp) ;;
   *) verifies=no && break ;;
   esac

@@ -84,6 +84,11 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- See the profile short-lived. -->
     <jvm.flags.tests/>
+    <!-- See the profile huge-pages. -->
+    <jvm.pages/>
+    <!-- The nodes and commands that tests start live for seconds: optimizing their code, or
+         compiling it in advance, costs more than it saves. -->
+    <jvm.flags.processes>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining ${jvm.pages}</jvm.flags.processes>
     <!-- The profile full gives the random tests more seeds. -->
     <tests.sizes/>
     <!-- "check" refuses unformatted sources, "write" formats them: scripts/format. -->
@@ -702,7 +707,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${jvm.flags} ${jvm.flags.tests} ${tests.sizes}</argLine>
+            <argLine>${jvm.flags} ${jvm.flags.tests} ${jvm.pages} ${tests.sizes}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -712,7 +717,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${jvm.flags} ${jvm.flags.tests} ${tests.sizes}</argLine>
+            <argLine>${jvm.flags} ${jvm.flags.tests} ${jvm.pages} ${tests.sizes}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -791,7 +796,7 @@
             <configuration>
               <skip>${format.skip}</skip>
               <executable>${java.command}</executable>
-              <commandlineArgs>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp "${project.build.directory}/google-java-format.jar" "${project.basedir}/scripts/FormatSources.java" ${format.mode} "${project.basedir}"</commandlineArgs>
+              <commandlineArgs>${jvm.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp "${project.build.directory}/google-java-format.jar" "${project.basedir}/scripts/FormatSources.java" ${format.mode} "${project.basedir}"</commandlineArgs>
             </configuration>
           </execution>
         </executions>
@@ -841,6 +846,18 @@
       <properties>
         <jvm.flags.tests>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</jvm.flags.tests>
         <excludedGroups>slow</excludedGroups>
+      </properties>
+    </profile>
+    <!-- In a virtual machine, a young JVM saves about a tenth of its time with huge pages. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <os>
+          <name>linux</name>
+        </os>
+      </activation>
+      <properties>
+        <jvm.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</jvm.pages>
       </properties>
     </profile>
     <!-- Maven skips every module that needs a failed one. So where ./mvnw verifies all modules, a

@@ -172,7 +172,7 @@
             <palisade.home>${palisade.built}</palisade.home>
           </systemPropertyVariables>
           <environmentVariables>
-            <PALISADE_JVM>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</PALISADE_JVM>
+            <PALISADE_JVM>${jvm.flags.processes}</PALISADE_JVM>
           </environmentVariables>
         </configuration>
       </plugin>

@@ -122,9 +122,7 @@
             <palisade.home>${palisade.built}</palisade.home>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Nodes and commands of these tests live for seconds: optimizing their code, or
-                 compiling it in advance, costs more than it saves. -->
-            <PALISADE_JVM>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</PALISADE_JVM>
+            <PALISADE_JVM>${jvm.flags.processes}</PALISADE_JVM>
             <!-- Those of the S3 server that a test starts. -->
             <AWS_ACCESS_KEY_ID>guard</AWS_ACCESS_KEY_ID>
             <AWS_SECRET_ACCESS_KEY>only-for-tests</AWS_SECRET_ACCESS_KEY>
