@@ -57,15 +57,7 @@ class OldLogTest {
       assertThat(show(now.outcome())).as("outcome of %s", entry).isEqualTo(show(then.outcome()));
       assertThat(now.stateHash()).as("state hash after %s", entry).isEqualTo(then.stateHash());
     }
-  }
-
-  @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource("recordedLogs")
-  void theLogLeavesTheSameRows(Fixture release, String name) throws IOException {
-    RecordedLog recorded = RecordedLog.parse(release.read(name));
-
-    Map<String, String> rows =
-        RecordedLog.replay(recorded.firstRows(), recorded.entries()).lastRows();
+    Map<String, String> rows = today.lastRows();
 
     recorded
         .lastRows()
