@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,10 +32,6 @@ class RimMutantsIT {
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String CLASS_PATH = System.getProperty("java.class.path");
-
-  /** The modules whose test classes other modules use. */
-  private static final List<String> SHARED_TESTS =
-      List.of("kvstore/state", "raft/core", "raft/node");
 
   @TempDir private Path changed = Path.of("");
 
@@ -99,11 +94,13 @@ class RimMutantsIT {
   }
 
   /** The changed classes come first, and hide the original ones. */
-  private String classPath(RimMutant each) {
-    List<String> places = new ArrayList<>(List.of(changed.toString()));
-    Stream.concat(Stream.of(each.module()), SHARED_TESTS.stream())
-        .forEach(module -> places.add(ROOT.resolve(module + "/target/test-classes").toString()));
-    places.add(CLASS_PATH);
-    return String.join(File.pathSeparator, places);
+  private String classPath(RimMutant each) throws IOException {
+    Path built = ROOT.resolve(each.module()).resolve("target");
+    return String.join(
+        File.pathSeparator,
+        changed.toString(),
+        built.resolve("test-classes").toString(),
+        CLASS_PATH,
+        Files.readString(built.resolve("class-path")));
   }
 }
