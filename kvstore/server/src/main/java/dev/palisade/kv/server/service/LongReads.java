@@ -59,11 +59,18 @@ public final class LongReads implements RangeReader {
 
   public LongReads(Jobs jobs) {
     this.jobs = jobs;
+    jobs.atStop(this::reportUnfinished);
     second = jobs.start(SECOND); // It stops last, because the first hands reads to it.
     inspector = jobs.start(INSPECTOR);
     steps = jobs.start(STEPS);
     first = jobs.start(FIRST);
     jobs.measure(() -> List.of(new QueueUse("long_reads", underWay.get(), WAITING + 1)));
+  }
+
+  private void reportUnfinished() {
+    if (!Stream.of(first, second, steps, inspector).allMatch(each -> each.endsWithin(0))) {
+      LOG.warn("a long read did not end within {} s", Stop.USUAL_MILLIS / 1_000);
+    }
   }
 
   /** A read that waits holds a view of the state, so it must still run at a stop. */
