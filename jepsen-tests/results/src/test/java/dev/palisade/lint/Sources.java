@@ -43,7 +43,7 @@ record Sources(Path module, String kind) {
     return errors;
   }
 
-  /** The classes count too, because Maven writes them anew if a module that they need changes. */
+  /** The classes count too, because Maven writes them again if a module that they need changes. */
   private boolean isNewerThanAllInput(Path mark) throws IOException {
     long marked = mark.toFile().lastModified();
     Path classes = module.resolve(isMain() ? "target/classes" : "target/test-classes");
