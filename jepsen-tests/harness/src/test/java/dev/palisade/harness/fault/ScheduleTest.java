@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ScheduleTest {
@@ -58,20 +60,25 @@ class ScheduleTest {
     return met;
   }
 
-  @Test
-  void halfAnHourCoversAThousandFaultsAndEveryPairDespiteSlowRecoveries() {
-    Schedule schedule = schedule(7, 30 * MINUTE_MILLIS);
+  /** That is about half an hour, and more with each new fault. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 7})
+  void twoSecondsForEachPairCoverThemAllDespiteSlowRecoveries(long seed) {
+    int combinations = schedule(seed, MINUTE_MILLIS).combinations().size();
+    long runMillis = 2_000L * combinations;
+    Schedule schedule = schedule(seed, runMillis);
     Set<Set<Fault>> had = new HashSet<>();
-    int count = 0;
+    int inHalfAnHour = 0;
     long millis = 0;
-    while (millis < 30 * MINUTE_MILLIS) {
+    while (millis < runMillis) {
       Round round = schedule.next();
       had.addAll(met(round));
-      count += round.steps().size();
+      inHalfAnHour += millis < 30 * MINUTE_MILLIS ? round.steps().size() : 0;
       millis += millis(round) + (round.then() == Round.Then.RECOVERY ? 5_000 : 0);
     }
-    assertThat(count).isGreaterThan(1_000);
-    assertThat(had).hasSize(schedule.combinations().size());
+
+    assertThat(inHalfAnHour).isGreaterThan(1_000);
+    assertThat(had.size()).as("combinations that have run").isEqualTo(combinations);
   }
 
   /** Each fault takes a tenth of a second to inject and to heal. */
