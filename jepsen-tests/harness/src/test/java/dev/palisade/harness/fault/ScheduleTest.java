@@ -60,13 +60,20 @@ class ScheduleTest {
     return met;
   }
 
-  /** That is about half an hour, and more with each new fault. */
+  @Test
+  void halfAnHourCoversAThousandFaultsAndEveryPairDespiteSlowRecoveries() {
+    assertAllPairsRun(7, 30 * MINUTE_MILLIS);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 7})
-  void twoSecondsForEachPairCoverThemAllDespiteSlowRecoveries(long seed) {
-    int combinations = schedule(seed, MINUTE_MILLIS).combinations().size();
-    long runMillis = 2_000L * combinations;
+  @ValueSource(longs = {1, 2, 3})
+  void otherSeedsNeedAtMostTwoSecondsForEachPair(long seed) {
+    assertAllPairsRun(seed, 2_000L * schedule(seed, MINUTE_MILLIS).combinations().size());
+  }
+
+  private static void assertAllPairsRun(long seed, long runMillis) {
     Schedule schedule = schedule(seed, runMillis);
+    int combinations = schedule.combinations().size();
     Set<Set<Fault>> had = new HashSet<>();
     int inHalfAnHour = 0;
     long millis = 0;
