@@ -128,7 +128,14 @@ public final class Edge {
         new Writes(calls, reads, mutations, state, space, sessions, forwarding.forwarder());
     watches =
         new Watches(
-            replica, state, answering, ports.reader(), refusedReads, time, settings.limits());
+            replica,
+            state,
+            answering,
+            ports.reader(),
+            refusedReads,
+            space,
+            time,
+            settings.limits());
 
     // What clients and the clock set off.
 

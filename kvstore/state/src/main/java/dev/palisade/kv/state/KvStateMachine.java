@@ -58,6 +58,7 @@ import dev.palisade.raft.clock.Hlc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private volatile @Nullable RevisionJump pendingJump;
 
   private Batch batch = new Batch();
+  private LongConsumer beforeCompaction = _ -> {};
 
   /** Null unless a call of {@link #apply} runs. */
   private @Nullable Progress beforeCall;
@@ -417,6 +419,18 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     return StateView.of(store, epochs, log.recent(), counts, LiveTokens.NONE);
   }
 
+  /**
+   * Sets who gets the revision of each compaction, while a {@link #view} still has all that it will
+   * drop. The applying thread calls both.
+   */
+  public void beforeCompaction(LongConsumer listener) {
+    beforeCompaction = listener;
+  }
+
+  LongConsumer beforeCompaction() {
+    return beforeCompaction;
+  }
+
   /** The same for this query; the view knows of no other live tokens than those that it names. */
   public StateView view(Query.Scan query) {
     return query instanceof Query.Txn(var root)
@@ -506,7 +520,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     }
     Outcome outcome = NO_COMMAND;
     if (entry.kind() == EntryKind.COMMAND) {
+      long compacted = position.compactedRevision;
       outcome = applyCommand(entry, decoded, hlc);
+      if (position.compactedRevision > compacted) {
+        beforeCompaction.accept(position.compactedRevision);
+      }
     } else if (entry.kind() == EntryKind.MEMBERSHIP) {
       membership.change(entry.payload(), batch);
       if (featureLevel() >= FeatureLevel.DRAINING) {

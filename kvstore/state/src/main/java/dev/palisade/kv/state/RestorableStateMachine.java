@@ -85,6 +85,7 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
         "a restored state ends where its snapshot does: %d, snapshot at %d",
         restored.appliedIndex(),
         snapshot.index());
+    restored.beforeCompaction(machine.beforeCompaction());
     machine = restored;
   }
 }

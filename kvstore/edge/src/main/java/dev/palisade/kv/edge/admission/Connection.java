@@ -245,6 +245,11 @@ public abstract class Connection {
     }
   }
 
+  /** How much the client has read so far. */
+  public final long writtenBytes() {
+    return writtenBytes;
+  }
+
   /** Bytes of answers that the client has not read. */
   public final long heldBytes() {
     return heldBytes.get();

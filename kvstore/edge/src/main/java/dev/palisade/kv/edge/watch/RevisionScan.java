@@ -16,6 +16,7 @@ abstract class RevisionScan implements StoreReads.Read {
   final long revision;
   final WatchSizes sizes;
   private long compactedRevision;
+  private boolean isLost;
 
   RevisionScan(long revision, WatchSizes sizes) {
     this.revision = revision;
@@ -28,14 +29,20 @@ abstract class RevisionScan implements StoreReads.Read {
   abstract long next(StoredRevision stored);
 
   @Override
+  public final long fromRevision() {
+    return revision;
+  }
+
+  @Override
   public boolean prepare(KvStateMachine machine) {
+    compactedRevision = machine.compactedRevision();
     return machine.revision() >= revision;
   }
 
   @Override
   public final boolean step(ChangeReader changes, Runnable pause) {
-    compactedRevision = changes.compactedRevision();
-    if (revision <= compactedRevision) {
+    isLost = revision <= changes.compactedRevision();
+    if (isLost) {
       return true;
     }
     StoredRevision stored = changes.open(revision);
@@ -54,8 +61,6 @@ abstract class RevisionScan implements StoreReads.Read {
 
   /** The error for its watches if a compaction has overtaken it; otherwise null. */
   final @Nullable Error compaction() {
-    return revision <= compactedRevision
-        ? WireWatches.compacted(revision, compactedRevision)
-        : null;
+    return isLost ? WireWatches.compacted(revision, compactedRevision) : null;
   }
 }

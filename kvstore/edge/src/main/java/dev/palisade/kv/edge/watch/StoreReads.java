@@ -16,15 +16,19 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Runs the reads of the store that watches need. They take turns, a step at a time and each step on
- * a new view, so none keeps the others waiting and no client holds a view. Used in turns that serve
- * clients only.
+ * Runs the reads of the store that watches need. They take turns, a step at a time, so none keeps
+ * the others waiting. Each step has a new view, or one of the {@link HeldHistory}. Used in turns
+ * that serve clients only.
  */
 final class StoreReads {
-  private static final long DEADLINE_NANOS = 5_000_000_000L;
+  /** A watch has no deadline, so it waits for the applying thread however slow that is: a year. */
+  static final long DEADLINE_NANOS = 31_536_000_000_000_000L;
 
   /** A read; one thread at a time uses it. */
   interface Read {
+    /** The first revision that it reads. */
+    long fromRevision();
+
     /** Called by the applying thread before each step; false if the state is too old for it. */
     boolean prepare(KvStateMachine machine);
 
@@ -38,6 +42,7 @@ final class StoreReads {
 
   private final Replica<Outcome> replica;
   private final Supplier<KvStateMachine> state;
+  private final HeldHistory held;
   private final RangeReader reader;
   private final ClientTurns turns;
   private final TimeSource time;
@@ -52,11 +57,13 @@ final class StoreReads {
   StoreReads(
       Replica<Outcome> replica,
       Supplier<KvStateMachine> state,
+      HeldHistory held,
       RangeReader reader,
       ClientTurns turns,
       TimeSource time) {
     this.replica = replica;
     this.state = state;
+    this.held = held;
     this.reader = reader;
     this.turns = turns;
     this.time = time;
@@ -105,9 +112,8 @@ final class StoreReads {
     }
 
     void begin() {
-      KvStateMachine machine = state.get();
-      if (read.prepare(machine)) {
-        reader.runStep(own, machine.view(), this);
+      if (read.prepare(state.get())) {
+        reader.runStep(own, held.viewFrom(read.fromRevision()), this);
       } else {
         tryLater();
       }
@@ -115,7 +121,13 @@ final class StoreReads {
 
     @Override
     public void run(StateView view, Runnable pause) {
-      endStep(read.step(view.changes(), pause) ? then : () -> waiting.add(this));
+      boolean isComplete;
+      try {
+        isComplete = read.step(view.changes(), pause);
+      } finally {
+        view.idle();
+      }
+      endStep(isComplete ? then : () -> waiting.add(this));
     }
 
     @Override

@@ -58,6 +58,9 @@ final class Watch {
   /** The client knows that it has everything up to this revision. */
   private long told;
 
+  /** For how long it has been blocked while its client read nothing. */
+  private int stalledSeconds;
+
   /** Its place within the next revision, if that is wide and was surveyed. */
   private PieceReading.@Nullable Cursor cursor;
 
@@ -158,6 +161,7 @@ final class Watch {
   void moveTo(Place now) {
     stream.moved(place, now);
     place = now;
+    stalledSeconds = 0;
   }
 
   boolean hasEnded() {
@@ -208,6 +212,13 @@ final class Watch {
   /** The client accepts this many more bytes. */
   void grant(long bytes) {
     windowBytes += bytes;
+    stalledSeconds = 0;
+  }
+
+  /** A second has passed; returns whether it lacks revisions that its client is likely to take. */
+  boolean catchesUp(boolean hasClientRead) {
+    stalledSeconds = place == Place.BLOCKED && !hasClientRead ? stalledSeconds + 1 : 0;
+    return place != Place.CURRENT && stalledSeconds <= HeldHistory.PATIENCE_SECONDS;
   }
 
   void started(long fromRevision) {

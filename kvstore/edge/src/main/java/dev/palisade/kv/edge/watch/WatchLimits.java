@@ -64,6 +64,10 @@ final class WatchLimits {
     return null;
   }
 
+  long open() {
+    return watches.total();
+  }
+
   /** For observers, if this many of the watches keep up. */
   EdgeFigures.Watching figures(long current) {
     return new EdgeFigures.Watching(

@@ -22,6 +22,9 @@ final class WatchReading implements StoreReads.Read {
   private long compactedRevision;
   private boolean crossesRestore;
 
+  /** The view lacks the changes up to this revision. */
+  private long lostRevision;
+
   /**
    * Will read what the present watches of the index want.
    *
@@ -43,12 +46,18 @@ final class WatchReading implements StoreReads.Read {
   }
 
   @Override
+  public long fromRevision() {
+    return fromRevision;
+  }
+
+  @Override
   public boolean prepare(KvStateMachine machine) {
     long before = Math.max(fromRevision - 1, 1);
     long newest = machine.revision();
     if (newest < before) {
       return false;
     }
+    compactedRevision = machine.compactedRevision();
     crossesRestore = machine.ordinalOf(newest) - machine.ordinalOf(before) != newest - before;
     for (Watch watch : checked) {
       Error refusal = WatchAdmission.refusalOfToken(refusedReads, machine, watch);
@@ -63,8 +72,8 @@ final class WatchReading implements StoreReads.Read {
 
   @Override
   public boolean step(ChangeReader changes, Runnable pause) {
-    compactedRevision = changes.compactedRevision();
-    long from = Math.max(fromRevision, compactedRevision + 1);
+    lostRevision = changes.compactedRevision();
+    long from = Math.max(fromRevision, lostRevision + 1);
     part = changes.read(from, wanted, sizes.readBytes(), enoughBytes, pause);
     return true;
   }
@@ -75,12 +84,12 @@ final class WatchReading implements StoreReads.Read {
 
   /** Whether a compaction or a restore may have taken revisions that a watch needs. */
   boolean hasGap() {
-    return fromRevision <= compactedRevision || crossesRestore;
+    return fromRevision <= lostRevision || crossesRestore;
   }
 
   /** Why a watch cannot continue; null if it can. */
   @Nullable Error refusalOf(Watch watch) {
-    return watch.next() <= compactedRevision
+    return watch.next() <= lostRevision
         ? WireWatches.compacted(watch.next(), compactedRevision)
         : refusals.get(watch);
   }

@@ -17,6 +17,11 @@ public interface WatchSink {
     return true;
   }
 
+  /** Even then they wait this long for a leader. */
+  default long leastLeaderWaitNanos() {
+    return 0;
+  }
+
   /** Whether it takes progress marks that it has not asked for. */
   default boolean wantsProgress() {
     return true;

@@ -37,6 +37,9 @@ public final class WatchStream {
   /** So many watches start, end or continue at once; the others when the client has read that. */
   private static final int MOST_AT_ONCE = 1_024;
 
+  /** Fewer bytes do not show that a client reads: they may be pings. */
+  private static final long LEAST_READ_BYTES = 16 << 10;
+
   private final Connection connection;
   private final Proof proof;
   private final WatchSink client;
@@ -67,6 +70,12 @@ public final class WatchStream {
 
   /** Those of the sent bytes that count as reserved, not as unread. */
   private long reservedBytes;
+
+  /** What its connection had sent when that last counted as reading. */
+  private long writtenBytes;
+
+  /** Whether the transport has taken a message within this second. */
+  private boolean hasRead;
 
   private boolean paused;
   private boolean clientDone;
@@ -205,8 +214,9 @@ public final class WatchStream {
     return connection.nameOf(proof, watches.policy());
   }
 
-  boolean needsLeader() {
-    return client.needsLeader();
+  /** Whether its watches end at a node that has known no leader for this long. */
+  boolean needsLeader(long withoutNanos) {
+    return client.needsLeader() && withoutNanos >= client.leastLeaderWaitNanos();
   }
 
   TreeMap<Long, Watch> open() {
@@ -234,6 +244,29 @@ public final class WatchStream {
     return currentWatches == open.size();
   }
 
+  /**
+   * A second has passed. Returns the first revision after this one that a watch lacks whose client
+   * reads; {@link Long#MAX_VALUE} if there is none.
+   */
+  long firstNeededAfter(long lostRevision) {
+    long first = Long.MAX_VALUE;
+    if (isCurrent()) {
+      return first;
+    }
+    // On a narrow connection, a single message can take minutes.
+    boolean flows = connection.writtenBytes() - writtenBytes >= LEAST_READ_BYTES;
+    writtenBytes = flows ? connection.writtenBytes() : writtenBytes;
+    boolean isReady = client.isReady();
+    for (Watch watch : open.values()) {
+      boolean reads = (flows && !isReady) || (watch.hasWindow() && (isReady || hasRead));
+      if (watch.catchesUp(reads) && watch.next() > lostRevision) {
+        first = Math.min(first, watch.next());
+      }
+    }
+    hasRead = false;
+    return first;
+  }
+
   /** Whether changes for this watch can be added now. */
   boolean canTake(Watch watch) {
     return (inFragments == watch || isClear()) && hasRoom();
@@ -258,6 +291,7 @@ public final class WatchStream {
       // The stream is ready, so earlier messages were sent.
       releaseSent();
       unreadNotices = 0;
+      hasRead = true;
     }
     return true;
   }

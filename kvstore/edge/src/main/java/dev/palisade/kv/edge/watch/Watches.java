@@ -3,6 +3,7 @@ package dev.palisade.kv.edge.watch;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.call.AnswerDelivery;
 import dev.palisade.kv.edge.call.VisibleResult;
 import dev.palisade.kv.edge.node.ObserverRead;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * All watches of a node. Those that keep up share one position: each new revision is matched with
  * their keys once, even if it must be read from the store. The others have a position of their own,
  * and no queue: they read what they lack from the newest revisions in memory or, together, from the
- * store.
+ * store. The {@link HeldHistory} keeps what a compaction drops meanwhile.
  *
  * <pre>
  *   STARTING ──▶ CURRENT ◀──────────────┐
@@ -56,8 +57,6 @@ public final class Watches {
   /** Many watches get their progress marks less often, for the same reason. */
   private static final long NANOS_PER_MARK = 100_000;
 
-  private static final long DEADLINE_NANOS = 5_000_000_000L;
-
   /** Watches whose next revisions are this close together read them together. */
   private static final long SPAN_REVISIONS = 10_000;
 
@@ -70,6 +69,7 @@ public final class Watches {
   private final WatchList listed = new WatchList();
 
   private final WatchSizes sizes;
+  private final HeldHistory held;
   private final StoreReads reads;
   private final WideRevisions wide;
   private final WatchLimits limits;
@@ -106,6 +106,9 @@ public final class Watches {
   /** The roles that allow all watches. */
   private Policy judged = Policy.OPEN;
 
+  /** The position when the last look began. A watch that starts from now on starts later. */
+  private long positionAtLook;
+
   private boolean looking;
   private boolean reading;
   private long nextCountNanos;
@@ -123,6 +126,7 @@ public final class Watches {
       AnswerDelivery answering,
       RangeReader reader,
       RefusedReads refusedReads,
+      Space space,
       TimeSource time,
       ClientLimits most) {
     this.replica = replica;
@@ -136,7 +140,8 @@ public final class Watches {
     limits = new WatchLimits(most.watches());
     figures = limits.figures(0);
     sizes = new WatchSizes(most.longAnswers().pieceBytes());
-    reads = new StoreReads(replica, state, reader, answering.turns(), time);
+    held = new HeldHistory(state, () -> space.level() != Space.Level.ENOUGH, time);
+    reads = new StoreReads(replica, state, held, reader, answering.turns(), time);
     wide = new WideRevisions(this, reads, refusedReads, sizes, time::monotonicNanos);
   }
 
@@ -320,12 +325,29 @@ public final class Watches {
       nextCountNanos = now + PROGRESS_NANOS;
       count();
       endWithoutQuorum(now);
+      releaseHistory(firstNeededByLagging(), now);
+    } else if (current.size() == limits.open()) {
+      releaseHistory(Long.MAX_VALUE, now);
     }
     if (now - nextProgressNanos >= 0) {
       tellProgress(now);
     }
     serveLagging();
     flush();
+  }
+
+  /** Call it once a second. */
+  private long firstNeededByLagging() {
+    long lost = held.lostRevision();
+    long first = Long.MAX_VALUE;
+    for (WatchStream stream : streams) {
+      first = Math.min(first, stream.firstNeededAfter(lost));
+    }
+    return first;
+  }
+
+  private void releaseHistory(long neededByLagging, long nowNanos) {
+    held.release((looking ? positionAtLook : position) + 1, neededByLagging, nowNanos);
   }
 
   private void count() {
@@ -359,6 +381,7 @@ public final class Watches {
   private void rest() {
     count();
     judged = Policy.OPEN; // Keeps no old roles in memory.
+    held.close();
     if (!looking && reads.isIdle()) {
       if (recent != null) {
         recent.close();
@@ -374,8 +397,9 @@ public final class Watches {
   private void endWithoutQuorum(long nowNanos) {
     if (answering.leadership().lacksQuorum(nowNanos)) {
       Error why = answering.leadership().refusal(nowNanos);
+      long withoutNanos = nowNanos - answering.leadership().view().sinceNanos();
       streams.stream()
-          .filter(WatchStream::needsLeader)
+          .filter(stream -> stream.needsLeader(withoutNanos))
           .flatMap(stream -> stream.open().values().stream())
           .filter(watch -> watch.place() == Watch.Place.CURRENT)
           .toList()
@@ -390,13 +414,15 @@ public final class Watches {
       return;
     }
     looking = true;
+    positionAtLook = position;
     List<Watch> fresh = List.copyOf(starting);
     List<Watch> checked = isDue ? List.copyOf(guarded) : List.of();
     starting.clear();
     replica.readLocal(
         new ObserverRead(
-            time.monotonicNanos() + DEADLINE_NANOS,
+            time.monotonicNanos() + StoreReads.DEADLINE_NANOS,
             () -> {
+              held.open();
               WatchAdmission look =
                   WatchAdmission.of(state.get(), refusedReads, fresh, checked, this::applied);
               answering.turns().add(() -> looked(look, fresh, !checked.isEmpty()));
@@ -428,8 +454,7 @@ public final class Watches {
         replica.isRepairing()
             ? WireErrors.repairing()
             : WireErrors.deadline(
-                "this node was too busy to start the watch; use another node",
-                Error.Outcome.REFUSED);
+                "this node cannot start the watch yet; use another node", Error.Outcome.REFUSED);
     fresh.forEach(watch -> end(watch, why));
     flush();
   }

@@ -192,8 +192,7 @@ class WatchCatchUpTest {
     watcher.start(all(1, 3), all(2, 4));
     node.settle();
     compact(3);
-    node.settle();
-
+    node.pass(32_000);
     resume(watcher);
     node.settle();
 

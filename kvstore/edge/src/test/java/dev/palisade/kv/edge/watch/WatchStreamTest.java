@@ -115,18 +115,6 @@ class WatchStreamTest {
   }
 
   @Test
-  void aWatchThatTheNodeIsTooBusyToStartIsSentElsewhere() throws IOException {
-    watcher.start(all(1, 0));
-    node.sleep(5_001);
-    node.settle();
-    watcher.start(all(2, 0));
-    node.settle();
-
-    assertThat(watcher.of(1)).containsExactly("ended DEADLINE");
-    assertThat(watcher.of(2)).containsExactly("started 2");
-  }
-
-  @Test
   void aNodeWithoutAQuorumEndsItsWatches() throws IOException {
     watcher.start(all(1, 0));
     node.settle();

@@ -181,7 +181,7 @@ class WatchesTest {
     watcher.start(all(1, 2));
     node.settle();
     client.send(compact(4, 3));
-    node.settle();
+    node.pass(32_000);
     watcher.takes = true;
     watcher.stream.ready();
     node.settle();

@@ -108,12 +108,95 @@ class WideRevisionsTest {
   }
 
   @Test
-  void aCompactionInTheMiddleEndsTheWatchAndFreesItsStream() throws IOException {
+  void noCompactionOvertakesAWatcherThatKeepsUp() throws IOException {
+    TestWatcher other = new TestWatcher(node);
+    other.start(key(1, "z", 0));
+    watcher.start(all(1, 0).setPrevious(true));
+    run();
+
+    String beyondTheMemory = "x".repeat(1 << 20);
+    applyWithoutReader(deleteAll(), compact(5), put(1, "a", "4"), put(2, "b", "5"), compact(6));
+    applyWithoutReader(compact(7), deleteAll());
+    for (int i = 0; i < 4; i++) {
+      applyWithoutReader(put(1, "y" + i, beyondTheMemory), compact(9 + i));
+    }
+    assertThat(node.machine().compactedRevision()).isEqualTo(12);
+    node.sleep(60_000); // The node is slow, not the client.
+    applyWithoutReader(put(1, "z", "6"));
+    node.pass(100);
+
+    other.items.removeIf(WatchItem::hasProgress);
+    watcher.items.removeIf(WatchItem::hasProgress);
+    assertThat(other.of(1)).containsExactly("started 5", "13: z=6");
+    assertThat(String.join(", ", watcher.of(1)))
+        .isEqualTo(
+            "started 5, 5: -a was 1 …, 5: -b was 2 …, 5: -c was 3, 6: a=4, 7: b=5, 8: -a was 4 …,"
+                + " 8: -b was 5, 9: y0=x, 10: y1=x, 11: y2=x, 12: y3=x, 13: z=6");
+  }
+
+  @Test
+  void aWatcherMayPauseAfterEachPieceOfACompactedRevision() throws IOException {
+    pauseAfterTheFirstFragment();
+    run(compact(5));
+
+    for (int piece = 0; piece < 2; piece++) {
+      passSeconds(25, 0);
+      watcher.takes = true;
+      node.pass(20);
+    }
+
+    assertThat(watcher.of(1)).containsExactly("started 5", "5: -a …", "5: -b …", "5: -c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"590, 2000, '5: -c'", "602, 2000, ended COMPACTED", "32, 17, ended COMPACTED"})
+  void aNarrowConnectionHasTenMinutesForACompactedRevision(
+      int seconds, int bytesASecond, String last) throws IOException {
+    pauseAfterTheFirstFragment();
+    run(compact(5));
+
+    passSeconds(seconds, bytesASecond);
+    resume();
+
+    assertThat(watcher.of(1)).endsWith(last);
+  }
+
+  @Test
+  void aWatchWithoutAWindowHoldsNothingAlthoughItsConnectionIsBusy() throws IOException {
+    watcher.start(all(1, 4).setWindowBytes(1));
+    run(deleteAll(), compact(5));
+
+    passSeconds(32, 100_000);
+    watcher.stream.take(
+        WatchRequest.newBuilder()
+            .addGrant(WatchGrant.newBuilder().setWatch(1).setBytes(1_000))
+            .build());
+    run();
+
+    assertThat(watcher.of(1)).containsExactly("started 4", "4: c=3", "ended COMPACTED");
+  }
+
+  @Test
+  void aWatchStartsAndCatchesUpHoweverSlowTheApplierIs() throws IOException {
+    watcher.start(all(1, 4));
+
+    for (int turn = 0; turn < 3; turn++) {
+      node.sleep(20_000);
+      node.finishWrites();
+      node.readerTurn();
+      node.clientsTurn();
+    }
+
+    assertThat(watcher.of(1)).containsExactly("started 4", "4: c=3");
+  }
+
+  @Test
+  void aCompactionEndsAWatchThatStallsInTheMiddleAndFreesItsStream() throws IOException {
     watcher.start(key(2, "z", 5));
     pauseAfterTheFirstFragment();
-    run(
-        put(1, "z", "4"),
-        Operation.newBuilder().setId(2).setCompact(CompactRequest.newBuilder().setRevision(5)));
+
+    run(put(1, "z", "4"), compact(5));
+    passSeconds(32, 0);
     resume();
 
     assertThat(watcher.of(1)).containsExactly("started 5", "5: -a …", "ended COMPACTED");
@@ -248,6 +331,28 @@ class WideRevisionsTest {
       node.finishWrites();
       node.clientsTurn();
     }
+  }
+
+  private void applyWithoutReader(Operation.Builder... operations) throws IOException {
+    for (Operation.Builder each : operations) {
+      client.send(each);
+      settleWithoutReader();
+      node.edge.tick();
+    }
+  }
+
+  private void passSeconds(int seconds, int bytesReadInEach) throws IOException {
+    for (int i = 0; i < seconds; i++) {
+      watcher.wrote(bytesReadInEach);
+      node.sleep(990);
+      node.pass(10);
+    }
+  }
+
+  private static Operation.Builder compact(long revision) {
+    return Operation.newBuilder()
+        .setId(8)
+        .setCompact(CompactRequest.newBuilder().setRevision(revision));
   }
 
   private static Operation.Builder deleteAll() {

@@ -40,6 +40,12 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   /** The most that a node sends. With many watches, the period between them grows. */
   private static final long NOTIFICATIONS_A_SECOND = 2_000;
 
+  /**
+   * Three of etcd's usual election timeouts. After "no leader" a client does not continue its
+   * watches elsewhere, but lists all its keys again.
+   */
+  private static final long LEAST_LEADER_WAIT_NANOS = 3_000_000_000L;
+
   /** A request that the edge has not answered yet. */
   private record Creation(WatchCreateRequest request, long idAtEdge, boolean hasCurrentRoles) {}
 
@@ -343,6 +349,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   @Override
   public boolean needsLeader() {
     return caller.needsLeader();
+  }
+
+  @Override
+  public long leastLeaderWaitNanos() {
+    return LEAST_LEADER_WAIT_NANOS;
   }
 
   /** Does nothing: some requests never reach the edge, so {@link #proceed} decides. */
