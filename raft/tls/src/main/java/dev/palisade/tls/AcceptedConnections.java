@@ -90,6 +90,15 @@ final class AcceptedConnections {
     later(channel, delayMillis, () -> channel.unsafe().close(channel.voidPromise()));
   }
 
+  /** On its own thread, this frees its room before it returns. */
+  static void abortNow(Channel channel) {
+    if (channel.isRegistered() && channel.eventLoop().inEventLoop()) {
+      channel.unsafe().close(channel.voidPromise());
+    } else {
+      abort(channel, 0);
+    }
+  }
+
   private static void later(Channel channel, long delayMillis, Runnable task) {
     if (!channel.isRegistered()) {
       channel.unsafe().closeForcibly(); // Accepted just now, and without a thread yet.

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Future;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -26,28 +26,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to a port that have not shown a certificate or a login yet. They are limited in
- * number and in time, so that a stranger cannot take the room of those who belong here.
- * Thread-safe.
+ * number and in time, so that a stranger cannot take the room of those who belong here. Only for
+ * the thread of the port.
  */
 public final class Handshakes extends ServerTransportFilter {
-  /** How long a connection may take to show its certificate. */
-  public static final long TIMEOUT_SECONDS = 5;
+  /** How long a client may take to show its certificate or login; see {@link Probation}. */
+  public static final long TIMEOUT_SECONDS = 10;
 
   private static final int MOST = 256;
+  private static final int CROWD = 32;
 
-  /** Beyond the limit, a new connection replaces one that has taken longer than this. */
+  /** Beyond the limit, a new connection replaces one whose client has been idle for this long. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** What ends the probation of a connection without a certificate. */
   private static final AttributeKey<Runnable> ON_LOGIN = AttributeKey.valueOf("palisade.onLogin");
 
-  private record Begun(Channel channel, long atNanos) {}
-
   private final AcceptedConnections accepted;
   private final boolean awaitsLogin;
 
   /** By remote address, the oldest first. Guarded by this. */
-  private final Map<SocketAddress, Begun> begun = new LinkedHashMap<>();
+  private final Map<SocketAddress, Probation> begun = new LinkedHashMap<>();
 
   /** For a port on which a connection without a certificate must log in to stay. */
   public Handshakes(Tls tls) {
@@ -65,35 +64,31 @@ public final class Handshakes extends ServerTransportFilter {
 
   /** Limits the handshakes of this server; {@link #began} must get its connections. */
   public void limit(NettyServerBuilder builder) {
-    builder.handshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).addTransportFilter(this);
+    builder.addTransportFilter(this);
   }
 
   /**
-   * Lets a port accept one connection in each turn of its thread; the others wait in the kernel,
-   * where their time does not run yet. Netty would begin 16 handshakes a turn, and on a slow
-   * machine all of them would time out half done, again and again.
+   * Lets a port accept one connection in each turn of its thread; the others wait in the kernel.
+   * That suits a port with few connections, whose own thread computes their handshakes.
    */
   public static void pace(ServerChannel port) {
     port.config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
   }
 
   /** Whether there is room for another connection; it may replace an old one. */
-  public boolean makeRoom(long nowNanos) {
-    Channel oldest;
-    synchronized (this) {
-      if (begun.size() < MOST) {
+  public synchronized boolean makeRoom(long nowNanos) {
+    if (begun.size() < MOST) {
+      return true;
+    }
+    for (Iterator<Probation> each = begun.values().iterator(); each.hasNext(); ) {
+      Probation next = each.next();
+      if (next.idleNanos(nowNanos) >= PATIENCE_NANOS) {
+        each.remove();
+        AcceptedConnections.abortNow(next.channel);
         return true;
       }
-      Iterator<Begun> each = begun.values().iterator();
-      Begun first = each.next();
-      if (nowNanos - first.atNanos() < PATIENCE_NANOS) {
-        return false;
-      }
-      each.remove();
-      oldest = first.channel();
     }
-    AcceptedConnections.abort(oldest, 0);
-    return true;
+    return false;
   }
 
   /** A connection was accepted. */
@@ -102,16 +97,22 @@ public final class Handshakes extends ServerTransportFilter {
     if (remote == null) {
       return; // It has ended already.
     }
-    Begun twin;
+    Probation probation = new Probation(channel, nowNanos);
+    Probation twin;
     synchronized (this) {
-      twin = begun.put(remote, new Begun(channel, nowNanos));
+      twin = begun.put(remote, probation);
     }
     if (twin != null) {
       // From the same port to another address of this machine; the two could be confused.
-      AcceptedConnections.abort(twin.channel(), 0);
+      AcceptedConnections.abort(twin.channel, 0);
     }
+    probation.begin(this::isCrowded);
     channel.pipeline().addFirst(new HangUpCheck());
     channel.closeFuture().addListener(closed -> end(remote, channel));
+  }
+
+  private synchronized boolean isCrowded() {
+    return begun.size() >= CROWD;
   }
 
   /** Adds the handler of TLS as near to the socket as {@link #began} allows. */
@@ -148,25 +149,9 @@ public final class Handshakes extends ServerTransportFilter {
     if (chain.length > 0 || !awaitsLogin) {
       admit.run();
     } else {
-      awaitLogin(channel, admit);
+      channel.attr(ON_LOGIN).set(admit);
     }
     return attributes;
-  }
-
-  private static void awaitLogin(Channel channel, Runnable admit) {
-    Future<?> timeout =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> AcceptedConnections.abort(channel, 0), TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    channel.closeFuture().addListener(closed -> timeout.cancel(false));
-    channel
-        .attr(ON_LOGIN)
-        .set(
-            () -> {
-              timeout.cancel(false);
-              admit.run();
-            });
   }
 
   /** A call on this connection had a valid token or password, so the connection may stay. */
@@ -189,11 +174,12 @@ public final class Handshakes extends ServerTransportFilter {
 
   /** The connection from this address that has not shown who it is; null if there is none. */
   private synchronized @Nullable Channel channelOf(@Nullable SocketAddress remote) {
-    Begun found = begun.get(remote);
-    return found == null ? null : found.channel();
+    Probation found = begun.get(remote);
+    return found == null ? null : found.channel;
   }
 
   private synchronized void end(@Nullable SocketAddress remote, Channel channel) {
+    Objects.requireNonNull(Probation.of(channel)).end();
     if (channelOf(remote) == channel) {
       begun.remove(remote);
     }

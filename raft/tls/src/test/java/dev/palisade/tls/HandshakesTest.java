@@ -57,6 +57,48 @@ class HandshakesTest {
   }
 
   @Test
+  void onlyTheTimeOfTheClientCountsAgainstIt() {
+    EmbeddedChannel client = new EmbeddedChannel();
+    Probation probation = onProbation(client, false);
+
+    probation.addTasks(1, 0);
+    passTurns(client, 600, SECOND);
+    assertThat(probation.idleNanos(600 * SECOND)).isZero();
+    probation.addTasks(-1, 600 * SECOND);
+    assertThat(probation.idleNanos(601 * SECOND)).isEqualTo(SECOND);
+    passTurns(client, 9, 60 * SECOND);
+    assertThat(client.isOpen()).isTrue();
+
+    passTurns(client, 1, SECOND);
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void aClientInACrowdHasTwoMinutes() {
+    EmbeddedChannel client = new EmbeddedChannel();
+    onProbation(client, true);
+
+    passTurns(client, 119, SECOND);
+    assertThat(client.isOpen()).isTrue();
+    passTurns(client, 1, SECOND);
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  private static Probation onProbation(EmbeddedChannel client, boolean isInCrowd) {
+    client.freezeTime();
+    Probation probation = new Probation(client, 0);
+    probation.begin(() -> isInCrowd);
+    return probation;
+  }
+
+  private static void passTurns(EmbeddedChannel channel, int turns, long nanos) {
+    for (int i = 0; i < turns; i++) {
+      channel.advanceTimeBy(nanos, TimeUnit.NANOSECONDS);
+      channel.runPendingTasks();
+    }
+  }
+
+  @Test
   void connectionsThatWaitTogetherAreAcceptedInSeparateTurns() throws Exception {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

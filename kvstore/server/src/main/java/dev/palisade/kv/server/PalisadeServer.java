@@ -47,6 +47,7 @@ import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.ClientScheduler;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.EdgeTimer;
+import dev.palisade.kv.server.port.HandshakeQueue;
 import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
 import dev.palisade.kv.server.port.PeerCalls;
@@ -128,6 +129,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final ClientLoop clients;
   private final LongReads longReads;
   private final Passwords passwords;
+  private final HandshakeQueue handshakes;
   private final Edge edge;
   private final SpaceWatch space;
   private final SnapshotService snapshots;
@@ -159,6 +161,7 @@ public final class PalisadeServer implements AutoCloseable {
     AuditLog audit = config.security().audit().open(jobs, config.data());
     clientThread = jobs.start(ClientScheduler.JOB);
     clients = new ClientLoop(clientThread.loop(), e -> halted("clients", e));
+    handshakes = new HandshakeQueue(jobs.start(HandshakeQueue.JOB));
     passwords = new Passwords(jobs, this::policy, clients::run, config.etcd().bcryptCost());
     leadership =
         new Leadership(
@@ -234,7 +237,7 @@ public final class PalisadeServer implements AutoCloseable {
       AccessGuard access, ClientConnections accepted, Diagnostics diagnostics) {
     return new ClientPort(
         config.listen().clients(),
-        ClientSecurity.of(tls.clients(), config),
+        ClientSecurity.of(tls.clients(), config, handshakes),
         new ClientScheduler(clientThread),
         accepted,
         new ClientPort.Served(
@@ -266,7 +269,7 @@ public final class PalisadeServer implements AutoCloseable {
                     new EtcdPort.Listener(
                         url.address(),
                         url.hasTls()
-                            ? ClientSecurity.of(tls.clients(), config)
+                            ? ClientSecurity.of(tls.clients(), config, handshakes)
                             : ClientSecurity.NONE))
             .toList(),
         port,

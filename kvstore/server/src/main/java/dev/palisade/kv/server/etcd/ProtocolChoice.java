@@ -8,17 +8,13 @@ import dev.palisade.kv.server.port.ClientConnection;
 import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientSecurity;
 import dev.palisade.kv.server.port.PartialMessages;
-import dev.palisade.tls.Handshakes;
 import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.List;
 
@@ -32,30 +28,11 @@ record ProtocolChoice(
     PartialMessages partial,
     Gateway gateway,
     StartGate gate) {
-  /**
-   * Before it hears the server, a client sends only its hello of TLS, or its settings of HTTP/2.
-   */
+  /** Before it hears the server, a client of HTTP/2 sends only its settings. */
   private static final int MOST_HELD_BYTES = 4 << 10;
 
   ChannelHandler firstHandler(Negotiation negotiation) {
     return new FirstBytes(negotiation);
-  }
-
-  /** Handshakes are costly in a new process, and those of its peers must come first. */
-  private void shakeHands(ChannelPipeline pipeline, SslHandler tls) {
-    HeldBytes hello = new HeldBytes();
-    Handshakes.addFirst(pipeline, hello);
-    gate.pass(pipeline.channel(), () -> pipeline.replace(hello, null, tls));
-  }
-
-  /** Keeps what arrives for its successor. It goes on reading, to notice a client that gives up. */
-  private static final class HeldBytes extends ByteToMessageDecoder {
-    @Override
-    protected void decode(ChannelHandlerContext channel, ByteBuf held, List<Object> none) {
-      if (held.readableBytes() > MOST_HELD_BYTES) {
-        Internals.abort(channel.channel());
-      }
-    }
   }
 
   private final class FirstBytes extends ByteToMessageDecoder {
@@ -68,22 +45,15 @@ record ProtocolChoice(
 
     @Override
     public void handlerAdded(ChannelHandlerContext channel) {
-      attributes =
-          Attributes.newBuilder()
-              .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.channel().localAddress())
-              .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.channel().remoteAddress())
-              .build();
-      security.handshake(channel.alloc()).ifPresent(tls -> shakeHands(channel.pipeline(), tls));
+      attributes = ClientSecurity.attributesOf(channel.channel());
+      // Handshakes are costly in a new process, and those of its peers must come first.
+      security.shakeHands(channel.channel(), step -> gate.pass(channel.channel(), step));
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) throws Exception {
       if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        attributes =
-            attributes.toBuilder()
-                .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
-                .build();
+        attributes = ClientSecurity.attributesOf(channel.channel());
         security.shookHands(attributes);
       }
       super.userEventTriggered(channel, event);

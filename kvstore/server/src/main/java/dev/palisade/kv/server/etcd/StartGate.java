@@ -78,10 +78,10 @@ public final class StartGate {
         });
   }
 
-  /** One in each turn of the thread: handshakes that begin together would time out together. */
+  /** A task for each, so that the failure of one connection leaves the others alone. */
   private void release(Scheduler thread) {
     if (!held.isEmpty()) {
-      thread.schedule(() -> release(thread), 1, TimeUnit.MILLISECONDS);
+      thread.execute(() -> release(thread));
       held.pollFirstEntry().getValue().run();
     }
   }

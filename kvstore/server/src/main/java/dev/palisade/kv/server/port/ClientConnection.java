@@ -6,6 +6,7 @@ import dev.palisade.kv.etcd.gateway.Http2Output;
 import dev.palisade.kv.internals.Internals;
 import dev.palisade.raft.LogLimiter;
 import dev.palisade.tls.Handshakes;
+import dev.palisade.tls.Probation;
 import io.grpc.Context;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -102,6 +103,13 @@ public final class ClientConnection extends Connection {
     Http2ConnectionHandler grpc =
         channel == null ? null : channel.pipeline().get(Http2ConnectionHandler.class);
     return grpc == null ? null : new Http2Output(grpc, this::holdPartial);
+  }
+
+  /** A password of its client waits for its check. */
+  void sentPassword() {
+    if (channel != null && Probation.of(channel) instanceof Probation probation) {
+      probation.allowLonger();
+    }
   }
 
   /** A call had a valid token or password. */
@@ -211,14 +219,24 @@ public final class ClientConnection extends Connection {
 
   /** From when it may be closed to make room, if nothing more happens and no call keeps it open. */
   long closableFromNanos(long nowNanos) {
-    boolean isStarting = channel != null && channel.isOpen() && !channel.isRegistered();
+    long ageNanos = nanosSinceStart(nowNanos);
     boolean isInUse = isIdentified && (isBusy() || heldBytes() > 0);
-    long idleIn = LEAST_IDLE_NANOS - (isStarting || isInUse ? 0 : nowNanos - activeNanos);
+    long idleIn = LEAST_IDLE_NANOS - (isInUse ? 0 : Math.min(ageNanos, nowNanos - activeNanos));
     long closableIn = Math.max(idleIn, leasedUntilNanos() - nowNanos);
     return nowNanos
-        + (wanted == null || isStarting
+        + (wanted == null || (!isIdentified && ageNanos < LEAST_IDLE_NANOS)
             ? closableIn
             : Math.min(closableIn, reservedUntilNanos - nowNanos));
+  }
+
+  /** Since this node last worked on opening it; the time before is not the client's. */
+  private long nanosSinceStart(long nowNanos) {
+    if (channel != null && channel.isOpen() && !channel.isRegistered()) {
+      return 0;
+    }
+    return channel != null && Probation.of(channel) instanceof Probation probation
+        ? probation.idleNanos(nowNanos)
+        : Long.MAX_VALUE;
   }
 
   private void updateSlot(long nowNanos) {

@@ -15,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientConnections {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.clients");
+
+  /** While a port has no room for handshakes, newcomers wait in the queue of the kernel. */
+  private static final long PAUSE_MILLIS = 10;
 
   /** One port of a client can be connected to several addresses of this node at once. */
   private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
@@ -47,9 +51,7 @@ public final class ClientConnections {
 
   /** Prepares a port that uses these connections. */
   NioServerSocketChannel listen(ClientSecurity security, WriteHelper helper) {
-    Listening port = new Listening(security, helper);
-    security.pace(port);
-    return port;
+    return new Listening(security, helper);
   }
 
   /** The connection with these attributes; one without a channel if there is none. */
@@ -100,12 +102,18 @@ public final class ClientConnections {
 
     @Override
     protected int doReadMessages(List<Object> accepted) throws IOException {
+      long now = System.nanoTime();
+      // Strangers may fill free slots, but only a few of them may replace other connections.
+      if (capacity.slots.used() >= capacity.slots.most() && !security.hasRoom(now)) {
+        config().setAutoRead(false);
+        eventLoop().schedule(() -> config().setAutoRead(true), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        return 0;
+      }
       SocketChannel socket = javaChannel().accept();
       if (socket == null) {
         return 0;
       }
-      long now = System.nanoTime();
-      ConnectionSlots room = security.hasRoom(now) ? makeRoom(now) : null;
+      ConnectionSlots room = makeRoom(now);
       if (room == null) {
         socket.close();
         return 0;

@@ -1,33 +1,35 @@
 package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.internals.Internals;
+import dev.palisade.kv.internals.Negotiation;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ServerChannel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Whether clients must show a certificate, and how many handshakes may run at the same time.
- * Thread-safe.
- */
+/** Whether clients must show a certificate, and the handshakes in which they do. */
 public final class ClientSecurity {
   /** Everybody may connect. */
   public static final ClientSecurity NONE =
-      new ClientSecurity(null, 0, SecurityConfig.Clients.CERTIFICATE, false);
+      new ClientSecurity(
+          null, 0, SecurityConfig.Clients.CERTIFICATE, false, new HandshakeQueue(Runnable::run));
 
   private final @Nullable SslContext context;
   private final @Nullable Handshakes handshakes;
+  private final HandshakeQueue queue;
   private final boolean demandsIdentity;
   private final boolean isCommonNameUser;
 
@@ -35,7 +37,12 @@ public final class ClientSecurity {
    * @param tls the identity of this node; null for none
    */
   private ClientSecurity(
-      @Nullable Tls tls, long clusterId, SecurityConfig.Clients clients, boolean isCommonNameUser) {
+      @Nullable Tls tls,
+      long clusterId,
+      SecurityConfig.Clients clients,
+      boolean isCommonNameUser,
+      HandshakeQueue queue) {
+    this.queue = queue;
     this.isCommonNameUser = isCommonNameUser;
     demandsIdentity = clients != SecurityConfig.Clients.NOTHING;
     context =
@@ -48,9 +55,13 @@ public final class ClientSecurity {
     handshakes = tls == null ? null : new Handshakes(tls, demandsIdentity);
   }
 
-  public static ClientSecurity of(@Nullable Tls tls, ServerConfig config) {
+  public static ClientSecurity of(@Nullable Tls tls, ServerConfig config, HandshakeQueue queue) {
     return new ClientSecurity(
-        tls, config.clusterId(), config.security().clients(), config.security().isCommonNameUser());
+        tls,
+        config.clusterId(),
+        config.security().clients(),
+        config.security().isCommonNameUser(),
+        queue);
   }
 
   /** What the certificate of a connection proves. */
@@ -65,36 +76,44 @@ public final class ClientSecurity {
 
   /** For the port for clients. */
   void listening(NettyServerBuilder builder) {
-    if (context != null && handshakes != null) {
+    if (handshakes != null) {
       handshakes.limit(builder);
-      builder.sslContext(context);
+      Negotiation.takeOver(builder, BeforeGrpc::new);
     }
   }
 
-  /** For a connection whose TLS is not left to gRPC; empty without TLS. */
-  public Optional<SslHandler> handshake(ByteBufAllocator memory) {
-    if (context == null) {
-      return Optional.empty();
+  /**
+   * Adds TLS to a new connection, if its port has any.
+   *
+   * @param gate may hold the handshake back
+   */
+  public void shakeHands(Channel channel, Executor gate) {
+    if (context != null) {
+      queue.begin(channel, context, gate);
     }
-    SslHandler handler = context.newHandler(memory);
-    handler.setHandshakeTimeout(Handshakes.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    return Optional.of(handler);
   }
 
-  /** That handshake has succeeded. From now on, a revocation ends its connection. */
+  /** The addresses of a connection, and its session of TLS once it has one. */
+  public static Attributes attributesOf(Channel channel) {
+    Attributes.Builder attributes =
+        Attributes.newBuilder()
+            .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
+            .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress());
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls != null && tls.handshakeFuture().isSuccess()) {
+      attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+    }
+    return attributes.build();
+  }
+
+  /** A handshake of the etcd port has succeeded. From now on, a revocation ends its connection. */
   public void shookHands(Attributes connection) {
     if (handshakes != null) {
       var unused = handshakes.transportReady(connection);
     }
   }
 
-  void pace(ServerChannel port) {
-    if (handshakes != null) {
-      Handshakes.pace(port);
-    }
-  }
-
-  /** Whether another connection may begin its handshake. */
+  /** Whether a node without a free slot may begin another handshake. */
   boolean hasRoom(long nowNanos) {
     return handshakes == null || handshakes.makeRoom(nowNanos);
   }
@@ -102,6 +121,31 @@ public final class ClientSecurity {
   void accepted(Channel channel, long nowNanos) {
     if (handshakes != null) {
       handshakes.began(channel, nowNanos);
+    }
+  }
+
+  /** Gives a connection of the native port to gRPC after its handshake. */
+  private final class BeforeGrpc extends ChannelInboundHandlerAdapter {
+    private final Negotiation negotiation;
+
+    BeforeGrpc(Negotiation negotiation) {
+      this.negotiation = negotiation;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext first) {
+      shakeHands(first.channel(), Runnable::run);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext first, Object event) {
+      if (!(event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess())) {
+        first.fireUserEventTriggered(event);
+      } else if ("h2".equals(first.pipeline().get(SslHandler.class).applicationProtocol())) {
+        negotiation.giveToGrpc(first, attributesOf(first.channel()));
+      } else {
+        Internals.abort(first.channel());
+      }
     }
   }
 }

@@ -96,6 +96,9 @@ public final class Passwords implements PasswordChecks {
           }
           clients.execute(() -> deliver(from, proof, then));
         };
+    if (from instanceof ClientConnection client) {
+      client.sentPassword();
+    }
     return enqueue(new Check(from.network(), login.name(), work, () -> then.accept(null)));
   }
 

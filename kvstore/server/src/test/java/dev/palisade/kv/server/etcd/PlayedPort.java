@@ -13,6 +13,7 @@ import dev.palisade.kv.server.port.ClientConnections;
 import dev.palisade.kv.server.port.ClientPort;
 import dev.palisade.kv.server.port.ClientScheduler;
 import dev.palisade.kv.server.port.ClientSecurity;
+import dev.palisade.kv.server.port.HandshakeQueue;
 import dev.palisade.kv.server.port.NativeAccess;
 import dev.palisade.kv.server.port.Passwords;
 import dev.palisade.raft.jobs.Jobs;
@@ -83,7 +84,9 @@ final class PlayedPort implements Scheduler, AutoCloseable {
     Probes probes = new Probes(() -> true, () -> false, List::of, List::of, null);
     etcd =
         new EtcdPort(
-            List.of(new EtcdPort.Listener(address, ClientSecurity.of(tls, config))),
+            List.of(
+                new EtcdPort.Listener(
+                    address, ClientSecurity.of(tls, config, new HandshakeQueue(Runnable::run)))),
             neverStarted,
             connections,
             new EtcdPort.Served(services, everybody, this),

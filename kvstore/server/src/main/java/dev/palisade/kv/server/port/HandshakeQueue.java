@@ -1,0 +1,149 @@
+package dev.palisade.kv.server.port;
+
+import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
+
+import dev.palisade.kv.internals.Internals;
+import dev.palisade.raft.jobs.Job;
+import dev.palisade.tls.Handshakes;
+import dev.palisade.tls.Probation;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Computes the TLS handshakes of clients on another thread, so that newcomers and connected clients
+ * do not wait for each other. The oldest connection goes first: if a crowd advanced in step, all of
+ * its clients could give up half done. Only for the thread that serves clients.
+ */
+public final class HandshakeQueue {
+  /** A task empties the queue, so one more is enough. */
+  public static final Job JOB = Job.queue("handshakes", 1, REPORT);
+
+  /** A hello and a chain of certificates. */
+  static final int USUAL_BYTES = 8 << 10;
+
+  /** So many connections may have sent more before the end of their handshakes. */
+  static final int MOST_LARGE = 256;
+
+  private final Executor thread;
+
+  /** The next step of each connection that waits, by the order of their arrival. */
+  private final ConcurrentSkipListMap<Long, Runnable> steps = new ConcurrentSkipListMap<>();
+
+  private long arrivals;
+  private int large;
+
+  public HandshakeQueue(Executor thread) {
+    this.thread = thread;
+  }
+
+  /**
+   * Adds TLS to a connection that is on {@link Probation}.
+   *
+   * @param gate may hold a step back before it enters the queue
+   */
+  void begin(Channel channel, SslContext context, Executor gate) {
+    Handshake handshake = new Handshake(channel, gate);
+    SslHandler tls = context.newHandler(channel.alloc(), handshake);
+    tls.setHandshakeTimeoutMillis(0); // It would count the wait in this queue.
+    Handshakes.addFirst(channel.pipeline(), tls);
+    channel.pipeline().addFirst(handshake);
+    tls.handshakeFuture().addListener(_ -> handshake.end());
+  }
+
+  private void drain() {
+    for (var next = steps.pollFirstEntry(); next != null; next = steps.pollFirstEntry()) {
+      next.getValue().run();
+    }
+  }
+
+  /** While it waits it goes on reading a little, to notice a client that gives up. */
+  private final class Handshake extends ChannelDuplexHandler implements Executor {
+    private final long number = arrivals++;
+    private final Channel channel;
+    private final Probation probation;
+    private final Executor gate;
+    private long receivedBytes;
+    private boolean isOver;
+
+    Handshake(Channel channel, Executor gate) {
+      this.channel = channel;
+      this.gate = gate;
+      probation = Objects.requireNonNull(Probation.of(channel), "the connection has ended");
+    }
+
+    @Override
+    public void execute(Runnable step) {
+      if (isOver) {
+        step.run();
+      } else {
+        addTasks(1);
+        gate.execute(() -> enqueue(step));
+      }
+    }
+
+    private void enqueue(Runnable step) {
+      steps.put(
+          number,
+          () -> {
+            step.run();
+            channel.eventLoop().execute(() -> addTasks(-1));
+          });
+      thread.execute(HandshakeQueue.this::drain);
+    }
+
+    private void addTasks(int change) {
+      probation.addTasks(change, System.nanoTime());
+      limitReading();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      ByteBuf bytes = (ByteBuf) message;
+      boolean wasLarge = isLarge();
+      receivedBytes += bytes.readableBytes();
+      if (!wasLarge && isLarge() && ++large > MOST_LARGE) {
+        bytes.release();
+        Internals.abort(channel);
+      } else {
+        limitReading();
+        context.fireChannelRead(bytes);
+      }
+    }
+
+    private boolean isLarge() {
+      return receivedBytes > USUAL_BYTES;
+    }
+
+    private void limitReading() {
+      if (!isOver) {
+        channel.config().setAutoRead(!isLarge() || !probation.waitsForNode());
+      }
+    }
+
+    /** During a handshake, TLS asks for more bytes even if reading is paused. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+      if (channel.config().isAutoRead()) {
+        context.read();
+      }
+    }
+
+    /** It has succeeded or failed, or its connection is closed. */
+    void end() {
+      isOver = true;
+      steps.remove(number);
+      large -= isLarge() ? 1 : 0;
+      if (channel.isOpen()) {
+        channel.pipeline().remove(this);
+        channel.config().setAutoRead(true);
+      }
+    }
+  }
+}
