@@ -72,7 +72,7 @@ final class Mutants {
               new Mutant.Edit(
                   "dev/palisade/raft/core/Leader.java",
                   """
-                      if (now >= contactDeadlineNanos() || state.isDiskStalled()) {
+                      if (now >= contactDeadlineNanos()) {
                   """,
                   """
                       if (now >= contactDeadlineNanos()) {
@@ -80,7 +80,7 @@ final class Mutants {
                         advanceCommitIndex();
                         askForReads();
                       }
-                      if (state.isDiskStalled()) {
+                      if (now == Long.MIN_VALUE) {
                   """)));
 
   private Mutants() {}

@@ -6,29 +6,15 @@ import java.util.TreeSet;
 
 /**
  * The answers that a candidate has got, to its pre-vote or in its election. Each voter counts once.
- * If the result is open at the deadline, the candidate begins again.
  */
 final class Ballot {
   private final ReplicaState state;
-  private long deadlineNanos;
+
   private final TreeSet<NodeId> granted = new TreeSet<>();
   private final TreeSet<NodeId> refused = new TreeSet<>();
 
   Ballot(ReplicaState state) {
     this.state = state;
-    deadlineNanos = state.drawElectionDeadlineNanos();
-  }
-
-  long deadlineNanos() {
-    return deadlineNanos;
-  }
-
-  void endBy(long nanos) {
-    deadlineNanos = Math.min(deadlineNanos, nanos);
-  }
-
-  boolean isOverdue() {
-    return state.nowNanos() >= deadlineNanos;
   }
 
   /** Sends the request to all other voters, and counts this replica's own answer. */

@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs an election in a new term. It asks for votes and counts its own only once its term and vote
  * are durable. Otherwise it could vote for another candidate in the same term after a crash.
+ *
+ * <p>Syncs do not count against its timeout: that begins when its own vote is durable, and voters
+ * with disks like its own have had the time for theirs. Slower votes reach it through the {@link
+ * PreCandidate} that follows it.
  */
 final class Candidate implements Role {
   /** Why the replica campaigns. */
@@ -19,11 +23,13 @@ final class Candidate implements Role {
   private final ReplicaState state;
   private final Cause cause;
   private final Ballot ballot;
+  private long timeoutNanos;
 
   private Candidate(ReplicaState state, Cause cause) {
     this.state = state;
     this.cause = cause;
     ballot = new Ballot(state);
+    timeoutNanos = state.drawElectionDeadlineNanos() - state.nowNanos();
   }
 
   /** Begins a new term; the vote requests follow once the term is durable. */
@@ -49,17 +55,25 @@ final class Candidate implements Role {
 
   @Override
   public long deadlineNanos() {
-    return ballot.deadlineNanos();
+    return state.votesSyncedNanos() + timeoutNanos;
   }
 
   @Override
   public void campaignBy(long nanos) {
-    ballot.endBy(nanos);
+    timeoutNanos =
+        Math.min(timeoutNanos, nanos - Math.min(state.nowNanos(), state.votesSyncedNanos()));
+  }
+
+  /** This voter wants another election, so the request for its vote may have been lost. */
+  void remind(NodeId voter) {
+    if (ballot.isOpen() && state.awaitsSyncs()) {
+      state.send(voter, request());
+    }
   }
 
   @Override
   public Role timePassed() {
-    return ballot.isOverdue() ? new Follower(state, null).campaign() : this;
+    return state.nowNanos() < deadlineNanos() ? this : PreCandidate.again(state, this);
   }
 
   @Override
@@ -67,8 +81,8 @@ final class Candidate implements Role {
     if (ballot.isOpen() || !state.durability().isHardStateDurable()) {
       return this;
     }
-    boolean transfer = cause == Cause.TRANSFER;
-    ballot.open(new Message.Vote(state.term(), state.log().last(), transfer));
+
+    ballot.open(request());
     return next();
   }
 
@@ -83,10 +97,14 @@ final class Candidate implements Role {
     return next();
   }
 
+  private Message.Vote request() {
+    return new Message.Vote(state.term(), state.log().last(), cause == Cause.TRANSFER);
+  }
+
   private Role next() {
     return switch (ballot.result()) {
       case PENDING -> this;
-      case WON -> Leader.begin(state);
+      case WON -> Leader.begin(state, state.nowNanos() - state.durability().hardStateNanos());
       case LOST -> new Follower(state, null);
     };
   }

@@ -33,7 +33,7 @@ public record CoreConfig(
    * @param electionNanos base of the election timeout: a follower waits a random time of [base, 2 ·
    *     base) for a leader; a leader steps down after base without a quorum
    * @param heartbeatNanos between a leader's heartbeats; well below {@code electionNanos}
-   * @param diskNanos how long a write may stay pending before a leader steps down
+   * @param diskNanos how long a write may stay pending before a leader gives way to faster voters
    * @param paceNanos how long a replica collects work for which nobody waits; see {@link Pace}
    * @param ceilingNanos how far the election timeout may grow on busy or distant machines; unless
    *     it exceeds {@code electionNanos}, all timeouts are fixed

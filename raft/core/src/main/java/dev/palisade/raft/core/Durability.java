@@ -22,6 +22,10 @@ final class Durability {
   private long doneSequence;
   private long hardStateSequence;
   private long durableIndex;
+  private long doneNanos = Long.MIN_VALUE;
+  private long lastSyncNanos = Long.MAX_VALUE;
+  private long usualSyncNanos;
+  private long hardStateNanos = Long.MIN_VALUE;
 
   Durability(long durableIndex) {
     this.durableIndex = durableIndex;
@@ -46,6 +50,11 @@ final class Durability {
     return isDone(hardStateSequence);
   }
 
+  /** When the term and vote became durable; Long.MIN_VALUE if that was before the start. */
+  long hardStateNanos() {
+    return hardStateNanos;
+  }
+
   /** Term or vote changed: the write at the end of this step contains them. */
   void hardStateChanges() {
     hardStateSequence = nextSequence();
@@ -64,7 +73,7 @@ final class Durability {
   }
 
   /** Everything up to and including {@code sequence} is written and synced. */
-  void done(long sequence) {
+  void done(long sequence, long nowNanos) {
     Invariant.check(
         sequence <= issuedSequence,
         "R7: only issued writes are done: %d of %d",
@@ -75,6 +84,13 @@ final class Durability {
         "R7: writes are done in order: %d after %d",
         sequence,
         doneSequence);
+    if (sequence > doneSequence) {
+      long tookNanos = nowNanos - Math.max(doneNanos, oldestIssuedNanos());
+      usualSyncNanos = Math.min(lastSyncNanos, tookNanos);
+      lastSyncNanos = tookNanos;
+      doneNanos = nowNanos;
+      hardStateNanos = isHardStateDurable() ? hardStateNanos : nowNanos;
+    }
     doneSequence = sequence;
     while (!pending.isEmpty() && pending.getFirst().sequence() <= sequence) {
       durableIndex = Math.max(durableIndex, pending.removeFirst().lastIndex());
@@ -96,6 +112,11 @@ final class Durability {
   void reset(long index) {
     truncateFrom(index + 1);
     durableIndex = index;
+  }
+
+  /** The shorter of the last two syncs, since a single stall says nothing about the next one. */
+  long usualSyncNanos() {
+    return usualSyncNanos;
   }
 
   /** When the oldest unfinished write was issued; Long.MAX_VALUE if there is none. */

@@ -62,8 +62,18 @@ public sealed interface Effect {
   /** The reads of {@code readId} cannot be served here now. */
   record RefuseRead(long readId, Refusal reason) implements Effect {}
 
-  /** The role, the term or the known leader changed. */
-  record RoleChanged(RoleName role, long term, @Nullable NodeId leader) implements Effect {}
+  /**
+   * The role, the term or the known leader changed.
+   *
+   * @param whySteppedDown null unless this replica led until now
+   */
+  record RoleChanged(
+      RoleName role, long term, @Nullable NodeId leader, @Nullable String whySteppedDown)
+      implements Effect {
+    public RoleChanged(RoleName role, long term, @Nullable NodeId leader) {
+      this(role, term, leader, null);
+    }
+  }
 
   /** The end of a {@link Event.TransferRequested}. */
   record TransferEnded(boolean done, String detail) implements Effect {}

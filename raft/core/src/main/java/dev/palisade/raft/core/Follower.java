@@ -35,6 +35,9 @@ final class Follower implements Role {
   /** Once for each silence, so that a process that is always late still campaigns. */
   private boolean hasWaitedAgain;
 
+  /** Its timeout begins anew when the votes are durable, since the candidate must wait for them. */
+  private boolean awaitsOwnVote;
+
   /**
    * The log up to here is known to be a prefix of this leader's: never beyond the last index. Every
    * later leader's log contains all committed entries (leader completeness, Ongaro 2014, §3.6.3).
@@ -60,6 +63,8 @@ final class Follower implements Role {
     announcedNanos = state.nowNanos();
     deadlineNanos = state.drawElectionDeadlineNanos();
     verifiedIndex = state.commitIndex();
+    awaitsOwnVote =
+        leader == null && state.vote() != null && !state.durability().isHardStateDurable();
   }
 
   @Override
@@ -173,6 +178,10 @@ final class Follower implements Role {
 
   @Override
   public Role persisted() {
+    if (awaitsOwnVote && state.durability().isHardStateDurable()) {
+      awaitsOwnVote = false;
+      deadlineNanos += state.votesSyncedNanos() - heardNanos;
+    }
     if (owesReply && state.durability().isHardStateDurable()) {
       acknowledge();
     }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * trigger the repetition of a request that was lost.
  */
 final class FollowerReads {
+  /** For so many election timeouts, reads wait for a leader that is known to answer late. */
+  private static final int TIMEOUTS_IF_LATE = 8;
+
   private final ReplicaState state;
   private List<Long> waiting = new ArrayList<>();
   private List<Long> asking = new ArrayList<>();
@@ -25,6 +28,8 @@ final class FollowerReads {
 
   private long askedNanos;
   private long sentNanos;
+  private long givenUpId = -1;
+  private boolean answersLate;
 
   FollowerReads(ReplicaState state, long seed) {
     this.state = state;
@@ -44,15 +49,18 @@ final class FollowerReads {
 
   /** A message of the leader arrived. */
   void heard(NodeId leader, Message.FromLeader message) {
+    answersLate |= message instanceof Message.ReadIndexReply reply && reply.id() <= givenUpId;
     if (asking.isEmpty()) {
       return;
     }
     CoreConfig.Timeouts timeouts = state.config().timeouts();
+    long lateNanos = answersLate ? TIMEOUTS_IF_LATE * timeouts.electionNanos() : 0;
     if (message instanceof Message.ReadIndexReply(_, var id, var readIndex) && id == requestId) {
       asking.forEach(readId -> state.emit(new Effect.AnswerRead(readId, readIndex)));
       asking.clear();
       askForWaiting(leader);
-    } else if (state.nowNanos() - askedNanos > state.electionNanos()) {
+    } else if (state.nowNanos() - askedNanos > Math.max(lateNanos, state.electionNanos())) {
+      givenUpId = requestId;
       refuseAll(); // Otherwise they would pile up while the leader does not hear this replica.
     } else if (message instanceof Message.Heartbeat
         && state.nowNanos() - sentNanos >= timeouts.heartbeatNanos()) {
@@ -60,8 +68,14 @@ final class FollowerReads {
     }
   }
 
+  void leaderChanged() {
+    refuseAll();
+    givenUpId = -1;
+    answersLate = false;
+  }
+
   /** No answer is to be expected; the callers may ask again. */
-  void refuseAll() {
+  private void refuseAll() {
     asking.addAll(waiting);
     asking.forEach(readId -> state.emit(new Effect.RefuseRead(readId, Effect.Refusal.NOT_LEADER)));
     asking.clear();

@@ -13,27 +13,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders proposals, replicates them and decides what is committed: entries that are durable on a
- * quorum. It counts itself like any other replica. It leads only while it has contact with a quorum
- * and its disk works.
+ * quorum. It counts itself like any other replica. It leads only while it has contact with a
+ * quorum, and gives way if its {@link SlowDisk disk is slow} and others can do better.
  */
 final class Leader implements Role {
+  /** How many election timeouts a new leader may add while it waits for its first answers. */
+  private static final int MOST_TIMEOUTS_OF_GRACE = 4;
+
   private final ReplicaState state;
   private final TreeMap<NodeId, Peer> peers = new TreeMap<>();
   private final ReadRounds reads;
   private final MembershipChanges changes;
+  private final SlowDisk disk;
   private final long firstIndexOfTerm;
+  private String whyItEnded = "another node began a later term";
   private @Nullable LeadershipTransfer transfer;
   private long round;
   private long confirmedRound;
   private long heartbeatDueNanos;
 
-  /** It needs no quorum until then, because this process did not run for a while. */
+  /** It needs no quorum until then, because it is new, or this process did not run for a while. */
   private long excusedUntilNanos = Long.MIN_VALUE;
 
   private Leader(ReplicaState state) {
     this.state = state;
     reads = new ReadRounds(state);
     changes = new MembershipChanges(state, peers);
+    disk = new SlowDisk(state, peers);
     firstIndexOfTerm = state.log().lastIndex() + 1;
     heartbeatDueNanos = state.nowNanos() + state.config().timeouts().heartbeatNanos();
     changes.feedMembers(firstIndexOfTerm);
@@ -43,10 +49,15 @@ final class Leader implements Role {
    * Becomes leader. Its first entry is empty: entries of earlier leaders are committed only
    * together with an entry of this term (Ongaro 2014, §3.6.2). Until then, reads must wait too
    * (§6.4).
+   *
+   * @param votesNanos how long the votes took; the first answers may take as long
    */
-  static Role begin(ReplicaState state) {
+  static Role begin(ReplicaState state, long votesNanos) {
     Invariant.check(state.self().equals(state.vote()), "a leader has voted for itself");
     Leader leader = new Leader(state);
+    long timeout = state.config().timeouts().electionNanos();
+    leader.excusedUntilNanos =
+        state.nowNanos() + timeout + Math.min(votesNanos, MOST_TIMEOUTS_OF_GRACE * timeout);
     state.recogniseLeader(state.self());
     EntryId noOp = new EntryId(leader.firstIndexOfTerm, state.term());
     state.emit(new Effect.CreateNoOp(noOp));
@@ -123,8 +134,7 @@ final class Leader implements Role {
       String detail = "a transfer to " + transfer.to() + " is in progress";
       state.emit(new Effect.TransferEnded(false, detail));
     } else {
-      long deadline = state.nowNanos() + state.electionNanos();
-      transfer = new LeadershipTransfer(to, deadline, false);
+      transfer = LeadershipTransfer.begin(state, peers, to);
       continueTransfer(to);
     }
   }
@@ -183,7 +193,7 @@ final class Leader implements Role {
   @Override
   public long deadlineNanos() {
     long deadline = Math.min(heartbeatDueNanos, contactDeadlineNanos());
-    deadline = Math.min(deadline, state.diskDeadlineNanos());
+    deadline = Math.min(deadline, disk.deadlineNanos());
     for (Peer peer : peers.values()) {
       deadline = Math.min(deadline, peer.heldUntilNanos());
     }
@@ -194,9 +204,13 @@ final class Leader implements Role {
   public Role timePassed() {
     long now = state.nowNanos();
     excuse(state.standstillNanos(heartbeatDueNanos));
-    if (now >= contactDeadlineNanos() || state.isDiskStalled()) {
-      end(Effect.Refusal.NO_QUORUM, false);
-      return new Follower(state, null);
+    if (now >= contactDeadlineNanos()) {
+      long millis = state.electionNanos() / 1_000_000;
+      return stepDown(Effect.Refusal.NO_QUORUM, "no majority has answered for " + millis + " ms");
+    }
+    String slowness = disk.reasonToGiveWay();
+    if (slowness != null) {
+      return giveWay(slowness);
     }
     if (transfer != null && now >= transfer.deadlineNanos()) {
       state.emit(new Effect.TransferEnded(false, transfer.to() + " did not take over in time"));
@@ -215,6 +229,11 @@ final class Leader implements Role {
   @Override
   public void end() {
     end(Effect.Refusal.NOT_LEADER, true);
+  }
+
+  /** Why it no longer leads, for the log. */
+  String whyItEnded() {
+    return whyItEnded;
   }
 
   /** Its view of the other replicas. */
@@ -334,16 +353,27 @@ final class Leader implements Role {
     if (!state.isMembershipCommitted() || state.membership().isVoter(state.self())) {
       return this;
     }
+    return giveWay("it is no longer a voter");
+  }
+
+  /** Steps down, and asks the voter with the most entries to campaign at once. */
+  private Role giveWay(String why) {
     NodeId successor = null;
     for (NodeId voter : state.membership().voters()) {
-      if (successor == null || matchOf(voter) > matchOf(successor)) {
+      if (!voter.equals(state.self())
+          && (successor == null || matchOf(voter) > matchOf(successor))) {
         successor = voter;
       }
     }
     if (successor != null) {
       state.send(successor, new Message.TimeoutNow(state.term()));
     }
-    end(Effect.Refusal.NOT_LEADER, false);
+    return stepDown(Effect.Refusal.NOT_LEADER, why);
+  }
+
+  private Role stepDown(Effect.Refusal refusal, String why) {
+    whyItEnded = why;
+    end(refusal, false);
     return new Follower(state, null);
   }
 
@@ -390,6 +420,7 @@ final class Leader implements Role {
     changes.end();
     if (transfer != null) {
       boolean done = deposed && transfer.told();
+      whyItEnded = done ? "it handed over to " + transfer.to() : whyItEnded;
       String detail = done ? "a later term began" : "this replica stepped down";
       state.emit(new Effect.TransferEnded(done, detail));
       transfer = null;
@@ -405,7 +436,9 @@ final class Leader implements Role {
     long deadline = contactDeadlineNanos();
     if (deadline != Long.MAX_VALUE) {
       excusedUntilNanos =
-          Math.min(deadline + standstillNanos, state.nowNanos() + state.electionNanos());
+          Math.max(
+              excusedUntilNanos,
+              Math.min(deadline + standstillNanos, state.nowNanos() + state.electionNanos()));
     }
   }
 

@@ -50,6 +50,11 @@ final class Peer {
   private long answeredRound;
   private long commitSent;
 
+  // One entry at a time is timed until the replica acknowledges it.
+  private long timedIndex;
+  private long timedSinceNanos;
+  private long lastWriteNanos;
+
   /** The round of the heartbeat that looks for lost messages; 0 once it was answered. */
   private long pulseRound;
 
@@ -109,6 +114,30 @@ final class Peer {
     return hasAnswered && state.nowNanos() - heardNanos < state.config().timeouts().electionNanos();
   }
 
+  /** How long it took to acknowledge an entry, the last time that this was measured. */
+  long lastWriteNanos() {
+    return lastWriteNanos;
+  }
+
+  /** How long it takes now to acknowledge an entry; Long.MAX_VALUE if it is silent. */
+  long writeNanos() {
+    if (!hasAnswered || state.nowNanos() - heardNanos >= state.electionNanos()) {
+      return Long.MAX_VALUE;
+    }
+    return Math.max(lastWriteNanos, timedIndex == 0 ? 0 : state.nowNanos() - timedSinceNanos);
+  }
+
+  private void timeWrites() {
+    if (timedIndex > 0 && match() >= timedIndex) {
+      lastWriteNanos = state.nowNanos() - timedSinceNanos;
+      timedIndex = 0;
+    }
+    if (timedIndex == 0 && match() < state.log().lastIndex()) {
+      timedIndex = state.log().lastIndex();
+      timedSinceNanos = state.nowNanos();
+    }
+  }
+
   /** A client waits there until this entry is applied. */
   void awaits(long index) {
     awaitedIndex = Math.max(awaitedIndex, index);
@@ -162,6 +191,7 @@ final class Peer {
 
   /** Sends what may be sent now. */
   void feed() {
+    timeWrites();
     appends.cancel();
     if (needsSnapshot()) {
       progress = new Progress.Snapshotting(match());

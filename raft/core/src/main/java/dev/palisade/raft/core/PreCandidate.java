@@ -12,16 +12,27 @@ final class PreCandidate implements Role {
   private final ReplicaState state;
   private final Ballot ballot;
 
-  private PreCandidate(ReplicaState state) {
+  /** Its election in the current term, which late votes may still win; null if there is none. */
+  private final @Nullable Candidate undecided;
+
+  private long deadlineNanos;
+
+  private PreCandidate(ReplicaState state, @Nullable Candidate undecided) {
     this.state = state;
+    this.undecided = undecided;
     ballot = new Ballot(state);
+    deadlineNanos = state.drawElectionDeadlineNanos();
   }
 
   /** Asks everyone. If there is no other voter, the election begins at once. */
   static Role begin(ReplicaState state) {
-    PreCandidate candidate = new PreCandidate(state);
-    candidate.ballot.open(new Message.PreVote(state.term() + 1, state.log().last()));
-    return candidate.next();
+    return new PreCandidate(state, null).ask();
+  }
+
+  /** A ballot has run out, so the replica begins again if it still may. */
+  static Role again(ReplicaState state, @Nullable Candidate undecided) {
+    Follower follower = new Follower(state, null);
+    return state.mayCampaign() ? new PreCandidate(state, undecided).ask() : follower;
   }
 
   @Override
@@ -41,21 +52,24 @@ final class PreCandidate implements Role {
 
   @Override
   public long deadlineNanos() {
-    return ballot.deadlineNanos();
+    return deadlineNanos;
   }
 
   @Override
   public void campaignBy(long nanos) {
-    ballot.endBy(nanos);
+    deadlineNanos = Math.min(deadlineNanos, nanos);
   }
 
   @Override
   public Role timePassed() {
-    return ballot.isOverdue() ? new Follower(state, null).campaign() : this;
+    return state.nowNanos() < deadlineNanos ? this : again(state, undecided);
   }
 
   @Override
   public Role answered(NodeId from, Message.Answer answer) {
+    if (undecided != null && undecided.answered(from, answer) instanceof Leader leader) {
+      return leader;
+    }
     if (!(answer instanceof Message.PreVoteReply(var term, var yes))) {
       return this; // This message is for an earlier role in the same term.
     }
@@ -69,6 +83,11 @@ final class PreCandidate implements Role {
   @Override
   public Role persisted() {
     return this;
+  }
+
+  private Role ask() {
+    ballot.open(new Message.PreVote(state.term() + 1, state.log().last()));
+    return next();
   }
 
   private Role next() {

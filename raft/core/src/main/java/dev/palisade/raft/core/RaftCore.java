@@ -138,8 +138,9 @@ public final class RaftCore {
    */
   public List<Effect> step(Event event, long nowNanos) {
     state.beginStep(nowNanos);
+    Role before = role;
     role = next(event);
-    announceRole();
+    announceRole(before);
     Outbox outbox = state.endStep();
     invariants.check(state, role);
     return outbox.drain();
@@ -214,7 +215,7 @@ public final class RaftCore {
       }
       case Event.TransferRequested(var to) -> transferRequested(to);
       case Event.Persisted(var sequence) -> {
-        state.durability().done(sequence);
+        state.durability().done(sequence, state.nowNanos());
         voting.persisted();
         yield role.persisted();
       }
@@ -281,6 +282,9 @@ public final class RaftCore {
     return switch (message) {
       case Message.PreVote request -> {
         voting.answer(from, request, role.hearsLeader());
+        if (role instanceof Candidate candidate) {
+          candidate.remind(from);
+        }
         CampaignDelay.outbid(state, role, from, request.lastEntry(), false);
         yield role;
       }
@@ -405,12 +409,13 @@ public final class RaftCore {
     return role;
   }
 
-  private void announceRole() {
+  private void announceRole(Role before) {
     Effect.RoleChanged now = new Effect.RoleChanged(role.name(), state.term(), role.leader());
     if (!now.equals(announced)) {
       announced = now;
-      state.emit(now);
-      followerReads.refuseAll();
+      String why = before instanceof Leader leader ? leader.whyItEnded() : null;
+      state.emit(new Effect.RoleChanged(now.role(), now.term(), now.leader(), why));
+      followerReads.leaderChanged();
     }
   }
 }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that a replica has in every role. {@link RaftCore} lists the invariants named here. */
 final class ReplicaState {
+  private static final int MOST_DOUBLINGS = 3;
+
   private final CoreConfig config;
   private final Configurations configurations;
   private final Snapshots snapshots;
@@ -39,6 +41,9 @@ final class ReplicaState {
 
   private boolean blocksCandidate;
   private boolean isPatient;
+
+  /** The terms that this replica has entered since it last knew a leader. */
+  private long termsWithoutLeader;
 
   /** See {@link Event.TimeoutsAdvised}. */
   private long extraNanos;
@@ -135,6 +140,7 @@ final class ReplicaState {
   boolean mayCampaign() {
     return !isRemoved()
         && !isDiskStalled()
+        && !awaitsSyncs()
         && !snapshots.isInstalling()
         && lostUpTo == null
         && claimed() == null
@@ -149,6 +155,25 @@ final class ReplicaState {
    */
   void blocksCandidate(boolean blocks) {
     blocksCandidate = blocks;
+  }
+
+  /** Whether its own term or vote, or the votes of others, may still be on their way to a disk. */
+  boolean awaitsSyncs() {
+    return !durability.isHardStateDurable()
+        || (leaderOfTerm == null && vote() != null && nowNanos < votesSyncedNanos());
+  }
+
+  /**
+   * When voters with disks like this one have synced their votes; now, while its own is pending.
+   */
+  long votesSyncedNanos() {
+    if (!durability.isHardStateDurable()) {
+      return nowNanos;
+    }
+    // They begin after the candidate's sync, and may have to finish another write first.
+    long nanos = (self().equals(vote()) ? 2 : 1) * durability.usualSyncNanos();
+    // The timeouts have room for short syncs.
+    return durability.hardStateNanos() + Math.max(0, nanos - config.timeouts().heartbeatNanos());
   }
 
   /** A configuration at index 0 comes from the settings, and may be wrong. */
@@ -232,10 +257,15 @@ final class ReplicaState {
     return nowNanos;
   }
 
-  /** The time at which a follower campaigns if it hears nothing: [base, 2 · base) from now. */
+  /**
+   * The time at which a follower campaigns if it hears nothing: [base, 2 · base) from now. Each
+   * election without a winner doubles that range, so that the candidates part.
+   */
   long drawElectionDeadlineNanos() {
     long base = electionNanos();
-    return nowNanos + base + random.below(base);
+    int doublings = Math.clamp(termsWithoutLeader - 1, 0, MOST_DOUBLINGS);
+    long range = Math.max(base, config.timeouts().electionNanos() << doublings);
+    return nowNanos + base + random.below(range);
   }
 
   /** A random number of [0, bound). */
@@ -243,9 +273,7 @@ final class ReplicaState {
     return random.below(bound);
   }
 
-  /**
-   * Whether the oldest write has passed its deadline. Such a replica neither leads nor campaigns.
-   */
+  /** Whether the oldest write has passed its deadline. Such a replica does not campaign. */
   boolean isDiskStalled() {
     return diskDeadlineNanos() <= nowNanos;
   }
@@ -305,6 +333,7 @@ final class ReplicaState {
             "R2: a term has one leader, but in term %d there are %s and %s"
                 .formatted(term(), leaderOfTerm, leader));
     leaderOfTerm = leader;
+    termsWithoutLeader = 0;
   }
 
   /** Appends entries after the last one; the write of this step contains them. */
@@ -450,6 +479,7 @@ final class ReplicaState {
     Invariant.check(term >= term(), "R1: the term never decreases: %d after %d", term, term());
     if (term > term()) {
       leaderOfTerm = null;
+      termsWithoutLeader++;
     } else {
       Invariant.check(hardState.vote() == null, "a vote is given once in a term");
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *      ^  |                           |                      |                  |
  *      |  +--- TimeoutNow ------------+--------------------->|                  |
  *      +------ a leader or a later term is seen, or the election is lost -------+
- *      +------ no quorum heard, or the disk stalls: only a leader --------------+
+ *      +------ no quorum heard, or others write faster: only a leader ----------+
  * </pre>
  */
 sealed interface Role permits Follower, PreCandidate, Candidate, Leader {

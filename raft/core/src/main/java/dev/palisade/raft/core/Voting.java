@@ -24,6 +24,10 @@ final class Voting {
    * Answers a pre-vote; no state changes. A replica that hears its leader refuses. It does not
    * check whether the candidate is a member, since the candidate may know a later configuration.
    * But it tells a candidate if a committed configuration has retired it.
+   *
+   * <p>A replica stays silent while it {@link ReplicaState#awaitsSyncs awaits syncs}, so that no
+   * new election overtakes a slow one. If its disk hangs, it blocks nobody: it could not vote
+   * anyway.
    */
   void answer(NodeId candidate, Message.PreVote request, boolean hearsLeader) {
     Membership membership = state.membership();
@@ -38,6 +42,9 @@ final class Voting {
             && request.lastEntry().isAtLeastAsUpToDateAs(state.lastForVotes());
     if (!hearsLeader && !request.lastEntry().isAtLeastAsUpToDateAs(state.log().last())) {
       state.blocksCandidate(true);
+    }
+    if (!hearsLeader && state.awaitsSyncs()) {
+      return;
     }
     long term = granted ? request.term() : state.term();
     state.send(candidate, new Message.PreVoteReply(term, granted));

@@ -55,7 +55,7 @@ final class EffectText {
       case Effect.RefuseProposal(var reason) -> "refuse proposal: " + reason;
       case Effect.AnswerRead(var readId, var atIndex) -> "answer read " + readId + " at " + atIndex;
       case Effect.RefuseRead(var readId, var reason) -> "refuse read " + readId + ": " + reason;
-      case Effect.RoleChanged(var role, _, var leader) ->
+      case Effect.RoleChanged(var role, _, var leader, _) ->
           of(role) + (role == Effect.RoleName.FOLLOWER && leader != null ? " of " + leader : "");
       case Effect.TransferEnded(var done, var detail) ->
           "transfer " + (done ? "done" : "failed") + ": " + detail;

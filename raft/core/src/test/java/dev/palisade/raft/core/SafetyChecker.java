@@ -61,7 +61,7 @@ final class SafetyChecker {
     return switch (effect) {
       case Effect.MembershipEnded(var outcome, _) -> name + " " + outcome;
       case Effect.CreateMembership(_, var membership) when membership.isJoint() -> name + " joint";
-      case Effect.RoleChanged(var role, _, _) -> name + " " + role;
+      case Effect.RoleChanged(var role, _, _, _) -> name + " " + role;
       default -> name;
     };
   }
@@ -87,7 +87,7 @@ final class SafetyChecker {
     for (Effect effect : effects) {
       seen.merge(nameOf(effect), 1, Integer::sum);
       switch (effect) {
-        case Effect.RoleChanged(var role, var term, _) when role == Effect.RoleName.LEADER ->
+        case Effect.RoleChanged(var role, var term, _, _) when role == Effect.RoleName.LEADER ->
             leads(replica, term);
         case Effect.Persist persist -> appended(replica, persist.entries());
         case Effect.Apply(var toIndex) -> applies(replica, toIndex);

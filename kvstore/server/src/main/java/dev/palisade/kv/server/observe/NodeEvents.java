@@ -66,7 +66,9 @@ public final class NodeEvents implements ReplicaListener {
     if (leads) {
       LOG.atInfo().addKeyValue("term", change.term()).log("leads term {}", change.term());
     } else if (led) {
-      LOG.atInfo().addKeyValue("term", change.term()).log("stepped down");
+      LOG.atInfo()
+          .addKeyValue("term", change.term())
+          .log("stepped down, since {}", change.whySteppedDown());
     } else if (leader != null) {
       LOG.atInfo()
           .addKeyValue("term", change.term())
