@@ -60,6 +60,7 @@ public record ServerSettings(Pins changed) {
         maxClockOffsetMillis(),
         get(Setting.KEEP_REVISIONS),
         changed.values().containsKey(Setting.KEEP_REVISIONS) ? 0 : KEEP_SECONDS,
+        false,
         ClientLimits.STANDARD);
   }
 

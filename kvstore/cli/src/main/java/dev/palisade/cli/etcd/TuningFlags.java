@@ -6,6 +6,12 @@ import java.time.Duration;
 /** Translates timeouts, limits, history and logging. What is not given keeps Palisade's default. */
 record TuningFlags(GivenFlags given, TranslatedSettings settings) {
 
+  /** etcd compacts by revision this often. */
+  private static final long REVISION_ROUND_SECONDS = 300;
+
+  /** It compacts by time once in each retention, but at least this often. */
+  private static final long LONGEST_ROUND_SECONDS = 3_600;
+
   void translate() {
     timeouts();
     limits();
@@ -45,16 +51,16 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
         .ifPresent(value -> settings.setWithin(key, value.number(), value));
   }
 
+  /** etcd compacts in rounds. A node always keeps what etcd has just before a round. */
   private void history(FlagValue retention) {
     boolean isCount = retention.text().matches("\\d{1,12}");
     if (given
         .get("auto-compaction-mode", "periodic")
         .oneOf("periodic", "revision")
         .equals("revision")) {
-      if (!isCount) {
-        throw retention.invalid("a number of revisions, or auto-compaction-mode=periodic");
-      }
-      settings.set(ConfigKey.KEEP_REVISIONS, retention);
+      // etcd takes a time for its number of nanoseconds.
+      revisions(
+          isCount ? Long.parseLong(retention.text()) : retention.duration().toNanos(), retention);
       return;
     }
     Duration time =
@@ -63,9 +69,23 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
       settings.set(ConfigKey.KEEP_REVISIONS, 0, retention);
       return;
     }
-    settings.setWithin(ConfigKey.KEEP_SECONDS, time.toSeconds(), retention);
+    long seconds = time.plusNanos(999_999_999).toSeconds();
+    long round = Math.min(seconds, LONGEST_ROUND_SECONDS);
+    // etcd notes its revision ten times a round, and compacts at a note from before the retention.
+    settings.setWithin(
+        ConfigKey.KEEP_SECONDS, seconds + round + Math.ceilDiv(round, 10), retention);
     // A node that runs short of room keeps only this many, and lists in pages need some history.
     settings.setDefault(ConfigKey.KEEP_REVISIONS, Math.clamp(time.toSeconds() / 10, 1, 1_000));
+  }
+
+  private void revisions(long count, FlagValue retention) {
+    if (count == 0) {
+      settings.set(ConfigKey.KEEP_REVISIONS, 0, retention);
+      return;
+    }
+    settings.setWithin(ConfigKey.KEEP_REVISIONS, count, retention);
+    settings.setDefault(ConfigKey.KEEP_SECONDS, REVISION_ROUND_SECONDS);
+    settings.setDefault(ConfigKey.KEEP_SUM, true);
   }
 
   private void logs() {

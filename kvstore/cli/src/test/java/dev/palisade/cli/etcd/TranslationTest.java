@@ -48,9 +48,11 @@ class TranslationTest {
           --heartbeat-interval=200 | election-timeout-millis=1000 heartbeat-millis=200
           --quota-backend-bytes -1 | max-state-bytes=0
           --auto-compaction-retention=0 | keep-revisions=0
-          --auto-compaction-retention=1h0.5m | keep-seconds=3630 keep-revisions=363
-          --auto-compaction-retention=5s | keep-seconds=5 keep-revisions=1
-          --auto-compaction-mode=revision --auto-compaction-retention=50 | keep-revisions=50 keep-seconds=
+          --auto-compaction-retention=1h0.5m | keep-seconds=7590 keep-revisions=363
+          --auto-compaction-retention=5s | keep-seconds=11 keep-revisions=1 keep-sum=false
+          --auto-compaction-mode=revision --auto-compaction-retention=50 | keep-revisions=50 keep-seconds=300 keep-sum=true
+          --auto-compaction-mode=revision --auto-compaction-retention=0 | keep-revisions=0
+          --auto-compaction-mode=revision --auto-compaction-retention=5m | keep-revisions=300000000000
           --experimental-watch-progress-notify-interval=1.5s | watch-progress-millis=1500
           --enable-v2=False --proxy=off --auth-token=simple --host-whitelist=* --discovery= | insecure=true
           ETCD_LOG_LEVEL= --log-level=warn | log-level=warn
@@ -88,7 +90,7 @@ class TranslationTest {
           ETCD_QUOTA_BACKEND_BYTES=8G | invalid value '8G' of variable ETCD_QUOTA_BACKEND_BYTES
           ETCD_ELECTION_TIMEOUT=70000 | (from variable ETCD_ELECTION_TIMEOUT) is not within
           --auto-compaction-retention=1d | expected a time
-          --auto-compaction-mode=revision --auto-compaction-retention=1h | expected a number of revisions
+          --auto-compaction-mode=revision --auto-compaction-retention=1d | expected a time
           --listen-client-urls=http://127.0.0.1:1 | needs advertise-client-urls
           --listen-client-urls=unix://a:0 | expected http://HOST:PORT
           --listen-metrics-urls=https://127.0.0.1:1 | give --cert-file
@@ -171,7 +173,7 @@ class TranslationTest {
             "election-timeout-millis=5000",
             "heartbeat-millis=250",
             "disk-deadline-millis=10000",
-            "keep-seconds=28800",
+            "keep-seconds=32760",
             "max-state-bytes=2147483648",
             "peer-identity=host");
     assertThat(translate(variables).initialCluster().isExisting()).isTrue();

@@ -139,7 +139,9 @@ public final class Edge {
 
     // What clients and the clock set off.
 
-    history = new HistoryCompaction(settings.keepRevisions(), settings.keepSeconds(), space, time);
+    history =
+        new HistoryCompaction(
+            settings.keepRevisions(), settings.keepSeconds(), settings.keepsSum(), space, time);
     operations =
         new Operations(
             calls, writes, lookups, reads, sessions, leases, lockWaiters, forwarding, turns);

@@ -9,6 +9,7 @@ import dev.palisade.kv.edge.admission.ClientLimits;
  * @param waiting calls that wait for a change of a lock
  * @param keepRevisions how many of the newest revisions stay readable; 0 for all
  * @param keepSeconds revisions that are younger stay readable too, while there is room
+ * @param keepsSum whether {@code keepRevisions} counts only the revisions that are older
  */
 public record EdgeSettings(
     Most inFlight,
@@ -17,11 +18,19 @@ public record EdgeSettings(
     long maxClockOffsetMillis,
     long keepRevisions,
     long keepSeconds,
+    boolean keepsSum,
     ClientLimits limits) {
 
   public EdgeSettings with(ClientLimits other) {
     return new EdgeSettings(
-        inFlight, waiting, maxAnswerBytes, maxClockOffsetMillis, keepRevisions, keepSeconds, other);
+        inFlight,
+        waiting,
+        maxAnswerBytes,
+        maxClockOffsetMillis,
+        keepRevisions,
+        keepSeconds,
+        keepsSum,
+        other);
   }
 
   /** How many operations there may be at once, and their size. */

@@ -81,6 +81,7 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
         500,
         0,
         0,
+        false,
         ClientLimits.STANDARD);
   }
 

@@ -23,6 +23,8 @@ import dev.palisade.kv.etcd.lock.EtcdLocks;
 import dev.palisade.kv.etcd.watch.EtcdWatches;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
+import dev.palisade.raft.core.Effect;
+import dev.palisade.raft.core.Effect.RoleName;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -145,6 +147,11 @@ public final class OneEtcdNode implements Scheduler {
       assertThat(millis).as("simulated milliseconds of waiting").isLessThan(PATIENCE_MILLIS);
       settle(TICK_MILLIS);
     }
+  }
+
+  /** From now on, the edge knows no leader. */
+  public void loseLeader() {
+    node.roleChanged(new Effect.RoleChanged(RoleName.FOLLOWER, 9, null));
   }
 
   /** How many messages the node has begun to send in pieces. */

@@ -24,6 +24,7 @@ public final class HistoryCompaction {
   private static final long WORTH_AN_ENTRY = 800;
 
   private final long keepRevisions;
+  private final boolean keepsSum;
   private final LeastAge leastAge;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
@@ -37,9 +38,12 @@ public final class HistoryCompaction {
    *
    * @param keepRevisions how many of the newest revisions stay readable; 0 for all
    * @param keepSeconds younger revisions stay too, while there is room
+   * @param keepsSum whether {@code keepRevisions} counts only the revisions that are older
    */
-  public HistoryCompaction(long keepRevisions, long keepSeconds, Space space, TimeSource time) {
+  public HistoryCompaction(
+      long keepRevisions, long keepSeconds, boolean keepsSum, Space space, TimeSource time) {
     this.keepRevisions = keepRevisions;
+    this.keepsSum = keepsSum;
     this.space = space;
     leastAge = new LeastAge(keepSeconds, time);
   }
@@ -67,7 +71,7 @@ public final class HistoryCompaction {
       return null;
     }
     long mostToCompact = machine.ordinalOf(leastAge.mostToCompact(machine));
-    long counted = Math.min(newest, mostToCompact + keepRevisions);
+    long counted = keepsSum ? mostToCompact : Math.min(newest, mostToCompact + keepRevisions);
     PendingProposal<Outcome> due = next(counted, compacted, machine::revisionOf, deadlineNanos);
     if (due != null || counted == newest || space.used() < Space.SHORT_HISTORY_FROM) {
       return due;

@@ -89,8 +89,10 @@ final class LeastAge {
     long hlc = oldHlc;
     if (hlc != searchedHlc) {
       searchedHlc = hlc;
-      if (machine.read(new Query.Get(ANY_KEY, new Query.At.Hlc(hlc)))
-          instanceof Query.Answer.Got got) {
+      // The revisions from etcd have no times, so they are as old as the move.
+      if (!machine.isBeforeMove(hlc)
+          && machine.read(new Query.Get(ANY_KEY, new Query.At.Hlc(hlc)))
+              instanceof Query.Answer.Got got) {
         // One before the newest of that time: clients of etcd cannot read the compacted revision.
         oldRevision = machine.revisionOf(machine.ordinalOf(got.revision()) - 1);
       }

@@ -38,6 +38,7 @@ class WaitingCallersTest {
           500,
           0,
           0,
+          false,
           ClientLimits.STANDARD);
 
   private final ThreeNodes cluster = new ThreeNodes(FeatureLevel.newest(), SMALL);

@@ -34,6 +34,7 @@ class PreviousVersionsTest {
               500,
               0,
               0,
+              false,
               ClientLimits.STANDARD));
 
   private final TestClient client = new TestClient(node);

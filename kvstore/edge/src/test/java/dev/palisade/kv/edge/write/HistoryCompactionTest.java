@@ -62,6 +62,6 @@ class HistoryCompactionTest {
   }
 
   private static HistoryCompaction keeping(long revisions) throws IOException {
-    return new HistoryCompaction(revisions, 0, new Space(), new OneNode(OneNode.SETTINGS));
+    return new HistoryCompaction(revisions, 0, false, new Space(), new OneNode(OneNode.SETTINGS));
   }
 }

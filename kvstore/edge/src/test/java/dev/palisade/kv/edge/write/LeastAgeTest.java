@@ -8,10 +8,17 @@ import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.state.ForeignState;
+import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.store.MemoryStore;
 import dev.palisade.proto.kv.GetRequest;
 import dev.palisade.proto.kv.Operation;
+import dev.palisade.raft.Entry;
+import dev.palisade.raft.EntryId;
+import dev.palisade.raft.EntryKind;
 import dev.palisade.raft.clock.Hlc;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,19 +26,48 @@ import org.junit.jupiter.api.Test;
 class LeastAgeTest {
   private static final long HOUR_MILLIS = 3_600_000;
 
-  private final OneNode node =
-      OneNode.leading(
-          new EdgeSettings(
-              OneNode.SETTINGS.inFlight(),
-              OneNode.SETTINGS.waiting(),
-              32 << 20,
-              500,
-              5,
-              60,
-              ClientLimits.STANDARD));
-  private final TestClient client = new TestClient(node);
+  private OneNode node = leading(false);
+  private TestClient client = new TestClient(node);
 
   LeastAgeTest() throws IOException {}
+
+  @Test
+  void theSumKeepsWhatACompactionByRevisionAMinuteAgoWouldHaveLeft() throws IOException {
+    node = leading(true);
+    client = new TestClient(node);
+    write(20);
+    node.sleep(59_000);
+    write(20);
+    assertThat(oldestReadable()).isEqualTo(1);
+
+    node.sleep(2_000);
+    write(1);
+
+    assertThat(oldestReadable()).as("clients of etcd read from 21 - 5 on").isEqualTo(15);
+  }
+
+  @Test
+  void revisionsFromEtcdAreAsOldAsTheMove() {
+    MemoryStore store = new MemoryStore();
+    ForeignState etcd = new ForeignState(store, 1, 9);
+    var _ = etcd.finish();
+    KvStateMachine moved = new KvStateMachine(store);
+    node.stepClock(500_000 * HOUR_MILLIS);
+    long hlc = Hlc.of(node.wallMillis(), 0);
+    var _ =
+        moved.apply(
+            List.of(new Entry(new EntryId(2, 2), EntryKind.NO_OP, hlc, ByteBuffer.allocate(0))));
+    LeastAge oneDay = new LeastAge(86_400, node);
+    oneDay.tick(node.monotonicNanos(), hlc);
+
+    node.sleep(23 * HOUR_MILLIS);
+    oneDay.tick(node.monotonicNanos(), hlc);
+    assertThat(oneDay.mostToCompact(moved)).isZero();
+
+    node.sleep(HOUR_MILLIS);
+    oneDay.tick(node.monotonicNanos(), hlc);
+    assertThat(oneDay.mostToCompact(moved)).isEqualTo(8);
+  }
 
   @Test
   void aRevisionStaysUntilItIsBothOldAndNotAmongTheNewest() throws IOException {
@@ -118,6 +154,20 @@ class LeastAgeTest {
 
     assertThat(canRead(newest - 11)).isTrue();
     assertThat(canRead(newest - 12)).isFalse();
+  }
+
+  private static OneNode leading(boolean keepsSum) throws IOException {
+    EdgeSettings usual = OneNode.SETTINGS;
+    return OneNode.leading(
+        new EdgeSettings(
+            usual.inFlight(),
+            usual.waiting(),
+            32 << 20,
+            500,
+            5,
+            60,
+            keepsSum,
+            ClientLimits.STANDARD));
   }
 
   private void write(int revisions) throws IOException {

@@ -20,7 +20,9 @@ import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GrantRequest;
 import dev.palisade.proto.kv.Operation;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -162,6 +164,24 @@ class EtcdWatchesTest {
   }
 
   @Test
+  void aStreamThatRequiresALeaderWaitsForOneAsLongAsInEtcd() {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    var strict =
+        open(
+            WatchGrpc.newStub(node.channel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
+    strict.send(create(key("a")));
+    strict.next();
+    long lostNanos = node.nowNanos();
+
+    node.loseLeader();
+
+    assertThat(strict.end().getDescription()).isEqualTo("etcdserver: no leader");
+    assertThat((node.nowNanos() - lostNanos) / 1_000_000).isBetween(3_000L, 4_100L);
+  }
+
+  @Test
   void aHalfClosedStreamGoesOnUntilItHasNoWatch() {
     stream.send(create(key("half")));
     stream.sendNoMore();
@@ -232,6 +252,8 @@ class EtcdWatchesTest {
       assertThat(fragment.getEventsList().equals(List.of(whole.getEvents(i)))).isTrue();
       assertThat(fragment.getFragment()).isEqualTo(i < 19);
       if (i == 0) {
+        node.run(
+            Operation.newBuilder().setCompact(CompactRequest.newBuilder().setRevision(deleted)));
         stream.send(cancel(0));
       }
     }

@@ -151,6 +151,10 @@ public enum ConfigKey {
       number(0, 31_536_000).orEmpty(),
       "younger revisions stay readable beyond keep-revisions, until 70 % of the disk or of"
           + " max-state-bytes is used; empty means 600, or 0 if keep-revisions is set"),
+  KEEP_SUM(
+      Group.STORAGE,
+      flag(false),
+      "true adds the two: keep-revisions counts only revisions that are older than keep-seconds"),
   MAX_STATE_BYTES(
       Group.STORAGE,
       number(0, 1L << 50).byDefault(0),

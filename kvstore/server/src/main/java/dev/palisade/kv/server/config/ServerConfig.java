@@ -291,6 +291,7 @@ public record ServerConfig(
         given.number(ConfigKey.MAX_CLOCK_OFFSET_MILLIS),
         given.number(ConfigKey.KEEP_REVISIONS),
         keepSecondsOf(given),
+        given.isTrue(ConfigKey.KEEP_SUM),
         memory.clientLimits());
   }
 
