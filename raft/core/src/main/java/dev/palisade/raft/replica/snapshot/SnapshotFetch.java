@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches one snapshot: requests the list of its parts, then their bytes, one request at a time,
- * and repeats a request that gets no answer. Not thread-safe.
+ * and repeats a request that gets no answer. The size of a request follows the speed of the line.
+ * Not thread-safe.
  */
 final class SnapshotFetch {
   /** The state of the fetch. */
@@ -29,8 +30,17 @@ final class SnapshotFetch {
   /** How long to wait for an answer. */
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
-  /** After this many requests in a row without an answer, the sender counts as gone. */
-  private static final int MOST_SILENCES = 10;
+  /**
+   * After this many requests in a row without an answer, the sender counts as gone. It answers none
+   * while it takes a snapshot, and the offer of another leader ends the fetch anyway.
+   */
+  private static final int MOST_SILENCES = 60;
+
+  /** The size of the first request, which even a narrow line carries in time. */
+  private static final int LEAST_BYTES = 64 << 10;
+
+  /** A late answer may still be on its way, and whole copies of it would clog the line. */
+  private static final int REPEATED_BYTES = 4 << 10;
 
   private final NodeId from;
   private final Snapshot snapshot;
@@ -40,6 +50,7 @@ final class SnapshotFetch {
   private @Nullable Incoming incoming;
   private long deadlineNanos;
   private int silences;
+  private long requestBytes = LEAST_BYTES;
   private State state = State.UNDER_WAY;
 
   SnapshotFetch(
@@ -71,7 +82,8 @@ final class SnapshotFetch {
     if (want == null) {
       transport.ask(from, new AskParts(snapshot.reference()));
     } else {
-      int bytes = (int) Math.min(chunkBytes, want.bytes());
+      long most = Math.min(chunkBytes, silences == 0 ? requestBytes : REPEATED_BYTES);
+      int bytes = (int) Math.min(most, want.bytes());
       transport.ask(from, new AskBytes(snapshot.reference(), want.part(), want.offset(), bytes));
     }
   }
@@ -110,10 +122,19 @@ final class SnapshotFetch {
         Incoming into = incoming;
         Want want = into == null ? null : into.next();
         if (into != null && want != null && isWanted(bytes, want)) {
+          resize(bytes.bytes().remaining());
           into.write(bytes.bytes());
           goOn(into, nowNanos);
         }
       }
+    }
+  }
+
+  private void resize(int answeredBytes) {
+    if (silences == 0) {
+      requestBytes = Math.max(requestBytes, 2L * answeredBytes);
+    } else if (silences > 1 || answeredBytes <= REPEATED_BYTES) {
+      requestBytes = Math.max(LEAST_BYTES, requestBytes / 2);
     }
   }
 
