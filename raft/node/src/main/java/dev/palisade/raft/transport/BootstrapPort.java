@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapPort implements AutoCloseable {
   private static final int MOST_MESSAGE_BYTES = 2 << 20;
   private static final int MOST_CALLS_OF_A_CONNECTION = 4;
-  private static final int CONNECT_MILLIS = 1_000;
+
   private static final long DESCRIBE_SECONDS = 5;
   private static final long EXCHANGE_SECONDS = 10;
 
@@ -176,7 +176,7 @@ public final class BootstrapPort implements AutoCloseable {
         .dialling(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
         .eventLoopGroup(eventLoops)
         .channelType(NioSocketChannel.class)
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, PeerChannels.CONNECT_TIMEOUT_MILLIS)
         .maxInboundMessageSize(MOST_MESSAGE_BYTES)
         .disableRetry()
         .build();

@@ -16,11 +16,21 @@ final class CallLink {
   /** The receipt may have to wait behind megabytes. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long MOST_PATIENCE_NANOS = 16 * PATIENCE_NANOS;
+
+  /** The patience is back at its first value once no receipt has been late for this long. */
+  private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final PeerLink link;
   private volatile boolean wasUsed;
   private boolean awaitsReceipt;
   private long askedNanos;
   private long framesHeard;
+
+  /** Doubles with each reset: on a narrow line, a large call would otherwise never arrive. */
+  private long patienceNanos = PATIENCE_NANOS;
+
+  private long lateNanos;
 
   CallLink(PeerLink link) {
     this.link = link;
@@ -38,9 +48,17 @@ final class CallLink {
   /** Call it about twice a second. */
   void check(long nowNanos) {
     awaitsReceipt &= link.framesHeard() == framesHeard;
-    if (awaitsReceipt && nowNanos - askedNanos > PATIENCE_NANOS) {
+    long waitedNanos = awaitsReceipt ? nowNanos - askedNanos : 0;
+    if (waitedNanos > PATIENCE_NANOS) {
+      lateNanos = nowNanos;
+    } else if (nowNanos - lateNanos > CALM_NANOS) {
+      patienceNanos = PATIENCE_NANOS;
+    }
+    if (waitedNanos > patienceNanos) {
       awaitsReceipt = false;
-      link.reset(PATIENCE_NANOS, "no receipt for forwarded calls");
+      if (link.reset(0, "no receipt for forwarded calls")) {
+        patienceNanos = Math.min(2 * patienceNanos, MOST_PATIENCE_NANOS);
+      }
     } else if (!awaitsReceipt && wasUsed) {
       wasUsed = false;
       awaitsReceipt = true;

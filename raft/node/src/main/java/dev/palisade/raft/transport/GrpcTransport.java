@@ -43,7 +43,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrpcTransport implements Transport, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcTransport.class);
-  static final Job LINKS = Job.periodic("links", 500, REPORT).atStop(Stop.interrupt(0));
+  private static final int ROUND_MILLIS = 500;
+
+  static final Job LINKS = Job.periodic("links", ROUND_MILLIS, REPORT).atStop(Stop.interrupt(0));
 
   /** The largest frame: one entry of the largest size, with some room. */
   public static final int MAX_FRAME_BYTES = 16 << 20;
@@ -101,6 +103,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /** Guarded by this. */
   private boolean isClosed;
 
+  /**
+   * Advances only by rounds of the timer, so this node's own pauses are no silence of its peers.
+   */
+  private final AtomicLong awakeNanos = new AtomicLong();
+
   private final Jobs jobs;
   private final Worker timer;
 
@@ -125,7 +132,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             addresses.featureLevel(),
             () -> folder);
     shared =
-        new PeerLink.Shared(identity, wal, timer, catchUp, endedPeers::suspect, security.hasTls());
+        new PeerLink.Shared(
+            identity, wal, timer, catchUp, endedPeers::suspect, LinkAttempts.GREETING_MILLIS);
     announcements = new Announcements(addresses.self(), this::isWanted);
     wanted = new TreeSet<>(addresses.peers().keySet());
     logged = Map.copyOf(addresses.peers());
@@ -344,7 +352,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             || message instanceof Message.Heartbeat
             || message instanceof Message.PreVote;
     if (isAnswered) {
-      peer.silence().asked(System.nanoTime());
+      peer.silence().asked(awakeNanos.get());
     }
     boolean isHeartbeat =
         message instanceof Message.Heartbeat
@@ -424,7 +432,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    * these prove nothing about this node's connections.
    */
   private void resetSilent() {
-    long now = System.nanoTime();
+    long now = awakeNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(ROUND_MILLIS));
     peers.forEach(
         (node, peer) -> {
           long silentNanos = peer.silence().takeOverdueNanos(now);
@@ -433,7 +441,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
           }
           checkCalls(node, peer, now);
         });
-    forgetStrangers(now);
+    forgetStrangers(System.nanoTime());
     followMoves();
   }
 

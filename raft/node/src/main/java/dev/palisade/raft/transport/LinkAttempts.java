@@ -18,24 +18,23 @@ final class LinkAttempts {
   /**
    * If the peer does not send its greeting within this time, the stream gets a new connection. The
    * connect timeout covers only TCP's handshake. Packets lost right after it depend on TCP's
-   * retransmission, which after a partition may wait about as long as the partition lasted. The
-   * time doubles with each attempt, since on an overloaded machine the greeting itself may take
-   * longer.
+   * retransmission, which after a partition may wait about as long as the partition lasted. But a
+   * process that has just started is slow, and both sides still compute the handshakes that a link
+   * has given up. So the time is generous, and doubles with each attempt.
    */
-  private static final long MIN_GREETING_MILLIS = 2_000;
+  static final long GREETING_MILLIS = 8_000;
 
-  private static final long MAX_GREETING_MILLIS = 8_000;
+  private static final long MAX_GREETING_MILLIS = 64_000;
+
+  private final long firstGreetingMillis;
 
   private long backoffMillis = MIN_BACKOFF_MILLIS;
   private long greetingMillis;
   private volatile LinkErrors errors = LinkErrors.NONE;
 
-  /**
-   * @param hasTls the first handshakes of a process are slow, and both sides would still compute
-   *     those that a link has given up
-   */
-  LinkAttempts(boolean hasTls) {
-    greetingMillis = hasTls ? MAX_GREETING_MILLIS : MIN_GREETING_MILLIS;
+  LinkAttempts(long firstGreetingMillis) {
+    this.firstGreetingMillis = firstGreetingMillis;
+    greetingMillis = firstGreetingMillis;
   }
 
   /** How long the next attempt waits for the peer's greeting. */
@@ -49,7 +48,7 @@ final class LinkAttempts {
 
   void succeeded() {
     backoffMillis = MIN_BACKOFF_MILLIS;
-    greetingMillis = MIN_GREETING_MILLIS;
+    greetingMillis = firstGreetingMillis;
   }
 
   /** An attempt or an open stream failed; returns the milliseconds until the next attempt. */

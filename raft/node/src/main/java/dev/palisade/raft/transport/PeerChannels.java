@@ -10,7 +10,8 @@ import java.net.InetSocketAddress;
 
 /** Creates the connections to peers. */
 record PeerChannels(PeerSecurity security, EventLoopGroup eventLoops) {
-  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+  /** Long enough for TCP to repeat a lost first packet. */
+  static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   /** A channel that connects with its first call. */
   ManagedChannel to(NodeId node, InetSocketAddress address, PeerTraffic traffic) {

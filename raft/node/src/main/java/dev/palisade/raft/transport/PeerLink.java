@@ -55,12 +55,15 @@ final class PeerLink {
       Worker timer,
       CatchUpReads catchUp,
       Consumer<NodeId> broken,
-      boolean hasTls) {}
+      long greetingMillis) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
   /** Messages that may wait for the stream. They hold ids, no bytes. */
   static final int MAX_WAITING = 1024;
+
+  /** A connection stays for so many times as long as it took to open, however silent its peer. */
+  private static final int LEAST_USE = 4;
 
   private static final EntryBatch NO_ENTRIES = EntryBatch.none(1);
 
@@ -104,7 +107,7 @@ final class PeerLink {
     this.kind = kind;
     this.channel = channel;
     this.shared = shared;
-    attempts = new LinkAttempts(shared.hasTls());
+    attempts = new LinkAttempts(shared.greetingMillis());
   }
 
   synchronized void connect() {
@@ -257,17 +260,29 @@ final class PeerLink {
   /**
    * Reconnects, unless the current connection is younger than this: the peer was silent for too
    * long, but the unanswered messages may have gone over an earlier connection.
+   *
+   * @return whether it ended a connection
    */
-  void reset(long leastAgeNanos, String reason) {
+  boolean reset(long leastAgeNanos, String reason) {
     Stream stream;
     synchronized (this) {
       stream = current;
-      if (open == null || stream == null || System.nanoTime() - changedNanos < leastAgeNanos) {
-        return;
+      if (stream == null
+          || !hasRepaidOpening()
+          || System.nanoTime() - changedNanos < leastAgeNanos) {
+        return false;
       }
       ended(stream, reason); // This comes first: nothing may be sent on a cancelled stream.
     }
     stream.cancel(reason);
+    return true;
+  }
+
+  /** Whether there is a connection that has had its {@link #LEAST_USE}. */
+  synchronized boolean hasRepaidOpening() {
+    return open != null
+        && current != null
+        && System.nanoTime() - changedNanos >= LEAST_USE * (changedNanos - current.begunNanos);
   }
 
   /** For how long there has been no stream with a greeting; 0 while there is one. */
@@ -408,6 +423,7 @@ final class PeerLink {
 
   /** One stream of this link, from its opening to its end. */
   private final class Stream implements ClientResponseObserver<PeerFrame, PeerFrame> {
+    private final long begunNanos = System.nanoTime();
     private @Nullable ClientCallStreamObserver<PeerFrame> requests;
     private volatile Cause cause = Cause.OTHER;
 

@@ -43,10 +43,6 @@ public final class PeerSecurity {
     return tls == null || (session != null && tls.speaksFor(session, host));
   }
 
-  boolean hasTls() {
-    return tls != null;
-  }
-
   boolean namesPeersByUri() {
     return tls != null && tls.namesPeersByUri();
   }

@@ -19,6 +19,17 @@ class LinkAttemptsTest {
     assertThat(causeOf(new ConnectException("connection timed out"))).isEqualTo(Cause.OTHER);
   }
 
+  @Test
+  void aSlowPeerGetsMoreTimeForItsGreetingWithEachAttempt() {
+    LinkAttempts attempts = new LinkAttempts(LinkAttempts.GREETING_MILLIS);
+    for (long seconds : new long[] {8, 16, 32, 64, 64}) {
+      assertThat(attempts.greetingMillis()).isEqualTo(1_000 * seconds);
+      attempts.wasNotGreeted();
+    }
+    attempts.succeeded();
+    assertThat(attempts.greetingMillis()).isEqualTo(8_000);
+  }
+
   private static Cause causeOf(Exception cause) {
     return LinkAttempts.causeOf(Status.UNAVAILABLE.withCause(cause).asRuntimeException());
   }

@@ -2,6 +2,8 @@ package dev.palisade.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Roster;
 import dev.palisade.raft.core.Message;
@@ -78,8 +80,44 @@ class PeerLinkTest {
     awaitHeartbeats(link, before + 1);
     assertThat(peer.heartbeatStreams()).isEqualTo(streams);
 
-    link.reset(0, "silent");
+    patiently("the reset").until(() -> link.reset(0, "silent"));
     patiently("another connection").until(() -> peer.heartbeatStreams() > streams);
+    link.close();
+  }
+
+  @Test
+  void aConnectionServesFourTimesAsLongAsItTookToOpen() {
+    Duration opening = Duration.ofMillis(400);
+    peer.beforeGreeting =
+        () -> Uninterruptibles.sleepUninterruptibly(opening.toMillis(), TimeUnit.MILLISECONDS);
+    PeerLink link = link(channel());
+    long begun = System.nanoTime();
+    link.connect();
+
+    patiently("the reset").until(() -> link.reset(0, "silent"));
+
+    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(opening.multipliedBy(5));
+    link.close();
+  }
+
+  @Test
+  void forwardedCallsGetTwiceTheTimeAfterEachReset() {
+    PeerLink link = link(channel());
+    CallLink calls = new CallLink(link);
+    link.connect();
+    long second = TimeUnit.SECONDS.toNanos(1);
+    for (long patience : List.of(5 * second, 10 * second, 20 * second)) {
+      patiently("a connection").until(link::hasRepaidOpening);
+      long errors = link.errors().count();
+      long asked = 2 * patience;
+      calls.send(ByteString.copyFromUtf8("a large call"));
+      calls.check(asked);
+
+      calls.check(asked + patience);
+      assertThat(link.errors().count()).isEqualTo(errors);
+      calls.check(asked + patience + 1);
+      assertThat(link.errors().count()).isGreaterThan(errors);
+    }
     link.close();
   }
 
@@ -225,12 +263,12 @@ class PeerLinkTest {
   }
 
   private static ConditionFactory patiently(String what) {
-    return Awaitility.await(what).atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(5));
+    return Awaitility.await(what).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(5));
   }
 
   private PeerLink link(ManagedChannel channel) {
     LinkIdentity identity = new LinkIdentity(CLUSTER, SELF, "", 1, () -> Roster.UNKNOWN_FOLDER);
-    PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, false);
+    PeerLink.Shared shared = new PeerLink.Shared(identity, wal, timer, catchUp, _ -> {}, 2_000);
     return new PeerLink(PEER, PeerLink.Kind.HEARTBEAT, channel, shared);
   }
 

@@ -23,6 +23,9 @@ final class SwallowingPeer extends PeerGrpc.PeerImplBase implements AutoCloseabl
   /** If not, it answers a beat as the program from before 0.1.0 does. */
   volatile boolean knowsBeats = true;
 
+  /** Runs before each greeting. */
+  volatile Runnable beforeGreeting = () -> {};
+
   private SwallowingPeer(Hello hello) throws IOException {
     this.hello = hello;
     server =
@@ -81,6 +84,7 @@ final class SwallowingPeer extends PeerGrpc.PeerImplBase implements AutoCloseabl
       @Override
       public void onNext(PeerFrame frame) {
         if (frame.hasHello()) {
+          beforeGreeting.run();
           answers.onNext(PeerFrame.newBuilder().setHello(hello).build());
         } else if (frame.hasHeartbeat()) {
           heartbeats.incrementAndGet();
