@@ -71,6 +71,11 @@ final class PalisadeEtcdSystem implements SystemUnderTest, AutoCloseable {
   }
 
   @Override
+  public boolean ready(NodePlan node) {
+    return servers.ready(node);
+  }
+
+  @Override
   public Optional<Membership> membership() {
     return servers.membership();
   }

@@ -57,6 +57,7 @@ public final class Nemesis implements AutoCloseable {
   private int begun;
   private boolean stopping;
   private boolean finished;
+  private volatile boolean isRecovering;
 
   private record Active(Fault fault, Injection injection) {}
 
@@ -307,19 +308,34 @@ public final class Nemesis implements AutoCloseable {
     }
   }
 
-  /** Waits until all nodes serve again. */
+  /** Whether all faults are healed, and it waits until all nodes serve again. */
+  public boolean isRecovering() {
+    return isRecovering;
+  }
+
   private void recover() {
+    isRecovering = true;
+    try {
+      awaitRecovery();
+    } finally {
+      isRecovering = false;
+    }
+  }
+
+  private void awaitRecovery() {
     long began = System.nanoTime();
     while (!isStopping()) {
       revive();
-      if (cluster.isReady()) {
-        noteRecovery((System.nanoTime() - began) / 1_000_000);
-        return;
-      }
-      if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(RECOVERY_MILLIS)) {
+      boolean isReady = cluster.isReady();
+      long millis = (System.nanoTime() - began) / 1_000_000;
+      if (millis > RECOVERY_MILLIS) {
         complain(
             "the cluster has not recovered within %d s: %s"
                 .formatted(RECOVERY_MILLIS / 1_000, ClusterSummary.of(cluster)));
+        return;
+      }
+      if (isReady) {
+        noteRecovery(millis);
         return;
       }
       sleep(POLL_MILLIS);

@@ -25,11 +25,13 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A cluster of Palisade servers. Thread-safe; close it after the cluster. */
 public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(900);
+
+  /** A client's default timeout: a node that answers within it serves, even if it misses a look. */
+  private static final Duration CALL = Duration.ofSeconds(5);
 
   private final List<String> server;
   private volatile long clusterId;
@@ -37,7 +39,7 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   private final UnaryOperator<PalisadeClientBuilder> observing;
   private volatile boolean hasTls;
   private volatile boolean hasBackup;
-  private @Nullable PalisadeClient observer;
+  private final Map<Duration, PalisadeClient> observers = new LinkedHashMap<>();
 
   /**
    * Creates a system whose servers run with default settings, except for these.
@@ -206,9 +208,18 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   }
 
   @Override
+  public boolean ready(NodePlan node) {
+    return observe(node, CALL).leader() != 0;
+  }
+
+  @Override
   public NodeView observe(NodePlan node) {
+    return observe(node, LOOK);
+  }
+
+  private NodeView observe(NodePlan node, Duration timeout) {
     try {
-      NodeStatus status = observer(node).status(node.client().toString());
+      NodeStatus status = observer(node, timeout).status(node.client().toString());
       if (status.clusterId() != clusterId) {
         return NodeView.unreachable(); // A node of another run has taken the port.
       }
@@ -233,7 +244,7 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
   @Override
   public Optional<Membership> membership() {
     return Optional.of(
-        new PalisadeMembership(node -> observer(node).nodes(), PalisadeSystem::data));
+        new PalisadeMembership(node -> observer(node, LOOK).nodes(), PalisadeSystem::data));
   }
 
   @Override
@@ -247,16 +258,15 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
     return hasTls ? new ClientTls(new RunCertificates(any).ofClients()) : ClientTls.NONE;
   }
 
-  private synchronized PalisadeClient observer(NodePlan any) {
-    if (observer == null) {
-      observer =
-          observing
-              .apply(clientTls(any).palisade())
-              .endpoints(any.client().toString())
-              .timeout(LOOK)
-              .build();
-    }
-    return observer;
+  private synchronized PalisadeClient observer(NodePlan any, Duration timeout) {
+    return observers.computeIfAbsent(
+        timeout,
+        _ ->
+            observing
+                .apply(clientTls(any).palisade())
+                .endpoints(any.client().toString())
+                .timeout(timeout)
+                .build());
   }
 
   @Override
@@ -275,9 +285,7 @@ public final class PalisadeSystem implements SystemUnderTest, AutoCloseable {
 
   @Override
   public synchronized void close() {
-    if (observer != null) {
-      observer.close();
-      observer = null;
-    }
+    observers.values().forEach(PalisadeClient::close);
+    observers.clear();
   }
 }

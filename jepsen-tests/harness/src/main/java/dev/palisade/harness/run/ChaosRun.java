@@ -290,6 +290,7 @@ public final class ChaosRun implements AutoCloseable {
         Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults(), demands)) {
       nemesis = doing;
       phase = "running";
+      governor.yieldWhile(doing::isRecovering);
       governor.start(() -> answering(watching) >= cluster.majority());
       Generator load = Generators.rate(governor::perSecond, assignment.load(options.seed()));
       // Clients keep working until everything is healed, so that operations follow each healing.

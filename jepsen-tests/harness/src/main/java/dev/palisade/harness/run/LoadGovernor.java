@@ -26,6 +26,7 @@ final class LoadGovernor implements AutoCloseable {
   private double perSecond;
   private double lowestPerSecond;
   private boolean hasMajority = true;
+  private volatile BooleanSupplier isRecovering = () -> false;
   private boolean closed;
 
   LoadGovernor(double mostPerSecond) {
@@ -37,6 +38,11 @@ final class LoadGovernor implements AutoCloseable {
   /** Until then, and once it is closed, the rate is the highest one. */
   void start(BooleanSupplier majorityAnswers) {
     Thread.ofVirtual().name("load-governor").start(() -> measure(majorityAnswers));
+  }
+
+  /** While this holds, the rate may fall further: clients must not starve the nodes that start. */
+  void yieldWhile(BooleanSupplier recovering) {
+    isRecovering = recovering;
   }
 
   synchronized double perSecond() {
@@ -62,7 +68,8 @@ final class LoadGovernor implements AutoCloseable {
   synchronized void adapt(double lateMillis, boolean majorityAnswers) {
     hasMajority = majorityAnswers;
     double wanted = perSecond * (lateMillis > MOST_LATE_MILLIS ? DECREASE : INCREASE);
-    perSecond = Math.min(mostPerSecond, Math.max(LEAST_PER_SECOND, wanted));
+    double least = isRecovering.getAsBoolean() ? PER_SECOND_WITHOUT_MAJORITY : LEAST_PER_SECOND;
+    perSecond = Math.min(mostPerSecond, Math.max(least, wanted));
     lowestPerSecond = Math.min(lowestPerSecond, perSecond);
   }
 

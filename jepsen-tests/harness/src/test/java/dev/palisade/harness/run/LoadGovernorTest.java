@@ -26,6 +26,18 @@ class LoadGovernorTest {
   }
 
   @Test
+  void duringARecoveryTheRateFallsFurtherButOnlyOnABusyMachine() {
+    LoadGovernor governor = new LoadGovernor(300);
+    governor.yieldWhile(() -> true);
+
+    assertThat(afterAMinute(governor, 1)).isEqualTo(300);
+    assertThat(afterAMinute(governor, 40)).isEqualTo(2);
+    governor.yieldWhile(() -> false);
+    governor.adapt(40, true);
+    assertThat(governor.perSecond()).isEqualTo(30);
+  }
+
+  @Test
   void theFloorNeverRaisesTheRequestedRate() {
     LoadGovernor governor = new LoadGovernor(5);
 
