@@ -18,6 +18,7 @@ package dev.palisade.raft;
  *   <li>8: {@link #IN_PLACE}
  *   <li>9: {@link #BLOB_FILES}
  *   <li>10: {@link #TRAILING_SLASH}
+ *   <li>11: {@link #SWEEP_IN_STEPS}
  * </ul>
  */
 public final class FeatureLevel {
@@ -68,7 +69,10 @@ public final class FeatureLevel {
    */
   public static final int TRAILING_SLASH = 10;
 
-  private static final int NEWEST = 10;
+  /** From this level on, an entry drops a limited number of the versions that are compacted. */
+  public static final int SWEEP_IN_STEPS = 11;
+
+  private static final int NEWEST = 11;
 
   private FeatureLevel() {}
 

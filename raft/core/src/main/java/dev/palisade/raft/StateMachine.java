@@ -50,7 +50,7 @@ public interface StateMachine<R> {
   /**
    * Applies the entries, whose first index is {@code appliedIndex() + 1}, and stores their effects
    * and the new applied index atomically. It may stop after any entry but the first if more would
-   * take too much memory; the caller then passes the rest again.
+   * take too much memory or time; the caller then passes the rest again.
    *
    * @return one result for each entry that was applied, in order; the caller ignores results of
    *     entries that are not a {@link EntryKind#COMMAND}
@@ -66,8 +66,9 @@ public interface StateMachine<R> {
   }
 
   /**
-   * Called from {@code meanwhile}, with the committed entries that reads are about to overtake;
-   * those of the running call are among them. The next call of {@code apply} forgets them.
+   * Called from {@code meanwhile} or between two batches, with committed entries that reads are
+   * about to overtake; those of the running call are among them. Each entry comes once, and counts
+   * until it is applied.
    */
   default void preview(List<Entry> entries) {}
 

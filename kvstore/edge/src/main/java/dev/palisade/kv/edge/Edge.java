@@ -33,6 +33,7 @@ import dev.palisade.kv.edge.watch.WatchStream;
 import dev.palisade.kv.edge.watch.Watches;
 import dev.palisade.kv.edge.write.HistoryCompaction;
 import dev.palisade.kv.edge.write.Mutations;
+import dev.palisade.kv.edge.write.SweepSteps;
 import dev.palisade.kv.edge.write.Writes;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
@@ -71,6 +72,7 @@ public final class Edge {
   private final AnswerDelivery answering;
   private final LongAnswers longAnswers;
   private final HistoryCompaction history;
+  private final SweepSteps sweep;
   private final Maintenance maintenance;
   private final Watches watches;
   private final LeaseAndLockRounds leasesAndLocks;
@@ -123,7 +125,8 @@ public final class Edge {
     Lookups lookups =
         new Lookups(
             calls, reads, ports.reader(), turns, refusedReads, settings.maxClockOffsetMillis());
-    Mutations mutations = new Mutations(replica, state, memory, leases, lockWaiters);
+    sweep = new SweepSteps(replica, state, leadership);
+    Mutations mutations = new Mutations(replica, state, memory, leases, lockWaiters, sweep);
     Writes writes =
         new Writes(calls, reads, mutations, state, space, sessions, forwarding.forwarder());
     watches =
@@ -217,6 +220,7 @@ public final class Edge {
     queue.tick(now);
     connections.tick(now, answering.turns());
     maintenance.tick(now);
+    sweep.tick(now);
     watches.tick();
     leasesAndLocks.tick(now);
     answering.turns().run();
@@ -228,6 +232,7 @@ public final class Edge {
    */
   public boolean mayRest(long nanos) {
     return maintenance.isQuiet()
+        && sweep.isIdle()
         && admission.operations() + renewals.operations() + queue.deferred() == 0
         && !leasesAndLocks.isDueBy(time.monotonicNanos() + nanos);
   }

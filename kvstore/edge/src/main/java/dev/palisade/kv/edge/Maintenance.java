@@ -38,7 +38,6 @@ final class Maintenance {
 
   // Written by the applying thread.
   private volatile long silentSessions;
-  private long extendedNanos;
 
   Maintenance(
       Replica<Outcome> replica,
@@ -108,11 +107,7 @@ final class Maintenance {
   }
 
   private @Nullable Command expiry(long nowNanos) {
-    long longStepNanos = replica.applier().longSteps().totalNanos();
-    if (longStepNanos != extendedNanos) {
-      sessions.extend(longStepNanos - extendedNanos, nowNanos);
-      extendedNanos = longStepNanos;
-    }
+
     List<Long> silent = sessions.silent(state.get().sessions(), leadership.term(), nowNanos);
     if (silent.isEmpty()) {
       return null;

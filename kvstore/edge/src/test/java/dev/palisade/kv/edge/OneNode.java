@@ -69,6 +69,9 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   private long lookMillis;
   private long nowNanos = 1_000_000_000;
 
+  /** Whether the log is written when time passes. */
+  public boolean syncs = true;
+
   /** The calls that observers got. */
   public final List<EndedCall> ended = new ArrayList<>();
 
@@ -221,7 +224,9 @@ public final class OneNode implements TimeSource, ClientTurns, RangeReader, Repl
   public void settle() throws IOException {
     for (int i = 0; i < 8; i++) {
       replicaTurn();
-      replica.logWriter().runOnce();
+      if (syncs) {
+        replica.logWriter().runOnce();
+      }
       replica.applier().runOnce();
       readerTurn();
       clientsTurn();

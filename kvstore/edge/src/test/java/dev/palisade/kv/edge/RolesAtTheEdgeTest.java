@@ -124,6 +124,21 @@ class RolesAtTheEdgeTest {
     assertThat(watch("root", 50, 1_000)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"root", "eve"})
+  void onlyTheWaitingRenewalOfAPermittedCallerHoldsALease(String caller) throws IOException {
+    Operation.Builder operation = Operation.newBuilder();
+    operation.getGrantLeaseBuilder().setTtlMillis(1_000);
+    long lease = run(root, operation).getGrantLease().getLease();
+    operation.getRenewLeasesBuilder().addLeases(lease);
+    new TestClient(node, new Proof.Certificate(caller)).send(operation);
+
+    node.sleep(2_000);
+    node.pass(10);
+
+    assertThat(node.ownership().lease(lease) != null).isEqualTo(caller.equals("root"));
+  }
+
   /** With a session, the log decides: it may have the answer to an earlier attempt. */
   @Test
   void nobodyCompactsTheHistoryWithoutTheRightToIt() throws IOException {

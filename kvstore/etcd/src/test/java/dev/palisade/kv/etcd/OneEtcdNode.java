@@ -136,6 +136,17 @@ public final class OneEtcdNode implements Scheduler {
     settle(0);
   }
 
+  /** Lets this much time pass. */
+  public void pass(long millis) {
+    long endNanos = nowNanos() + millis * 1_000_000;
+    await(() -> nowNanos() >= endNanos);
+  }
+
+  /** While this is false, no write becomes durable. */
+  public void letSync(boolean syncs) {
+    node.syncs = syncs;
+  }
+
   public <T> T resultOf(Future<T> call) {
     await(call::isDone);
     return Futures.getUnchecked(call);

@@ -1,6 +1,7 @@
 package dev.palisade.kv.state;
 
 import dev.palisade.kv.state.codec.RequestCodec;
+import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.Outcome;
@@ -42,6 +43,10 @@ record DecodedEntry(@Nullable Request request, @Nullable Outcome unreadable) {
     } catch (MalformedPayloadException malformed) {
       return new DecodedEntry(null, new Outcome.Invalid(malformed.getMessage()));
     }
+  }
+
+  boolean isCompaction() {
+    return request != null && request.command() instanceof Command.Compact;
   }
 
   /** The single keys that these entries name and will look up; some may occur twice. */

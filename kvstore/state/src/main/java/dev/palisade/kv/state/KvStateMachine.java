@@ -56,6 +56,7 @@ import dev.palisade.raft.Invariant;
 import dev.palisade.raft.StateMachine;
 import dev.palisade.raft.clock.Hlc;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -110,13 +111,16 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** Not null if the state was restored, and the next entry begins an epoch. */
   private volatile @Nullable RevisionJump pendingJump;
 
+  /** How far the store is swept; {@link Long#MAX_VALUE} if no compaction is unfinished. */
+  private volatile long sweptRevision;
+
   private Batch batch = new Batch();
   private LongConsumer beforeCompaction = _ -> {};
 
   /** Null unless a call of {@link #apply} runs. */
   private @Nullable Progress beforeCall;
 
-  /** The size of keys and values in the outcomes of the current call of {@link #apply}. */
+  /** The size of the keys and values that the current call of {@link #apply} has read. */
   private long answeredBytes;
 
   /**
@@ -183,9 +187,10 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     membership.load(store);
     pendingJump = RevisionJump.pendingIn(store);
     sweep = new Sweep(store, position, hash, epochs, pieces);
-    if (position.isSweeping()) {
+    if (position.isSweeping() && !sweepsInSteps()) {
       sweep.run();
     }
+    publishSweep();
   }
 
   @Override
@@ -230,6 +235,21 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** The compacted revision, below which reads are refused; 0 if nothing was compacted. */
   public long compactedRevision() {
     return position.compactedRevision;
+  }
+
+  /** Whether compacted versions wait for further {@link Command.Compact} entries. Any thread. */
+  public boolean isSweeping() {
+    return sweptRevision != Long.MAX_VALUE;
+  }
+
+  /** Whether the compaction at this revision, which is applied, has dropped all. Any thread. */
+  public boolean hasSwept(long revision) {
+    return revision <= sweptRevision;
+  }
+
+  /** How many changes of keys this machine has applied since it was opened. */
+  public long changesMade() {
+    return keyspace.changesMade();
   }
 
   /** The compacted revision with which this state came from etcd, or 0. Thread-safe. */
@@ -392,16 +412,18 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   @Override
   public void preview(List<Entry> entries) {
-    for (DecodedEntry entry : DecodedEntry.allOf(entries, RequestLimits.CEILING)) {
-      if (entry.request() instanceof Request request) {
-        leasesAhead.add(request.command());
+    for (Entry entry : entries) {
+      if (DecodedEntry.of(entry, RequestLimits.CEILING).request() instanceof Request request) {
+        leasesAhead.add(request.command(), entry.id().index());
       }
     }
   }
 
-  /** Whether an entry of the {@link #preview} may change the answer to a renewal of this lease. */
-  public boolean mayChangeSoon(long lease) {
-    return leasesAhead.concern(lease, ownership.lease(lease) != null);
+  /** Whether an entry of the {@link #preview} may change the answer to this renewal. */
+  public boolean mayChangeSoon(Caller caller, Collection<Long> leases) {
+
+    return leasesAhead.concern(caller, policy())
+        || leases.stream().anyMatch(lease -> leasesAhead.concern(lease, ownership.leases()));
   }
 
   /** The leases and locks. */
@@ -464,7 +486,8 @@ public final class KvStateMachine implements StateMachine<Outcome> {
 
   /**
    * An outcome is final once the store is flushed, or the log is durable up to its entry. Stops
-   * early if the changes or answers exceed the memory for one call.
+   * early if the changes or answers exceed the memory for one call, and before and after long work,
+   * so that other entries have their answers without waiting for it.
    */
   @Override
   public List<Outcome> apply(List<Entry> entries) {
@@ -474,7 +497,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   @Override
   public List<Outcome> apply(List<Entry> entries, Runnable meanwhile) {
     pieces.meanwhile(meanwhile);
-    leasesAhead.clear();
+
     beforeCall = progress();
     List<Outcome> outcomes = new ArrayList<>(entries.size());
     RequestLimits sizes = RequestLimits.atLevel(featureLevel());
@@ -483,7 +506,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     answeredBytes = 0;
     outline = null;
     for (int i = 0; i < entries.size() && outline == null; i++) {
-      if (Math.max(answeredBytes, batch.bytes() + fences.changedBytes()) >= MOST_AT_ONCE_BYTES) {
+      if (Math.max(answeredBytes, batch.bytes() + fences.changedBytes()) >= MOST_AT_ONCE_BYTES
+          || pieces.isLong()
+          || (i > 0 && mayBeLong(decoded.get(i).request()))) {
         break;
       }
       Entry entry = entries.get(i);
@@ -501,7 +526,31 @@ public final class KvStateMachine implements StateMachine<Outcome> {
       writeOut();
     }
     beforeCall = null;
+    leasesAhead.applied(position.appliedIndex);
+    publishSweep();
     return outcomes;
+  }
+
+  /** Whether it may pass any number of keys. */
+  private boolean mayBeLong(@Nullable Request request) {
+    return request != null
+        && switch (request.command()) {
+          case Command.Write write ->
+              !request.room().equals(Request.Room.NONE) && write.root().hasRanges();
+          case Command.RevokeLease revoke -> ownership.leases().isWide(revoke.lease());
+          case Command.ExpireLeases expire ->
+              expire.leases().stream().anyMatch(each -> ownership.leases().isWide(each.lease()));
+          case Command.EndHoldings _ -> true;
+          default -> false;
+        };
+  }
+
+  private boolean sweepsInSteps() {
+    return featureLevel() >= FeatureLevel.SWEEP_IN_STEPS;
+  }
+
+  private void publishSweep() {
+    sweptRevision = position.isSweeping() ? position.sweptRevision : Long.MAX_VALUE;
   }
 
   private Outcome apply(Entry entry, DecodedEntry decoded) {
@@ -538,7 +587,9 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     position.lastHlc = hlc;
     position.appliedIndex = entry.id().index();
     position.appliedTerm = entry.id().term();
-    if (position.isSweeping()) {
+    if (sweepsInSteps() && outcome instanceof Outcome.Compacted && decoded.isCompaction()) {
+      sweep.step(batch);
+    } else if (position.isSweeping() && !sweepsInSteps()) {
       // Write the decision first, so that an interrupted sweep is noticed and continues.
       writeOut();
       sweep.run();
@@ -639,7 +690,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
             ? AnswerBudget.smallOrNothing(request.room())
             : AnswerBudget.of(request, answerBytes, bounds.rules());
     Outcome outcome = executor.run(request, batch, at, hlc, answer);
-    answeredBytes += answer.takenBytes();
+    answeredBytes += answer.heldBytes();
     if (answer.deferral().isDeferred() && !(outcome instanceof Outcome.Refused)) {
       outline = new Outline(outcome, answer.deferral().sources());
     }

@@ -8,6 +8,7 @@ import dev.palisade.kv.state.command.Shares;
 import dev.palisade.kv.state.fence.Fences;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.Revisions;
+import dev.palisade.kv.state.lease.ExpiryBudget;
 import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.lease.Leases;
@@ -32,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * the same command.
  */
 final class LeaseCommands {
-  /** How many keys cost as much as a place: both limits are reached at the same time. */
-  private static final long PLACE_COST = Limits.DELETED_KEYS / Limits.LEASE_PLACES;
 
   private final Leases leases;
   private final LeasedKeys leased;
@@ -171,17 +170,13 @@ final class LeaseCommands {
   /** If this command has no room for some of them, the leader proposes those again. */
   private int expire(List<Command.Expiring> expiring, Batch batch) {
     List<Lease> ended = new ArrayList<>(expiring.size());
-    long attached = 0;
-    long keyBytes = 0;
+    ExpiryBudget budget = new ExpiryBudget();
     for (Command.Expiring each : expiring) {
       Lease lease = leases.find(each.lease());
       if (lease == null || lease.renewals != each.renewals()) {
         continue;
       }
-      attached += lease.keys + PLACE_COST * lease.placeCount();
-      keyBytes += lease.keyBytes;
-      boolean isTooMuch = attached > Limits.DELETED_KEYS || keyBytes > Limits.DELETED_KEY_BYTES;
-      if (isTooMuch && !ended.isEmpty()) {
+      if (!budget.take(lease)) {
         break;
       }
       ended.add(lease);
@@ -216,6 +211,7 @@ final class LeaseCommands {
 
   /** Ends leases; returns the newest revision before their locks are passed on. Keeps E2. */
   private long end(List<Lease> ended, Batch batch) {
+    ended.forEach(lease -> lease.isEnding = true);
     ended.forEach(lease -> keyspace.deleteKeysOf(lease, leased));
     boolean changes = keyspace.hasChanges();
     if (changes) {

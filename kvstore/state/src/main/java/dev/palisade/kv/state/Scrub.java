@@ -181,7 +181,8 @@ public final class Scrub {
       for (; history.valid(); history.next()) {
         byte[] key = history.key();
         byte[] row = history.value();
-        boolean isUnswept = Layout.revisionOfHistory(key) > sweptRevision;
+        boolean isUnswept =
+            Layout.subOfHistory(key) >= firstUnsweptOf(Layout.revisionOfHistory(key));
         unswept += isUnswept ? 1 : 0;
         ChangeRow.Superseded replaced = null;
         if (before != null && !Layout.isSameKey(before, key)) {
@@ -208,6 +209,16 @@ public final class Scrub {
           String.format(
               Locale.ROOT, "%d keys have a latest version, and %d are live", latest, live));
     }
+  }
+
+  /** The lowest sub-number of a revision that was not swept. */
+  private long firstUnsweptOf(long at) {
+    if (at <= sweptRevision) {
+      return Long.MAX_VALUE;
+    }
+    return position.sweptChanges > 0 && at == epochs.following(Math.max(sweptRevision, 1))
+        ? position.sweptChanges
+        : 0;
   }
 
   /** 1 if this version, the last of its key, is live. */
@@ -260,9 +271,13 @@ public final class Scrub {
             throw ChangeRow.missing(expected);
           }
           expected = epochs.following(at);
-          changed += changes.size();
-          named += changes.stream().filter(change -> change.superseded() != null).count();
-          addRevision(row, at, changes);
+          int from = (int) Math.min(firstUnsweptOf(at), changes.size());
+          changed += changes.size() - from;
+          named +=
+              changes.subList(from, changes.size()).stream()
+                  .filter(change -> change.superseded() != null)
+                  .count();
+          addRevision(row, at, changes, from);
         }
       }
     }
@@ -282,12 +297,12 @@ public final class Scrub {
     }
   }
 
-  private void addRevision(ChangeRow row, long at, List<ChangeRow.Change> changes) {
+  private void addRevision(ChangeRow row, long at, List<ChangeRow.Change> changes, int from) {
     if (changes.isEmpty()) {
       byte[] hlc = ChangeRow.timeline(row.hlcOf(at));
       hash.add(Layout.TIMELINE, Layout.key(Layout.TIMELINE, at), hlc);
     }
-    for (int sub = 0; sub < changes.size(); sub++) {
+    for (int sub = from; sub < changes.size(); sub++) {
       ChangeRow.Change change = changes.get(sub);
       byte[] key = Layout.historyKey(change.key(), at, sub);
       if (!looksUp) {

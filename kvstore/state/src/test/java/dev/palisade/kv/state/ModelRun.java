@@ -145,8 +145,9 @@ public final class ModelRun {
   private void applyRest() {
     while (machine.appliedIndex() < log.size()) {
       int from = (int) machine.appliedIndex();
-      int toExclusive = Math.min(log.size(), from + 1 + random.nextInt(10));
-      List<Outcome> outcomes = machine.apply(log.subList(from, toExclusive));
+      int offered = Math.min(log.size(), from + 1 + random.nextInt(10));
+      List<Outcome> outcomes = machine.apply(log.subList(from, offered));
+      int toExclusive = from + outcomes.size();
       for (int i = from; i < toExclusive; i++) {
         if (log.get(i).kind() == EntryKind.COMMAND) {
           Outcome outcome = outcomes.get(i - from);

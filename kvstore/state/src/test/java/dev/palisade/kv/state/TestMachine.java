@@ -103,7 +103,7 @@ public final class TestMachine {
     return outcome;
   }
 
-  /** All in one batch. */
+  /** All in one batch, unless the machine stops early. */
   public List<Outcome> runTogether(Command... commands) {
     List<Entry> entries = new ArrayList<>();
     long index = machine.appliedIndex();
@@ -111,7 +111,10 @@ public final class TestMachine {
       index++;
       entries.add(entry(index, 1_000 * index, new Request(null, command)));
     }
-    List<Outcome> outcomes = machine.apply(entries);
+    List<Outcome> outcomes = new ArrayList<>();
+    while (outcomes.size() < entries.size()) {
+      outcomes.addAll(machine.apply(entries.subList(outcomes.size(), entries.size())));
+    }
     assertThat(machine.stateHash()).isEqualTo(machine.recomputeHash());
     return outcomes;
   }

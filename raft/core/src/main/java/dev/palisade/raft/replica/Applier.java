@@ -40,6 +40,8 @@ public final class Applier<R> {
   /** One turn applies about this many bytes, so that reads do not have to wait long. */
   private static final int MAX_BATCH_BYTES = 1 << 20;
 
+  private static final int MIN_BATCH_BYTES = 4 << 10;
+
   /**
    * The objects that follow what is applied.
    *
@@ -67,6 +69,9 @@ public final class Applier<R> {
 
   /** During a long entry, the waiting reads are searched this often. */
   private static final long OVERTAKE_NANOS = 5_000_000;
+
+  /** So many batches are previewed at a time, so that the applier also makes progress. */
+  private static final int PREVIEWED_AT_ONCE = 16;
 
   /**
    * A read and the index that must be applied before it.
@@ -108,6 +113,9 @@ public final class Applier<R> {
   private long sweptNanos;
   private long overtakenNanos;
   private long previewedIndex;
+
+  /** It falls while the state machine stops early, because the rest of a batch is read again. */
+  private int batchBytes = MAX_BATCH_BYTES;
 
   private volatile BooleanSupplier isWatched = () -> false;
   private volatile boolean hasAsOfReads;
@@ -176,8 +184,12 @@ public final class Applier<R> {
    *     must stop
    */
   public boolean runOnce() throws IOException {
+    long committedBefore = committedIndex;
     boolean applied = restore() || applyBatch();
     boolean worked = serveReads() || applied;
+    if (appliedIndex < committedBefore) {
+      overtakeCommitted();
+    }
     if (worked) {
       turnEnded.run();
     }
@@ -268,6 +280,7 @@ public final class Applier<R> {
         snapshot.index());
     snapshotter.installed();
     judge.forget();
+    previewedIndex = 0;
     appliedIndex = snapshot.index();
     committedIndex = Math.max(committedIndex, appliedIndex);
     lastHlc = stateMachine.lastHlc();
@@ -283,7 +296,7 @@ public final class Applier<R> {
     }
     long beganNanos = time.monotonicNanos();
     EntryBatch batch =
-        wal.read(from, toExclusive, MAX_BATCH_BYTES)
+        wal.read(from, toExclusive, batchBytes)
             .orElseThrow(
                 () ->
                     new Invariant.Violation(
@@ -322,12 +335,18 @@ public final class Applier<R> {
         next - 1);
     appliedIndex = next - 1;
     wal.applied(appliedIndex);
-    snapshotter.applied(results.size(), batch.range(from, next).ids().totalStoredBytes());
+    count(results.size(), batch.range(from, next).ids().totalStoredBytes(), entries.size());
     times.record(time.monotonicNanos() - beganNanos);
     List<Entry> applied = entries.subList(0, results.size());
     pending.applied(applied, results);
     awaited.applied(applied, results);
     return true;
+  }
+
+  private void count(int applied, long bytes, int offered) {
+    snapshotter.applied(applied, bytes);
+    batchBytes =
+        Math.clamp(2 * (applied < offered ? bytes : batchBytes), MIN_BATCH_BYTES, MAX_BATCH_BYTES);
   }
 
   /** Applies some of the entries, from the first on, and hashes the state after each mark. */
@@ -358,7 +377,6 @@ public final class Applier<R> {
   }
 
   private List<R> applySome(List<Entry> entries) {
-    previewedIndex = appliedIndex;
     List<R> results = stateMachine.apply(entries, this::overtake);
     if (longSteps.isRunning()) {
       longSteps.ended(time.monotonicNanos());
@@ -381,13 +399,15 @@ public final class Applier<R> {
         serve(next, Asked.REPLICA);
       }
     }
-    if (reads.stream().anyMatch(each -> each.read().mayOvertake()) && preview()) {
-      servePreviewed();
-    }
+    overtakeCommitted();
     turnEnded.run();
   }
 
-  private void servePreviewed() {
+  private void overtakeCommitted() {
+    if (reads.stream().noneMatch(each -> each.read().mayOvertake())) {
+      return;
+    }
+    preview();
     for (Iterator<Waiting> each = reads.iterator(); each.hasNext(); ) {
       Waiting next = each.next();
       if (next.atIndex() <= previewedIndex && next.read().mayOvertake()) {
@@ -397,22 +417,23 @@ public final class Applier<R> {
     }
   }
 
-  /** Shows the state machine all committed entries; returns false if the log cannot give them. */
-  private boolean preview() {
-    for (long last = committedIndex; previewedIndex < last; ) {
+  /** Shows the state machine further committed entries, as far as the log can give them. */
+  private void preview() {
+    previewedIndex = Math.max(previewedIndex, appliedIndex);
+    long last = committedIndex;
+    for (int i = 0; i < PREVIEWED_AT_ONCE && previewedIndex < last; i++) {
       Optional<EntryBatch> batch;
       try {
         batch = wal.read(previewedIndex + 1, last + 1, MAX_BATCH_BYTES);
       } catch (IOException e) {
-        return false; // The turn that applies them reports it.
+        return; // The turn that applies them reports it.
       }
       if (batch.isEmpty()) {
-        return false;
+        return;
       }
       stateMachine.preview(EntryCodec.decodeAll(batch.get()));
       previewedIndex = batch.get().ids().toExclusive() - 1;
     }
-    return true;
   }
 
   private static boolean isOrdinary(EntryKind kind) {

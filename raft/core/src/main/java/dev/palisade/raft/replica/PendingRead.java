@@ -26,7 +26,8 @@ public interface PendingRead {
 
   /**
    * Whether none of the entries that the state machine has previewed can change its answer. Then it
-   * may become {@link #ready} in the middle of a long entry. The applying thread asks.
+   * may become {@link #ready} in the middle of a long entry, or of a backlog. The applying thread
+   * asks.
    */
   default boolean mayOvertake() {
     return false;

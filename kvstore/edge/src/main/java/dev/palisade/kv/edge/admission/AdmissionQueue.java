@@ -122,7 +122,7 @@ public final class AdmissionQueue {
     return best;
   }
 
-  /** Renewals overtake a long entry, so releases that wait for it must not keep them out. */
+  /** Renewals overtake a long entry, so the few that must wait for it do not keep them out. */
   private boolean hasRoom(WorkClass kind) {
     return pipeline.hasRoom(kind, 1)
         || (kind == WorkClass.RENEW && replica.applier().longSteps().isRunning());

@@ -200,7 +200,7 @@ public abstract class Connection {
     return use;
   }
 
-  /** What its operations of {@link WorkClass#RENEW} use. */
+  /** What its {@linkplain WorkClass#isUrgent urgent} operations use. */
   public final Use renewalUse() {
     return renewalUse;
   }

@@ -13,18 +13,20 @@ import dev.palisade.proto.kv.TxnRequest;
  * never waits for operations of clients.
  */
 public enum WorkClass {
-  /**
-   * Renewals, and operations that give something back. They are small, and a client whose renewal
-   * comes too late loses what it holds.
-   */
+  /** Renewals of leases. A client whose renewal comes too late loses what it holds. */
   RENEW(2),
+  /**
+   * Operations that give something back, and keep-alives of sessions. Unlike renewals, they wait
+   * for earlier entries.
+   */
+  RELEASE(2),
   WRITE(4),
   /** Reads of single keys and fences. */
   READ(3),
   /** Ranges, lists and compactions. */
   BULK(1);
 
-  /** The sum of all shares. */
+  /** The sum of the shares, without that of renewals: they write nothing, and come on top. */
   static final int SHARES = 10;
 
   /** Its part of the pipeline while others wait too, in tenths. */
@@ -34,10 +36,15 @@ public enum WorkClass {
     this.share = share;
   }
 
+  /** Whether its operations are small, and have room of their own on a node that is full. */
+  public boolean isUrgent() {
+    return this == RENEW || this == RELEASE;
+  }
+
   public static WorkClass of(Operation operation) {
     return switch (operation.getRequestCase()) {
-      case KEEP_ALIVE, RENEW_LEASES, RELEASE, CLOSE_SESSION, REVOKE_LEASE, LEAVE -> RENEW;
-      case FENCED_REVOKE -> RENEW;
+      case RENEW_LEASES -> RENEW;
+      case KEEP_ALIVE, RELEASE, CLOSE_SESSION, REVOKE_LEASE, FENCED_REVOKE, LEAVE -> RELEASE;
       case PUT,
           DELETE,
           GRANT,
@@ -82,7 +89,7 @@ public enum WorkClass {
             && txn.getComparesList().stream()
                 .allMatch(each -> each.getTarget() == Compare.Target.TOKEN)
             && txn.getFailureList().stream().allMatch(TxnOperation::hasGetFence);
-    return onlyReleases ? RENEW : WRITE;
+    return onlyReleases ? RELEASE : WRITE;
   }
 
   private static boolean isOfOneKey(RangeRequest range) {

@@ -61,7 +61,7 @@ public final class Calls {
   /**
    * Starts with nothing in flight.
    *
-   * @param renewals the room for operations of {@link WorkClass#RENEW}
+   * @param renewals the room for operations that are {@linkplain WorkClass#isUrgent urgent}
    * @param admission the room for all others
    */
   public Calls(
@@ -177,7 +177,7 @@ public final class Calls {
     Runnable release;
     if (deferredBytes.take(connection.hashCode(), bytes)) {
       release = () -> deferredBytes.giveBack(connection.hashCode(), bytes);
-    } else if (WorkClass.of(operation) == WorkClass.RENEW && renewals.admit(connection, bytes)) {
+    } else if (WorkClass.of(operation).isUrgent() && renewals.admit(connection, bytes)) {
       release = () -> renewals.release(connection, bytes);
     } else {
       return null;
@@ -306,7 +306,7 @@ public final class Calls {
 
   /** The room for operations of this class. */
   Admission admission(WorkClass kind) {
-    return kind == WorkClass.RENEW ? renewals : admission;
+    return kind.isUrgent() ? renewals : admission;
   }
 
   /** From now on the deadline of this operation is checked. */

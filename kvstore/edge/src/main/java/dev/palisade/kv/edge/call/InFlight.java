@@ -22,6 +22,7 @@ import dev.palisade.raft.replica.PendingProposal;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,8 @@ public abstract class InFlight implements QueuedOperation {
 
   private @Nullable AuditedOperation audited;
 
+  private @Nullable LongConsumer whenEnded;
+
   private boolean isInPipeline;
 
   /**
@@ -99,6 +102,15 @@ public abstract class InFlight implements QueuedOperation {
   public final void admitted(Operation operation, long arrivedAtNanos) {
     audited = calls.answers().auditedPartOf(operation);
     times = calls.answers().timesOf(operation, reply, arrivedAtNanos - postponedNanos);
+    entered();
+  }
+
+  /** It was admitted, so it will end. It may still have to wait before it {@link #start}s. */
+  protected void entered() {}
+
+  /** Tells this the time of its end. Call it before the operation is submitted. */
+  public final void whenEnded(LongConsumer listener) {
+    whenEnded = listener;
   }
 
   @Override
@@ -394,6 +406,9 @@ public abstract class InFlight implements QueuedOperation {
   /** Gives back the room that it took at its admission. Keeps O2. */
   protected void releaseRoom() {
     admission().release(reply.connection(), bytes);
+    if (whenEnded != null) {
+      whenEnded.accept(nowNanos());
+    }
   }
 
   /** Where it took room at its admission. */

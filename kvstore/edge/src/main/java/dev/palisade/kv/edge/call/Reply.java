@@ -70,7 +70,7 @@ public interface Reply {
 
   /** The same for this class. A client must not lose its leases because it reads large answers. */
   default boolean hasRoom(WorkClass kind, boolean isSmall) {
-    return kind == WorkClass.RENEW || hasRoom(isSmall);
+    return kind.isUrgent() || hasRoom(isSmall);
   }
 
   /** The connection of the caller. */

@@ -2,12 +2,14 @@ package dev.palisade.kv.edge.lease;
 
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Limits;
+import dev.palisade.kv.state.lease.ExpiryBudget;
 import dev.palisade.kv.state.lease.GrantOrder;
 import dev.palisade.kv.state.lease.LeaseView;
 import dev.palisade.kv.state.lock.Ownership;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,13 +27,15 @@ import org.jspecify.annotations.Nullable;
  * in the log the leader knew of.
  *
  * <p>T2: a lease that nobody renews ends, however often the leader changes. See {@link
- * #isInherited}.
+ * #isInherited}. Only a renewal of the lease itself or a new term moves its deadline.
+ *
+ * <p>T3: a lease does not end while its renewal waits at the leader. See {@link #hold}.
  */
 final class LeaseClock {
   /** How many leases it learns of in one turn, so that the applying thread can continue. */
   private static final int LEARNT_AT_ONCE = 10_000;
 
-  /** Shorter leases end before another election matters. */
+  /** Shorter leases get no checkpoint, unless they are {@link #isInherited}. */
   private static final long LEAST_CHECKPOINTED_MILLIS = 2_000;
 
   /**
@@ -42,6 +46,12 @@ final class LeaseClock {
 
   /** When a leader first notes how long an inherited lease lives. */
   private static final long FIRST_NOTE_MILLIS = 1_000;
+
+  /** If no leader lasts for that time, it is halved up to this often. */
+  private static final int MOST_HALVINGS = 6;
+
+  /** A write is slow for a lease if fewer than this many fit into its time to live. */
+  private static final int WRITES_IN_A_TTL = 10;
 
   /** After a full entry, this leaves time for other writes: at most 51,200 leases end a second. */
   private static final long PAUSE_NANOS = 20_000_000;
@@ -70,11 +80,23 @@ final class LeaseClock {
     /** If the lease is {@link #isInherited}, how long it lived at the election; otherwise 0. */
     long inheritedMillis;
 
+    /** If it is inherited, how long after the election the first checkpoint is due. */
+    long firstNoteMillis;
+
+    /** Whether its client has shown a sign of life in this term. */
+    boolean isHeard;
+
     /** An entry about this lease is in flight. */
     boolean isDecided;
 
     Timer(long lease) {
       this.lease = lease;
+    }
+
+    void heard(LeaseView view, long atNanos) {
+      deadlineNanos += Math.max(0, atNanos + nanos(view.ttlMillis()) - deadlineNanos);
+      inheritedMillis = 0;
+      isHeard = true;
     }
   }
 
@@ -88,6 +110,10 @@ final class LeaseClock {
 
   private long newestOrdinal;
   private boolean knowsAll = true;
+
+  // The slowest recent write, and when it no longer counts.
+  private long slowWriteNanos;
+  private long slowUntilNanos;
 
   /** Entries in flight; the next ones wait for them, so that writes have room. */
   private final AtomicInteger onTheirWay = new AtomicInteger();
@@ -130,8 +156,7 @@ final class LeaseClock {
       return false;
     }
     if (timer != null) { // Otherwise its time begins later.
-      timer.deadlineNanos = nowNanos + nanos(lease.ttlMillis());
-      timer.inheritedMillis = 0;
+      timer.heard(lease, nowNanos);
     }
     return true;
   }
@@ -147,14 +172,23 @@ final class LeaseClock {
     }
   }
 
-  /** For this long, renewals may have had to wait, so it does not count. */
-  void extend(Ownership state, long byNanos, long nowNanos) {
-    for (Timer timer : timers.values()) {
-      LeaseView lease = state.lease(timer.lease);
-      if (lease != null) {
-        long spentNanos = nowNanos + nanos(lease.ttlMillis()) - timer.deadlineNanos;
-        timer.deadlineNanos += Math.clamp(spentNanos, 0, byNanos);
-      }
+  /**
+   * A renewal that has no answer was here at this time. It needs no majority, because a lease may
+   * always last longer. Returns false if the time of the lease has not begun yet.
+   */
+  boolean hold(LeaseView lease, long atNanos) {
+    Timer timer = timers.get(lease.id());
+    if (timer != null) {
+      timer.heard(lease, atNanos);
+    }
+    return timer != null;
+  }
+
+  /** A write took this long, and so may a renewal that goes through the log. */
+  void writeTook(long nanos, long nowNanos) {
+    if (nanos >= slowWriteNanos || nowNanos - slowUntilNanos > 0) {
+      slowWriteNanos = nanos;
+      slowUntilNanos = nowNanos + WRITES_IN_A_TTL * nanos;
     }
   }
 
@@ -186,6 +220,12 @@ final class LeaseClock {
     }
     decided.clear();
     learn(state, nowNanos);
+    return takeDue(state, nowNanos);
+  }
+
+  /** The state ends leases by id, so it gets no more than fit: those that were due first. */
+  private List<Command> takeDue(Ownership state, long nowNanos) {
+    ExpiryBudget budget = new ExpiryBudget();
     List<Command.Expiring> expiring = new ArrayList<>();
     List<Command.Remaining> remaining = new ArrayList<>();
     while (decided.size() < Limits.LEASES_AT_ONCE) {
@@ -202,6 +242,10 @@ final class LeaseClock {
       follow(timer, lease, nowNanos);
       long leftNanos = timer.deadlineNanos - nowNanos;
       if (leftNanos <= 0) {
+        if (!budget.take(Objects.requireNonNull(state.leases().find(lease.id())))) {
+          queue.add(timer);
+          break;
+        }
         expiring.add(new Command.Expiring(lease.id(), lease.renewals()));
         decided(timer);
       } else if (leftNanos <= nanos(notedAtMillis(state, lease, timer))) {
@@ -254,6 +298,10 @@ final class LeaseClock {
       timer.renewals = lease.renewals();
       timer.deadlineNanos = nowNanos + nanos(lease.remainingMillis());
       timer.inheritedMillis = isInherited(lease) ? lease.remainingMillis() : 0;
+      timer.firstNoteMillis =
+          FIRST_NOTE_MILLIS
+              >> Math.clamp((term - lease.term()) / SILENT_TERMS - 1, 0, MOST_HALVINGS);
+      timer.isHeard = lease.term() == term;
       timers.put(lease.id(), timer);
       plan(timer, nextLook(state, lease, timer));
       newestOrdinal = each.ordinal();
@@ -280,8 +328,7 @@ final class LeaseClock {
    * that is gone. A lease with a checkpoint costs nothing more: its renewals are in the log anyway.
    */
   private boolean isInherited(LeaseView lease) {
-    return lease.ttlMillis() >= LEAST_CHECKPOINTED_MILLIS
-        && lease.term() < term
+    return lease.term() < term
         && (lease.remainingMillis() < lease.ttlMillis() || term - lease.term() >= SILENT_TERMS);
   }
 
@@ -289,8 +336,7 @@ final class LeaseClock {
   private static void follow(Timer timer, LeaseView lease, long nowNanos) {
     if (timer.renewals != lease.renewals()) {
       timer.renewals = lease.renewals();
-      timer.deadlineNanos = nowNanos + nanos(lease.ttlMillis());
-      timer.inheritedMillis = 0;
+      timer.heard(lease, nowNanos);
     }
   }
 
@@ -298,8 +344,16 @@ final class LeaseClock {
    * The remaining time at which the next checkpoint is due; 0 if there is none before the end. The
    * one after half of the time keeps later leaders from restarting the full time. The one after two
    * thirds lets locks skip the client if it waits.
+   *
+   * <p>While writes are slow, a client that lived in this term gets none: its next renewal would
+   * have to go through the log, and the answer might come too late.
    */
-  private static long notedAtMillis(Ownership state, LeaseView lease, Timer timer) {
+  private long notedAtMillis(Ownership state, LeaseView lease, Timer timer) {
+    if (timer.isHeard
+        && lease.remainingMillis() == lease.ttlMillis()
+        && slowWriteNanos > nanos(lease.ttlMillis()) / WRITES_IN_A_TTL) {
+      return 0;
+    }
     return Math.max(nextNoteMillis(timer, lease), regularNoteMillis(state, lease));
   }
 
@@ -311,7 +365,7 @@ final class LeaseClock {
     long notedMillis = timer.inheritedMillis - lease.remainingMillis();
     return timer.inheritedMillis == 0
         ? 0
-        : Math.max(0, timer.inheritedMillis - Math.max(FIRST_NOTE_MILLIS, 2 * notedMillis));
+        : Math.max(0, timer.inheritedMillis - Math.max(timer.firstNoteMillis, 2 * notedMillis));
   }
 
   private static long regularNoteMillis(Ownership state, LeaseView lease) {
@@ -324,7 +378,7 @@ final class LeaseClock {
     return state.isWaiting(lease.id()) ? lease.ttlMillis() / 3 - 1 : 0;
   }
 
-  private static long nextLook(Ownership state, LeaseView lease, Timer timer) {
+  private long nextLook(Ownership state, LeaseView lease, Timer timer) {
     return timer.deadlineNanos - nanos(notedAtMillis(state, lease, timer));
   }
 

@@ -25,13 +25,11 @@ public final class Leases {
   private static final long DEADLINE_NANOS = 1_000_000_000;
 
   private final LeaseClock clock = new LeaseClock();
+  private final UnansweredRenewals unanswered = new UnansweredRenewals();
   private final Reads reads;
   private final Replica<Outcome> replica;
   private final Supplier<KvStateMachine> state;
   private final Leadership leadership;
-
-  /** How much of the applier's long steps the leases have been given back. */
-  private volatile long extendedNanos;
 
   public Leases(
       Reads reads,
@@ -50,7 +48,7 @@ public final class Leases {
    * @throws IllegalArgumentException if it names too many
    */
   public Reading renewal(Operation operation, Arrival arrival) {
-    return new Renewal(operation, arrival, reads, clock, replica);
+    return new Renewal(operation, arrival, reads, clock, unanswered, replica);
   }
 
   /** The operation that reads one lease, or lists them. Any thread. */
@@ -60,15 +58,24 @@ public final class Leases {
 
   /** A lease was granted: its time begins now. */
   public void granted(long nowNanos) {
-    extend(nowNanos);
     clock.granted(state.get().ownership(), leadership.leadingTerm(), nowNanos);
+  }
+
+  /** A write took this long from its begin to its outcome. */
+  public void writeTook(long nanos, long nowNanos) {
+    clock.writeTook(nanos, nowNanos);
+  }
+
+  /** Call it every few milliseconds, in every role. Any thread. */
+  public void tick() {
+    unanswered.prune(leadership.isHere() && !state.get().ownership().hasNoLeases());
   }
 
   /** Whether {@link #proposeWhatIsDue} has something to do. Any thread. */
   public boolean isDue(long leadingTerm, long nowNanos) {
     Ownership ownership = state.get().ownership();
     return !ownership.hasNoLeases()
-        && (longStepNanos() != extendedNanos
+        && (unanswered.hasFailed()
             || clock.isDue(leadingTerm, nowNanos, ownership.hasLocksToPassOn()));
   }
 
@@ -78,7 +85,7 @@ public final class Leases {
    * @param leadingTerm the term in which this node led when this turn was requested
    */
   public void proposeWhatIsDue(long leadingTerm, long nowNanos) {
-    extend(nowNanos);
+    unanswered.holdLeases(nowNanos);
     List<PendingProposal<Outcome>> proposals = new ArrayList<>(2);
     for (Command command : clock.decide(state.get().ownership(), leadingTerm, nowNanos)) {
       proposals.add(new InternalCommand(command, nowNanos + DEADLINE_NANOS, clock::ended));
@@ -86,17 +93,5 @@ public final class Leases {
     if (!proposals.isEmpty()) {
       replica.propose(proposals);
     }
-  }
-
-  private void extend(long nowNanos) {
-    long total = longStepNanos();
-    if (total != extendedNanos) {
-      clock.extend(state.get().ownership(), total - extendedNanos, nowNanos);
-      extendedNanos = total;
-    }
-  }
-
-  private long longStepNanos() {
-    return replica.applier().longSteps().totalNanos();
   }
 }

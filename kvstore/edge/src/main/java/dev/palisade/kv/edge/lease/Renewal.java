@@ -34,6 +34,7 @@ import java.util.TreeSet;
  */
 final class Renewal extends Reading implements PendingProposal<Outcome> {
   private final LeaseClock clock;
+  private final UnansweredRenewals unanswered;
   private final Replica<Outcome> replica;
   private final TreeSet<Long> leases;
 
@@ -43,6 +44,8 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   private final RenewLeasesResponse.Builder response = RenewLeasesResponse.newBuilder();
   private final TreeMap<Long, Long> ttlMillis = new TreeMap<>();
   private ByteBuffer payload = ByteBuffer.allocate(0);
+  private long nextHoldNanos;
+  private volatile boolean isRecorded;
 
   /**
    * @throws IllegalArgumentException if it names too many leases
@@ -52,9 +55,12 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
       Arrival arrival,
       Reads reads,
       LeaseClock clock,
+      UnansweredRenewals unanswered,
       Replica<Outcome> replica) {
     super(operation, arrival, reads);
     this.clock = clock;
+    this.unanswered = unanswered;
+    nextHoldNanos = arrival.nowNanos();
     this.replica = replica;
     int count = operation.getRenewLeases().getLeasesCount();
     if (count > Limits.LEASES_AT_ONCE) {
@@ -75,7 +81,38 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
 
   @Override
   public boolean mayOvertake() {
-    return leases.stream().noneMatch(state()::mayChangeSoon);
+    return !state().mayChangeSoon(state().policy().callerOf(proof()), leases);
+  }
+
+  @Override
+  protected void entered() {
+    unanswered.add(this);
+  }
+
+  int size() {
+    return leases.size();
+  }
+
+  /** Whether the clock has counted it for all of its leases. Any thread. */
+  boolean isRecorded() {
+    return isRecorded;
+  }
+
+  /** Gives its leases their time from now on, or from its arrival if it has failed. Keeps T3. */
+  void hold(long nowNanos) {
+    if (nowNanos - nextHoldNanos < 0 || denial() != null) {
+      return;
+    }
+    long fromNanos = hasEnded() ? arrivedNanos() : nowNanos;
+    long heldMillis = Limits.MOST_TTL_MILLIS;
+    for (long id : leases) {
+      LeaseView lease = state().ownership().lease(id);
+      heldMillis =
+          lease != null && clock.hold(lease, fromNanos)
+              ? Math.min(heldMillis, lease.ttlMillis())
+              : 0;
+    }
+    nextHoldNanos = nowNanos + heldMillis * 1_000_000 / 4;
   }
 
   @Override
@@ -110,6 +147,7 @@ final class Renewal extends Reading implements PendingProposal<Outcome> {
   }
 
   private void answer() {
+    isRecorded = true;
     TreeSet<Long> ended = new TreeSet<>(response.getEndedList());
     for (long id : listed) {
       response.addTtlMillis(ended.contains(id) ? 0 : ttlMillis.getOrDefault(id, 0L));

@@ -53,6 +53,7 @@ public final class LeaseAndLockRounds {
   }
 
   public void tick(long nowNanos) {
+    leases.tick();
     long term = leadership.leadingTerm();
     if (isDue(term, nowNanos) && isWaiting.compareAndSet(false, true)) {
       Runnable missed = () -> isWaiting.set(false);

@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.session;
 
+import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.Reading;
 import dev.palisade.kv.edge.call.Reads;
@@ -29,13 +30,19 @@ public final class KeepAlive extends Reading {
   }
 
   @Override
+  protected void entered() {
+    Policy policy = state().policy();
+    sessions.heard(session, this, policy.callerOf(proof()), policy);
+  }
+
+  @Override
   protected void read() {
     boolean isOpen = state().hasSession(session);
     if (!claim()) {
       return;
     }
     if (isOpen) {
-      sessions.heard(session, nowNanos());
+
       sessions.answers().acknowledged(state(), session, acknowledgedBelow);
       acknowledge(Result.newBuilder().setKeepAlive(KeepAliveResponse.getDefaultInstance()));
     } else {

@@ -1,5 +1,8 @@
 package dev.palisade.kv.edge.session;
 
+import dev.palisade.kv.access.Caller;
+import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.edge.call.InFlight;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.raft.Invariant;
@@ -8,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * On the leader, tracks when each session's client last sent anything, and proposes to expire
@@ -15,9 +19,26 @@ import java.util.concurrent.ConcurrentHashMap;
  * all replicas agree on it. A new leader gives every session its full time again. Thread-safe.
  */
 public final class SessionExpiry {
-  private final Map<Long, Long> heardNanos = new ConcurrentHashMap<>();
+  /** The calls of one session. */
+  private static final class Activity {
+    final String owner;
+    final AtomicInteger inFlight = new AtomicInteger();
+    volatile long heardNanos;
 
-  /** The sessions in {@code heardNanos}, which has no stable order itself. */
+    Activity(String owner, long nowNanos) {
+      this.owner = owner;
+      heardNanos = nowNanos;
+    }
+
+    void ended(long nowNanos) {
+      heardNanos = nowNanos;
+      inFlight.decrementAndGet();
+    }
+  }
+
+  private final Map<Long, Activity> activities = new ConcurrentHashMap<>();
+
+  /** The sessions in {@code activities}, which has no stable order itself. */
   private TreeSet<Long> noted = new TreeSet<>();
 
   private long notedTerm;
@@ -30,10 +51,18 @@ public final class SessionExpiry {
   }
 
   /**
-   * The session's client sent something. Ignores sessions that {@link #silent} has not seen yet.
+   * A call of a session was admitted; the session is not silent until the call ends. Ignores
+   * callers that may not use it, and sessions that {@link #silent} has not seen yet.
    */
-  public void heard(long session, long nowNanos) {
-    heardNanos.replace(session, nowNanos);
+  public void heard(long session, InFlight call, Caller caller, Policy policy) {
+    Activity activity = activities.get(session);
+    if (activity != null
+        && (!policy.isEnforced()
+            || activity.owner.isEmpty()
+            || activity.owner.equals(caller.owner()))) {
+      activity.inFlight.incrementAndGet();
+      call.whenEnded(activity::ended);
+    }
   }
 
   /**
@@ -47,7 +76,7 @@ public final class SessionExpiry {
     Invariant.check(
         term >= notedTerm, "X2: terms of leadership never fall: %d after %d", term, notedTerm);
     if (term != notedTerm) {
-      heardNanos.clear();
+      activities.clear();
       noted.clear();
       notedTerm = term;
     }
@@ -57,29 +86,20 @@ public final class SessionExpiry {
     for (SessionView session : sessions) {
       ended.remove(session.id());
       noted.add(session.id());
-      long heard = heardNanos.computeIfAbsent(session.id(), _ -> nowNanos);
+      Activity activity =
+          activities.computeIfAbsent(session.id(), _ -> new Activity(session.owner(), nowNanos));
+      long heard = activity.inFlight.get() > 0 ? nowNanos : activity.heardNanos;
       if (nowNanos - heard > session.ttlMillis() * 1_000_000
           && silent.size() < Limits.EXPIRED_SESSIONS) {
         silent.add(session.id());
       }
     }
-    ended.forEach(heardNanos::remove);
+    ended.forEach(activities::remove);
     Invariant.check(
-        heardNanos.size() == noted.size(),
+        activities.size() == noted.size(),
         "X1: each session of the state has one time: %d times, %d sessions",
-        heardNanos.size(),
+        activities.size(),
         noted.size());
     return silent;
-  }
-
-  /**
-   * For this long, signs of life may have had to wait, so it does not count. As {@link #silent},
-   * one caller at a time.
-   */
-  public void extend(long byNanos, long nowNanos) {
-    for (long session : noted) {
-      heardNanos.computeIfPresent(
-          session, (_, heard) -> heard + Math.clamp(nowNanos - heard, 0, byNanos));
-    }
   }
 }

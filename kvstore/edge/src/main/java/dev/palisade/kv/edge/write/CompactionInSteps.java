@@ -7,6 +7,7 @@ import dev.palisade.kv.state.auth.Needs;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.Invariant;
 import dev.palisade.raft.replica.Replica;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.function.Supplier;
  * Splits a client's compaction into steps. Each drops a few revisions, so that later writes wait
  * for some milliseconds and not until everything is dropped. It takes no step for a command that
  * the state would refuse. If the command fails after a step, its outcome is unknown.
+ *
+ * <p>From {@link FeatureLevel#SWEEP_IN_STEPS} on it only finds the revision; see {@link
+ * SweepSteps}.
  */
 final class CompactionInSteps {
   private final Replica<Outcome> replica;
@@ -76,7 +80,8 @@ final class CompactionInSteps {
         reached);
     boolean isStuck = compacted == reached;
     reached = compacted;
-    if (isStuck
+    if (machine.featureLevel() >= FeatureLevel.SWEEP_IN_STEPS
+        || isStuck
         || wouldNotRun(machine)
         || machine.ordinalOf(revision) - from <= HistoryCompaction.MOST_AT_ONCE) {
       finish();

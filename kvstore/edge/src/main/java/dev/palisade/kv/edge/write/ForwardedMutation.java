@@ -137,6 +137,15 @@ final class ForwardedMutation extends ForwardedOperation {
         return;
       }
       times().applied(nowNanos());
+      if (outcome instanceof Outcome.Compacted(var revision)) {
+        mutations.sweep().answer(revision, nowNanos(), deadlineNanos(), () -> send(outcome));
+      } else {
+        send(outcome);
+      }
+      mutations.answerLockWaiters();
+    }
+
+    private void send(Outcome outcome) {
       if (claim()) {
         Result.Builder result = Result.newBuilder();
         WireOutcomes.write(outcome, result);
@@ -147,7 +156,6 @@ final class ForwardedMutation extends ForwardedOperation {
         attempt.confirm();
         acknowledge(result);
       }
-      mutations.answerLockWaiters();
     }
 
     @Override

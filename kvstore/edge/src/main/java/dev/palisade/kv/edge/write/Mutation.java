@@ -178,17 +178,27 @@ final class Mutation extends InFlight implements PendingProposal<Outcome> {
     }
     unreserve();
     leavePipeline();
-    times().applied(nowNanos());
+    long now = nowNanos();
+    times().applied(now);
+    mutations.took(now - times().begunNanos(), now);
+    if (outcome instanceof Outcome.Compacted(var revision)) {
+      mutations.sweep().answer(revision, now, deadlineNanos(), () -> send(outcome));
+    } else {
+      send(outcome);
+    }
+    if (outcome instanceof Outcome.LeaseGranted) {
+      mutations.leaseGranted(nowNanos());
+    }
+    mutations.answerLockWaiters();
+  }
+
+  private void send(Outcome outcome) {
     if (claim()) {
       Result.Builder result = Result.newBuilder();
       WireOutcomes.write(outcome, result);
       mutations.attachPairs(outcome, inPieces());
       acknowledge(result);
     }
-    if (outcome instanceof Outcome.LeaseGranted) {
-      mutations.leaseGranted(nowNanos());
-    }
-    mutations.answerLockWaiters();
   }
 
   /** The first proposal changed nothing; this one allows an answer of any length. */

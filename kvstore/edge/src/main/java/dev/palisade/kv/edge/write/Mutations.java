@@ -27,13 +27,16 @@ public final class Mutations {
   private final AnswerMemory memory;
   private final Leases leases;
   private final LockWaiters lockWaiters;
+  private final SweepSteps sweep;
 
   public Mutations(
       Replica<Outcome> replica,
       Supplier<KvStateMachine> state,
       AnswerMemory memory,
       Leases leases,
-      LockWaiters lockWaiters) {
+      LockWaiters lockWaiters,
+      SweepSteps sweep) {
+    this.sweep = sweep;
     this.replica = replica;
     this.state = state;
     this.memory = memory;
@@ -60,6 +63,10 @@ public final class Mutations {
     return new CompactionInSteps(replica, state, request, keep, last);
   }
 
+  SweepSteps sweep() {
+    return sweep;
+  }
+
   void propose(Mutation mutation) {
     replica.propose(List.of(mutation));
   }
@@ -71,10 +78,11 @@ public final class Mutations {
 
   /**
    * Gives the caller a view with the pairs that an outcome has left out. Only for the applying
-   * thread.
+   * thread, unless it is that of a compaction.
    */
   void attachPairs(Outcome outcome, Reply.@Nullable InPieces caller) {
-    List<PairSource> sources = state.get().leftOutOf(outcome);
+    List<PairSource> sources =
+        outcome instanceof Outcome.Compacted ? null : state.get().leftOutOf(outcome);
     if (sources != null && caller != null) {
       caller.attach(state.get().view(), sources);
     }
@@ -87,6 +95,11 @@ public final class Mutations {
   /** Whether this error is a denial that kept the caller from the answer to an earlier attempt. */
   boolean hidesAnswer(Error error, Request.@Nullable Once once) {
     return Recheck.hidesAnswer(error, once, state.get());
+  }
+
+  /** A mutation took this long from its begin to its outcome. Only for the applying thread. */
+  void took(long nanos, long nowNanos) {
+    leases.writeTook(nanos, nowNanos);
   }
 
   /** A mutation granted a lease, whose time begins now. Only for the applying thread. */

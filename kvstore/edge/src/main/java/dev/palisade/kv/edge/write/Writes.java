@@ -131,12 +131,12 @@ public final class Writes {
     if (eviction != null) {
       arrival.reply().connection().announce(eviction);
     }
-    Request.Once once = request.once();
-    if (once != null) {
-      sessions.heard(once.session(), arrival.nowNanos());
-    }
     Mutation mutation = new Mutation(operation, plan, arrival, calls, mutations);
     mutation.admitted(operation, arrival.nowNanos());
+    Request.Once once = request.once();
+    if (once != null) {
+      sessions.heard(once.session(), mutation, request.caller(), state.get().policy());
+    }
     if (mayAnswerLong(plan) && arrival.reply().ofFollower() == null && !mutation.reserve()) {
       return;
     }

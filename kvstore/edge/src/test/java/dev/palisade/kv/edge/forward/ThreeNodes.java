@@ -179,6 +179,7 @@ final class ThreeNodes implements TimeSource {
     final List<AuditedAction> audited = new ArrayList<>();
     boolean isUp = true;
     boolean applies = true;
+    boolean syncs = true;
     boolean forwards = true;
 
     /** Which of its messages of Raft arrive. */
@@ -257,7 +258,7 @@ final class ThreeNodes implements TimeSource {
     private boolean turn() {
       try {
         boolean worked = replica.runOnce();
-        worked |= replica.logWriter().runOnce();
+        worked |= syncs && replica.logWriter().runOnce();
         worked |= applies && replica.applier().runOnce();
         for (Runnable work = forClients.poll(); work != null; work = forClients.poll()) {
           work.run();

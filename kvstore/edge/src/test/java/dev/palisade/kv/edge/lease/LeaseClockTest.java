@@ -14,6 +14,7 @@ import dev.palisade.raft.EntryKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseClockTest {
@@ -72,6 +73,18 @@ class LeaseClockTest {
 
     assertThat(nowMillis).isGreaterThanOrEqualTo(TTL_MILLIS);
     assertThat(decided).isLessThanOrEqualTo((int) (nowMillis / 1_000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1900, 1500", "5000, 300"})
+  void itAlsoEndsIfTheLeaseOrEveryTermIsShort(long ttlMillis, long leadsMillis) {
+    apply(new Request(null, new Command.GrantLease(ttlMillis)), 1);
+
+    for (long term = 1; machine.ownership().lease(1) != null; term++) {
+      lead(term, leadsMillis, 0);
+      assertThat(nowMillis).isLessThan(20 * ttlMillis);
+    }
+    assertThat(nowMillis).isGreaterThanOrEqualTo(ttlMillis);
   }
 
   @Test

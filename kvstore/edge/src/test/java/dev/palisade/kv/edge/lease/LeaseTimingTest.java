@@ -79,6 +79,21 @@ class LeaseTimingTest {
   }
 
   @Test
+  void aLargeLeaseWithALowerIdDoesNotDisplaceOneThatWasDueBefore() {
+    long large = grant(1_500);
+    long first = grant(1_000);
+    for (int i = 0; i < 1_200; i++) {
+      byte[] key = TestMachine.bytes("k".repeat(1_000) + i);
+      apply(new Command.Put(key, new byte[0], List.of(), false, i < 1_000 ? large : first));
+    }
+    nowMillis = 1_999;
+
+    passTo(3_000);
+
+    assertThat(written).containsExactly("2000: 2 ends", "2001: 1 ends");
+  }
+
+  @Test
   void aRenewalGivesALeaseItsFullTimeFromThatMoment() {
     long lease = grant(9_000);
     passTo(3_000);

@@ -7,6 +7,7 @@ import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.state.Progress;
+import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.FeatureLevel;
 import java.io.IOException;
@@ -28,6 +29,7 @@ class LeasesBesideWideDeletionsTest {
     }
     send(0, "grant_lease {lease: 7 ttl_millis: 5000}");
     send(0, "grant_lease {lease: 8 ttl_millis: 5000}");
+    send(0, "open_session {ttl_millis: 5000}");
     send(0, "open_session {ttl_millis: 5000}");
     node.pass(1_200);
     client.results.clear();
@@ -73,15 +75,19 @@ class LeasesBesideWideDeletionsTest {
   }
 
   @Test
-  void itsTimeCountsNeitherForLeasesNorForSessions() throws IOException {
+  void itsTimeCountsOnlyForClientsThatAreSilent() throws IOException {
+    long session = node.sessions().getFirst().id();
+    send(2, "keep_alive {session: %d} timeout_millis: 60000".formatted(session));
     long began = node.monotonicNanos();
     node.applySlowly(150);
     assertThat(node.monotonicNanos() - began).isGreaterThan(7_000_000_000L);
 
-    node.pass(1_100);
-    assertThat(node.ownership().leaseCount()).isEqualTo(2);
-    assertThat(node.sessions()).hasSize(1);
-    node.pass(5_000);
+    send(3, "renew_leases {leases: 7}");
+    node.pass(10);
+    assertThat(node.ownership().lease(7)).isNotNull();
+    assertThat(node.ownership().lease(8)).isNull();
+    assertThat(node.sessions()).extracting(SessionView::id).containsExactly(session);
+    node.pass(6_100);
     assertThat(node.ownership().leaseCount()).isZero();
     assertThat(node.sessions()).isEmpty();
   }

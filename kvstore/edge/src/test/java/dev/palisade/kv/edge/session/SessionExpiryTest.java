@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.state.session.SessionView;
 import dev.palisade.proto.kv.ErrorCode;
+import dev.palisade.proto.kv.Once;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,9 +40,25 @@ class SessionExpiryTest {
   }
 
   @Test
+  void aSessionLivesWhileItsWriteWaits() throws Exception {
+    OneNode node = OneNode.leading();
+    TestClient client = new TestClient(node);
+    client.send(openSession(1, 3_000));
+    node.pass(1_100);
+    Once.Builder once =
+        Once.newBuilder().setSession(node.sessions().getFirst().id()).setSequence(1);
+    client.send(TestClient.put(2, "k", "v").setOnce(once).setTimeoutMillis(20_000));
+
+    node.sleep(10_000);
+    node.pass(2_000);
+
+    assertThat(node.sessions()).hasSize(1);
+  }
+
+  @Test
   void inAnotherTermEverySessionHasItsFullTimeAgain() {
     SessionExpiry sessions = new SessionExpiry();
-    List<SessionView> all = List.of(new SessionView(7, 5_000, 7, 0, 0));
+    List<SessionView> all = List.of(new SessionView(7, 5_000, 7, 0, 0, ""));
 
     assertThat(sessions.silent(all, 1, 0)).isEmpty();
     assertThat(sessions.silent(all, 2, 6 * SECOND)).isEmpty();
@@ -52,7 +69,7 @@ class SessionExpiryTest {
   @Test
   void aSessionThatWasClosedIsForgotten() {
     SessionExpiry sessions = new SessionExpiry();
-    SessionView session = new SessionView(7, 5_000, 7, 0, 0);
+    SessionView session = new SessionView(7, 5_000, 7, 0, 0, "");
 
     assertThat(sessions.silent(List.of(session), 1, 0)).isEmpty();
     assertThat(sessions.silent(List.of(), 1, SECOND)).isEmpty();

@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.kv;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.state.store.Lineage;
 import dev.palisade.proto.etcd.CompactionResponse;
 import dev.palisade.proto.etcd.TxnRequest;
@@ -10,12 +11,18 @@ import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Compacts as etcd does. Its clients may watch from the compacted revision, so the store compacts
  * at the one before, and reads refuse that one too.
+ *
+ * @param isPhysical whether the answer waits until this node has dropped the versions, however long
+ *     that takes
  */
-record Compactions(EtcdNode node) {
+record Compactions(EtcdNode node, boolean isPhysical) {
+  private static final long LOOK_MILLIS = 100;
+
   /**
    * The store accepts a repeated compaction, so a read first brings this node up to date. It also
    * checks the caller's tokens.
@@ -43,14 +50,25 @@ record Compactions(EtcdNode node) {
         result -> {
           OptionalLong backup = lastOfBackupBefore(revision);
           if (!result.hasError()) {
-            answer(call);
+            answerOnceSwept(call, revision - 1);
           } else if (result.getError().getCode() == ErrorCode.INVALID && backup.isPresent()) {
             // A restore has skipped the revision before.
-            call.run(at(backup.getAsLong()), _ -> answer(call));
+            call.run(at(backup.getAsLong()), _ -> answerOnceSwept(call, backup.getAsLong()));
           } else {
             call.fail(result.getError());
           }
         });
+  }
+
+  private void answerOnceSwept(EtcdCall<CompactionResponse> call, long revision) {
+    if (!isPhysical || node.state().get().hasSwept(revision)) {
+      answer(call);
+      return;
+    }
+    Scheduler.Timer next =
+        node.clients()
+            .schedule(() -> answerOnceSwept(call, revision), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    call.whenOver(next::cancel);
   }
 
   private OptionalLong lastOfBackupBefore(long revision) {

@@ -70,7 +70,8 @@ public final class EtcdKv extends KVGrpc.KVImplBase {
   @Override
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> observer) {
     EtcdCall<CompactionResponse> call = new EtcdCall<>(node, observer);
-    KvRequests.refusing(call, () -> new Compactions(node).run(call, request.getRevision()));
+    KvRequests.refusing(
+        call, () -> new Compactions(node, request.getPhysical()).run(call, request.getRevision()));
   }
 
   /** Lets the call's answer leave in pieces if it is long; returns what sends it either way. */

@@ -3,6 +3,7 @@ package dev.palisade.kv.etcd.lease;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
+import dev.palisade.kv.etcd.call.Scheduler;
 import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.etcd.LeaseKeepAliveRequest;
 import dev.palisade.proto.etcd.LeaseKeepAliveResponse;
@@ -15,6 +16,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of renewals. Those that arrive while an operation runs share the next one, and all are
@@ -29,10 +32,18 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   /** How often a renewal is sent whose outcome a change of leader has left unknown. */
   private static final int MOST_ATTEMPTS = 3;
 
+  /** How long a renewal waits for the operation before it, until it is also sent ahead. */
+  private static final long PATIENCE_MILLIS = 250;
+
   private final EtcdNode node;
   private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
   private final EtcdCall<LeaseKeepAliveResponse> call;
   private final List<Long> waiting = new ArrayList<>();
+
+  /** How many of those were sent ahead. */
+  private int sentAhead;
+
+  private Scheduler.@Nullable Timer sendingAhead;
   private boolean isRenewing;
   private boolean hasLastRequest;
 
@@ -55,6 +66,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
       return;
     }
     call.outlastElections();
+    call.whenOver(this::stopSendingAhead);
     client.setOnReadyHandler(this::advance);
     client.request(Limits.LEASES_AT_ONCE);
   }
@@ -62,7 +74,30 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   @Override
   public void onNext(LeaseKeepAliveRequest request) {
     waiting.add(request.getID());
+    if (isRenewing && sendingAhead == null) {
+      sendingAhead =
+          node.clients().schedule(this::sendAhead, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
     advance();
+  }
+
+  /** The answers keep their order, but no lease may end because another one's renewal is slow. */
+  private void sendAhead() {
+    sendingAhead = null;
+    RenewLeasesRequest.Builder renewal =
+        RenewLeasesRequest.newBuilder()
+            .addAllLeases(waiting.subList(sentAhead, waiting.size()))
+            .setWithTtl(true);
+    sentAhead = waiting.size();
+    node.runDetached(call.caller(), Operation.newBuilder().setRenewLeases(renewal), _ -> {});
+  }
+
+  private void stopSendingAhead() {
+    if (sendingAhead != null) {
+      sendingAhead.cancel();
+      sendingAhead = null;
+    }
+    sentAhead = 0;
   }
 
   @Override
@@ -86,6 +121,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
       if (!waiting.isEmpty()) {
         List<Long> leases = List.copyOf(waiting);
         waiting.clear();
+        stopSendingAhead();
         isRenewing = true;
         renew(leases, 1, () -> renewed(leases.size()));
       }

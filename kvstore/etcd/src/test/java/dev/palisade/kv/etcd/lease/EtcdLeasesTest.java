@@ -101,6 +101,23 @@ class EtcdLeasesTest {
   }
 
   @Test
+  void aSlowRenewalEndsNoOtherLeaseOfItsStream() {
+    grant(7, 3);
+    grant(8, 2);
+    node.pass(1_600); // From now on, their renewals go through the log.
+    Renewals stream = new Renewals(node.channel());
+    node.letSync(false);
+
+    stream.renew(7);
+    stream.renew(8);
+    node.pass(600);
+    node.letSync(true);
+    node.await(() -> stream.answers.size() == 2);
+
+    assertThat(stream.answers).containsExactly("7 for 3", "8 for 2");
+  }
+
+  @Test
   void aLeaseOfAnotherUserEndsOnlyItsOwnRenewal() {
     TestUsers users = node.users();
     users.add("root");

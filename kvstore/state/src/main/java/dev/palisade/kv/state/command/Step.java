@@ -89,6 +89,23 @@ public sealed interface Step {
       return has(step -> step instanceof TakeFence || step instanceof ReleaseFence);
     }
 
+    /** Whether a step or a condition names more than a single key. */
+    public boolean hasRanges() {
+      return has(
+          step ->
+              switch (step) {
+                case Delete delete -> !Keys.isSingleKey(delete.range());
+                case Range range -> !Keys.isSingleKey(range.range().keys());
+                case Choice choice ->
+                    choice.conditions.stream()
+                        .anyMatch(
+                            each ->
+                                each instanceof Condition.OfKeys of
+                                    && !Keys.isSingleKey(of.keys()));
+                case Put _, Get _, OfFence _ -> false;
+              });
+    }
+
     boolean readsThePast() {
       return has(step -> step instanceof Range range && !(range.at instanceof Query.At.Newest));
     }

@@ -119,8 +119,8 @@ public final class AnswerBudget {
     return deferral;
   }
 
-  /** Sets what a command calls for each key, once it has passed so many that it takes long. */
-  void whenLong(Runnable action) {
+  /** Sets what a command calls for each key that it passes. */
+  void forEachKey(Runnable action) {
     passedKey = action;
   }
 
@@ -205,9 +205,7 @@ public final class AnswerBudget {
       return false;
     }
     leftKeys -= limitsWork() ? 1 : 0;
-    if (isLongCommand() && DEFERRED_KEYS - leftKeys > Limits.TXN_RANGE_KEYS) {
-      passedKey.run();
-    }
+    passedKey.run();
     return true;
   }
 

@@ -3,6 +3,7 @@ package dev.palisade.kv.state.keys;
 import dev.palisade.kv.state.command.MalformedPayloadException;
 import dev.palisade.kv.state.command.PayloadReader;
 import dev.palisade.kv.state.command.PayloadWriter;
+import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.RowDamage;
@@ -62,9 +63,10 @@ final class ChangeParts extends AbstractList<ChangeRow.Change> {
     return loaded.get(sub % perPart);
   }
 
-  void delete(PieceWriter pieces) {
-    for (int part = 0; part < Math.ceilDiv(size, perPart); part++) {
-      pieces.piece().delete(keyOf(revision, part));
+  /** Deletes the part that ends with this change, if there is one. */
+  void deletePartEndingAt(int sub, Batch batch) {
+    if (sub + 1 == size || (sub + 1) % perPart == 0) {
+      batch.delete(keyOf(revision, sub / perPart));
     }
   }
 

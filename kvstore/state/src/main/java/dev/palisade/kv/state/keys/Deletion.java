@@ -103,9 +103,8 @@ public final class Deletion {
     deleted++;
     deletedBytes += version.key().length;
     keyspace.quotas().add(version.key(), -Quota.bytesOf(version), growth);
-    if (keyspace.pieces().isWide(keysBefore + deleted, bytesBefore + deletedBytes)) {
-      keyspace.pieces().passedKey();
-    } else {
+    keyspace.pieces().passedKey();
+    if (!keyspace.pieces().isWide(keysBefore + deleted, bytesBefore + deletedBytes)) {
       found.add(version);
     }
     return true;
@@ -123,9 +122,7 @@ public final class Deletion {
   }
 
   private boolean answer(Version version) {
-    if (found.size() < deleted) {
-      keyspace.pieces().passedKey();
-    }
+    keyspace.pieces().passedKey();
     return budget.take(version)
         ? previous.add(keyspace.pairOf(version))
         : budget.takeDeferred(version, version.valueBytes());

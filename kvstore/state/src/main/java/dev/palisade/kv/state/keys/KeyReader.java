@@ -34,9 +34,7 @@ public final class KeyReader {
   /** For a log entry, which never pauses. */
   public KeyReader(Keyspace keyspace, RevisionHistory past, AnswerBudget budget) {
     this.budget = budget;
-    if (budget.deferral().isAllowed()) {
-      budget.whenLong(keyspace.pieces()::passedKey);
-    }
+    budget.forEachKey(keyspace.pieces().counter());
     source = new RangeCursor.Source(keyspace, past, budget, new ReadPace(), null);
   }
 

@@ -61,6 +61,7 @@ public final class Keyspace {
   /** What the wide deletions free of each quota. */
   private final TreeMap<byte[], Quotas.Growth> freed = new TreeMap<>(Arrays::compareUnsigned);
 
+  private long changesMade;
   private int nextSub;
   private long revision;
   private long hlc;
@@ -303,6 +304,11 @@ public final class Keyspace {
     return nextSub;
   }
 
+  /** How many changes it has committed since it was created. */
+  public long changesMade() {
+    return changesMade;
+  }
+
   /** Whether the current command changed anything. */
   public boolean hasChanges() {
     return nextSub > 0;
@@ -316,6 +322,7 @@ public final class Keyspace {
   /** Ends the current command and adds its changes to the batch, or to pieces before it. */
   public void commit(Batch batch, LeasedKeys leased) {
     quotas.count(changes, superseded);
+    changesMade += nextSub;
     log.begin(revision, hlc);
     VersionWriter writer = new VersionWriter(this, hash, log, leased, batch, changes);
     if (wide.isEmpty()) {

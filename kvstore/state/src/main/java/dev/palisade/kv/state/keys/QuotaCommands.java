@@ -65,6 +65,7 @@ public final class QuotaCommands {
           return new Quota(quota.prefix(), quota.limitBytes(), used, next.key());
         }
         used += Quota.bytesOf(next);
+        keyspace.pieces().passedKey();
       }
     }
     return new Quota(quota.prefix(), quota.limitBytes(), used, null);

@@ -7,19 +7,23 @@ import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.PieceWriter;
 import dev.palisade.kv.state.store.StateHash;
 import dev.palisade.kv.state.store.Store;
-import dev.palisade.raft.Invariant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Drops the versions that no read at or after the compacted revision can see: for each key, all
- * versions up to that revision except the last, and the last one too if it is a tombstone. It does
- * this in one call; splitting it into batches limits the memory, not the time. It reads the changes
- * since the last sweep, which name the versions that they supersede. So its cost depends only on
- * the number of changes, and it needs no lookups. Each batch includes the progress of the sweep and
- * the hash of the rest, so an interrupted sweep continues where it stopped.
+ * versions up to that revision except the last, and the last one too if it is a tombstone. It reads
+ * the changes since the last sweep, which name the versions that they supersede. So its cost
+ * depends only on the number of changes, and it needs no lookups. Each batch includes the progress
+ * of the sweep and the hash of the rest, so an interrupted sweep continues where it stopped.
  */
 public final class Sweep {
+  /** The most changes of a {@link #step}. Another number needs a new feature level. */
+  public static final int STEP_CHANGES = 1_000;
+
+  /** A change counts as the bytes of its key, and at least as these. Also part of the level. */
+  private static final int LEAST_CHANGE_BYTES = 256;
+
   /** The approximate number of changes in one batch. */
   private static final int BATCH_CHANGES = 10_000;
 
@@ -36,6 +40,16 @@ public final class Sweep {
   /** The row of the changes with which the next sweep begins; null while it must be searched. */
   private byte @Nullable [] next;
 
+  // Where the last step has stopped, so that the next need not decode the row again.
+  private @Nullable ChangeRow row;
+  private long decodedRevision;
+  private List<ChangeRow.Change> changes = List.of();
+
+  /** Whether it sweeps all in one call, and so writes its own batches. */
+  private boolean isWhole;
+
+  private long leftBytes;
+
   public Sweep(
       Store store, AppliedPosition position, StateHash hash, Epochs epochs, PieceWriter pieces) {
     this.pieces = pieces;
@@ -51,72 +65,118 @@ public final class Sweep {
    * @throws StateDamagedException if the changes of a revision are missing
    */
   public void run() {
-    long expected = epochs.following(Math.max(position.sweptRevision, 1));
-    byte[] from = next == null ? ChangeRow.keyFrom(store, expected) : next;
-    byte[] toExclusive = Layout.key(Layout.CHANGES, position.compactedRevision + 1);
-    try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.ASCENDING)) {
-      for (; rows.valid(); rows.next()) {
-        ChangeRow row = ChangeRow.of(store, rows);
-        if (expected < row.firstRevision() || row.lastRevision() < expected) {
-          throw ChangeRow.missing(expected);
-        }
-        sweep(row);
-        expected = epochs.following(row.lastRevision());
-        boolean isSwept = row.lastRevision() <= position.compactedRevision;
-        next = isSwept ? Layout.key(Layout.CHANGES, expected) : rows.key();
-      }
-    }
-    if (expected <= position.compactedRevision) {
-      throw ChangeRow.missing(expected);
-    }
-    Invariant.check(
-        position.sweptRevision <= position.compactedRevision,
-        "P3: only compacted revisions are swept: swept %d, compacted %d",
-        position.sweptRevision,
-        position.compactedRevision);
-    position.sweptRevision = position.compactedRevision;
+    isWhole = true;
+    advance(new Batch(), Long.MAX_VALUE);
     writeOut();
   }
 
-  private void sweep(ChangeRow row) {
-    long last = Math.min(row.lastRevision(), position.compactedRevision);
-    for (long revision = row.firstRevision(); revision <= last; revision++) {
-      List<ChangeRow.Change> changes = row.nextChanges();
-      if (revision <= position.sweptRevision) {
-        continue;
-      }
-      if (changes.isEmpty()) {
-        hash.subtract(
-            Layout.TIMELINE,
-            Layout.key(Layout.TIMELINE, revision),
-            ChangeRow.timeline(row.hlcOf(revision)));
-      }
-      dropAll(changes, revision);
-      position.sweptRevision = revision;
-      if (revision == row.lastRevision()) {
-        batch.delete(Layout.key(Layout.CHANGES, row.firstRevision()));
-        batch.delete(Layout.key(Layout.TOKENS, row.firstRevision()));
-      }
-      if (pieces.hasPieces()
-          || batch.changes().size() >= BATCH_CHANGES
-          || batch.bytes() >= BATCH_BYTES) {
-        writeOut();
+  /**
+   * Like {@link #run}, for the next few changes; they are the same on every replica. The caller
+   * writes the batch, together with the position.
+   */
+  public void step(Batch into) {
+    isWhole = false;
+    advance(into, (long) STEP_CHANGES * LEAST_CHANGE_BYTES);
+    batch = new Batch();
+  }
+
+  private void advance(Batch into, long mostBytes) {
+    batch = into;
+    leftBytes = mostBytes;
+    if (row != null) {
+      sweep(row);
+    }
+    if (goesOn()) {
+      sweepNextRows();
+    }
+    if (expected() > position.compactedRevision) {
+      position.sweptRevision = position.compactedRevision;
+      row = null;
+      changes = List.of();
+    }
+  }
+
+  private void sweepNextRows() {
+    byte[] from = next == null ? ChangeRow.keyFrom(store, expected()) : next;
+    byte[] toExclusive = Layout.key(Layout.CHANGES, position.compactedRevision + 1);
+    try (Store.Cursor rows = store.scan(from, toExclusive, Store.Direction.ASCENDING)) {
+      for (; goesOn(); rows.next()) {
+        ChangeRow found = rows.valid() ? ChangeRow.of(store, rows) : null;
+        if (found == null
+            || expected() < found.firstRevision()
+            || found.lastRevision() < expected()) {
+          throw ChangeRow.missing(expected());
+        }
+        row = found;
+        next = rows.key();
+        decodedRevision = found.firstRevision() - 1;
+        sweep(found);
       }
     }
   }
 
-  private void dropAll(List<ChangeRow.Change> changes, long revision) {
-    if (changes instanceof ChangeParts parts) {
-      for (int sub = 0; sub < parts.size(); sub++) {
-        drop(parts.get(sub), revision, sub, pieces.piece());
-        pieces.passedKey();
+  /** The first revision that is not swept completely. */
+  private long expected() {
+    return epochs.following(Math.max(position.sweptRevision, 1));
+  }
+
+  private boolean goesOn() {
+    return leftBytes > 0 && expected() <= position.compactedRevision;
+  }
+
+  private void sweep(ChangeRow current) {
+    while (goesOn() && expected() <= current.lastRevision()) {
+      long revision = expected();
+      for (; decodedRevision < revision; decodedRevision++) {
+        changes = current.nextChanges();
       }
-      parts.delete(pieces);
-    } else {
-      for (int sub = 0; sub < changes.size(); sub++) {
-        drop(changes.get(sub), revision, sub, batch);
+      dropChanges(revision);
+      if (position.sweptChanges >= changes.size()) {
+        finish(current, revision);
       }
     }
+  }
+
+  private void dropChanges(long revision) {
+    while (position.sweptChanges < changes.size() && leftBytes > 0) {
+      int sub = position.sweptChanges++;
+      ChangeRow.Change change = changes.get(sub);
+      Batch into = batch;
+      if (changes instanceof ChangeParts parts) {
+        into = isWhole ? pieces.piece() : batch;
+        parts.deletePartEndingAt(sub, into);
+      }
+      drop(change, revision, sub, into);
+      spend(change.key().length);
+    }
+  }
+
+  private void finish(ChangeRow current, long revision) {
+    if (changes.isEmpty()) {
+      hash.subtract(
+          Layout.TIMELINE,
+          Layout.key(Layout.TIMELINE, revision),
+          ChangeRow.timeline(current.hlcOf(revision)));
+      spend(0);
+    }
+    position.sweptRevision = revision;
+    position.sweptChanges = 0;
+    if (revision == current.lastRevision()) {
+      batch.delete(Layout.key(Layout.CHANGES, current.firstRevision()));
+      batch.delete(Layout.key(Layout.TOKENS, current.firstRevision()));
+      next = Layout.key(Layout.CHANGES, expected());
+    }
+    if (isWhole
+        && (pieces.hasPieces()
+            || batch.changes().size() >= BATCH_CHANGES
+            || batch.bytes() >= BATCH_BYTES)) {
+      writeOut();
+    }
+  }
+
+  private void spend(int keyBytes) {
+    leftBytes -= Math.max(keyBytes, LEAST_CHANGE_BYTES);
+    pieces.passedKey();
   }
 
   /**

@@ -33,6 +33,9 @@ public final class Lease {
   /** The size of these keys. */
   public long keyBytes;
 
+  /** Whether the running command ends it. A renewal that overtakes the command sees it as ended. */
+  public boolean isEnding;
+
   /** Null until it has one: most leases never do. */
   private @Nullable TreeMap<Long, String> places;
 

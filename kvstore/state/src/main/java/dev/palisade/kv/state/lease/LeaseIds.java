@@ -61,6 +61,11 @@ public final class LeaseIds {
     return id;
   }
 
+  /** Whether a later entry may pick this id. */
+  boolean mayPick(long id) {
+    return id > last;
+  }
+
   /** Makes all further ids higher than this one. */
   public void advanceTo(long id, Batch batch) {
     if (!followsClock()) {

@@ -77,6 +77,12 @@ public final class Leases {
     return diskBytesToEnd.get();
   }
 
+  /** Whether the lease exists, and has more keys than one batch deletes. */
+  public boolean isWide(long id) {
+    Lease lease = leases.get(id);
+    return lease != null && diskBytesOf(lease) > 0;
+  }
+
   private static long diskBytesOf(Lease lease) {
     return lease.keys > Limits.DELETED_KEYS || lease.keyBytes > Limits.DELETED_KEY_BYTES
         ? Limits.diskBytesToDelete(lease.keys, lease.keyBytes)

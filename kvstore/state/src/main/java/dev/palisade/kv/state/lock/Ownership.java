@@ -134,7 +134,7 @@ public final class Ownership {
 
   public @Nullable LeaseView lease(long id) {
     Lease lease = leases.find(id);
-    return lease == null ? null : lease.view();
+    return lease == null || lease.isEnding ? null : lease.view();
   }
 
   /** The keys of a lease that follow this one, ascending; none if it does not exist. */

@@ -7,6 +7,7 @@ package dev.palisade.kv.state.session;
  * @param lastUsedIndex index of the last entry that used it; at first that of the entry that opened
  *     it
  * @param answers how many it keeps for retries
+ * @param owner the principal that may use it; empty for everybody
  */
 public record SessionView(
-    long id, long ttlMillis, long lastUsedIndex, int answers, long answerBytes) {}
+    long id, long ttlMillis, long lastUsedIndex, int answers, long answerBytes, String owner) {}

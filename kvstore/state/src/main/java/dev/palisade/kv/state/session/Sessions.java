@@ -281,7 +281,8 @@ public final class Sessions {
               session.ttlMillis(),
               session.lastUsedIndex(),
               session.answers(),
-              session.answerBytes()));
+              session.answerBytes(),
+              session.owner()));
     }
     return all;
   }

@@ -34,6 +34,11 @@ public final class AppliedPosition {
   /** Up to this revision, all versions that no read can see are dropped. */
   public long sweptRevision;
 
+  /**
+   * So many changes of the following revision are swept too. The row has it only if it is not 0.
+   */
+  public int sweptChanges;
+
   /** Whether a compaction was decided but has not dropped all versions yet. */
   public boolean isSweeping() {
     return sweptRevision < compactedRevision;
@@ -89,7 +94,7 @@ public final class AppliedPosition {
         "P3: swept revision %d ≤ compacted %d",
         sweptRevision,
         compactedRevision);
-    byte[] row = new byte[ROW_BYTES];
+    byte[] row = new byte[ROW_BYTES + (sweptChanges == 0 ? 0 : Integer.BYTES)];
     BigEndian.putLong(row, 0, appliedIndex);
     BigEndian.putLong(row, 8, revision);
     BigEndian.putLong(row, 16, compactedRevision);
@@ -99,6 +104,9 @@ public final class AppliedPosition {
     BigEndian.putLong(row, 48, hash.sum2());
     BigEndian.putLong(row, 56, sweptRevision);
     BigEndian.putLong(row, 64, appliedTerm);
+    if (sweptChanges != 0) {
+      BigEndian.putInt(row, ROW_BYTES, sweptChanges);
+    }
     return row;
   }
 
@@ -106,7 +114,8 @@ public final class AppliedPosition {
    * @throws StateDamagedException if it is malformed
    */
   public void readRow(byte[] row) {
-    RowDamage.requireLength("the position", row, ROW_BYTES);
+    requireLength(row);
+    sweptChanges = row.length == ROW_BYTES ? 0 : BigEndian.getInt(row, ROW_BYTES);
     appliedIndex = BigEndian.getLong(row, 0);
     revision = BigEndian.getLong(row, 8);
     compactedRevision = BigEndian.getLong(row, 16);
@@ -114,7 +123,10 @@ public final class AppliedPosition {
     lastHlc = BigEndian.getLong(row, 32);
     sweptRevision = BigEndian.getLong(row, 56);
     appliedTerm = BigEndian.getLong(row, 64);
-    if (compactedRevision > revision || sweptRevision > compactedRevision) {
+    if (compactedRevision > revision
+        || sweptRevision > compactedRevision
+        || sweptChanges < 0
+        || (sweptChanges > 0 && !isSweeping())) {
       throw RowDamage.contradiction(
           String.format(
               Locale.ROOT,
@@ -131,8 +143,14 @@ public final class AppliedPosition {
    * @throws StateDamagedException if it is malformed
    */
   public static StateHash hashOfRow(byte[] row) {
-    RowDamage.requireLength("the position", row, ROW_BYTES);
+    requireLength(row);
     return new StateHash(BigEndian.getLong(row, 40), BigEndian.getLong(row, 48));
+  }
+
+  private static void requireLength(byte[] row) {
+    if (row.length != ROW_BYTES + Integer.BYTES) {
+      RowDamage.requireLength("the position", row, ROW_BYTES);
+    }
   }
 
   /**

@@ -16,6 +16,7 @@ public final class PieceWriter {
   private final Store store;
   private final int pieceKeys;
   private final BooleanSupplier isAllowed;
+  private final Runnable counter = this::passedKey;
   private Runnable meanwhile = () -> {};
   private @Nullable LargeBatch large;
   private Batch piece = new Batch();
@@ -30,9 +31,10 @@ public final class PieceWriter {
     this.isAllowed = isAllowed;
   }
 
-  /** Sets what long work calls at short intervals. */
+  /** Begins to count keys anew, and sets what long work calls at short intervals. */
   public void meanwhile(Runnable work) {
     meanwhile = work;
+    passed = 0;
   }
 
   /** Whether the deletion of so many keys, which have so many bytes, needs pieces. */
@@ -45,19 +47,28 @@ public final class PieceWriter {
     return Math.min(pieceKeys, MOST_KEYS_OF_A_STEP);
   }
 
-  /** Long work has passed a key. */
+  /** Whether the work has passed more keys than fit into a piece. */
+  public boolean isLong() {
+    return passed > pieceKeys;
+  }
+
+  /** An entry has read, deleted or swept a key. */
   public void passedKey() {
-    if (++passed % keysOfAStep() == 0) {
+    if (++passed % keysOfAStep() == 0 && isLong()) {
       meanwhile.run();
     }
   }
 
-  /** The same keys; a walk through more of them than fit into a piece is long work. */
+  /** Calls {@link #passedKey}; all commands share it. */
+  public Runnable counter() {
+    return counter;
+  }
+
+  /** The same keys, each of which counts as passed. */
   public Iterable<byte[]> passing(Iterable<byte[]> keys) {
     return () ->
         new Iterator<>() {
           private final Iterator<byte[]> rest = keys.iterator();
-          private long count;
 
           @Override
           public boolean hasNext() {
@@ -66,9 +77,7 @@ public final class PieceWriter {
 
           @Override
           public byte[] next() {
-            if (++count > pieceKeys) {
-              passedKey();
-            }
+            passedKey();
             return rest.next();
           }
         };

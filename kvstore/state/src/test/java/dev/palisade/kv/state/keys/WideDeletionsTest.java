@@ -76,7 +76,7 @@ class WideDeletionsTest {
         AnswerBudget.of(
             ALL.with(new Request.Room(0, 1)), Limits.ANSWER_BYTES, Bounds.Rules.CURRENT);
     AtomicLong pauses = new AtomicLong();
-    budget.whenLong(pauses::incrementAndGet);
+    budget.forEachKey(pauses::incrementAndGet);
 
     assertThat(IntStream.range(0, 7_000).takeWhile(_ -> budget.skim(1 << 20)).count())
         .isEqualTo(25_000_000 / 4_096);
