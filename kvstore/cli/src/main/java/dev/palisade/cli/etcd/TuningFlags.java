@@ -74,7 +74,7 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
     // etcd notes its revision ten times a round, and compacts at a note from before the retention.
     settings.setWithin(
         ConfigKey.KEEP_SECONDS, seconds + round + Math.ceilDiv(round, 10), retention);
-    // A node that runs short of room keeps only this many, and lists in pages need some history.
+    // The time decides, so the default of keep-revisions must not keep more.
     settings.setDefault(ConfigKey.KEEP_REVISIONS, Math.clamp(time.toSeconds() / 10, 1, 1_000));
   }
 
