@@ -12,7 +12,6 @@ import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.Settings;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,27 +54,8 @@ final class EtcdRun {
 
   RunReport run() {
     RunReport.Failure failure = phases.failureOf(this::live);
-    return new RunReport(
-        scenario,
-        failure,
-        world.trace().hash(),
-        world.scheduler().nowNanos(),
-        world.scheduler().ran(),
-        world.oracles().elections().count(),
-        workload.calls().values().stream().mapToLong(Long::longValue).sum() + workload.unknown(),
-        workload.calls(),
-        workload.unknown(),
-        world.counts().snapshotsTaken(),
-        world.counts().snapshotsInstalled(),
-        0,
-        0,
-        0,
-        world.counts().comparisons(),
-        world.oracles().applied().lastIndex(),
-        world.oracles().holders().leaseNanos(),
-        0,
-        faults.injected(),
-        Map.of());
+    return RunReport.of(
+        scenario, failure, world, workload.calls(), workload.unknown(), faults.injected());
   }
 
   private void live() {

@@ -1,6 +1,7 @@
 package dev.palisade.sim;
 
 import dev.palisade.sim.fault.Fault;
+import dev.palisade.sim.world.World;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,37 @@ public record RunReport(
    * @param atNanos of simulated time
    */
   public record Failure(String oracle, String message, long atNanos) {}
+
+  /** For a run without damage and without changes of members. */
+  static RunReport of(
+      Scenario scenario,
+      @Nullable Failure failure,
+      World world,
+      Map<String, Long> answered,
+      long unknown,
+      Map<Fault.Kind, Integer> faults) {
+    return new RunReport(
+        scenario,
+        failure,
+        world.trace().hash(),
+        world.scheduler().nowNanos(),
+        world.scheduler().ran(),
+        world.oracles().elections().count(),
+        answered.values().stream().mapToLong(Long::longValue).sum() + unknown,
+        answered,
+        unknown,
+        world.counts().snapshotsTaken(),
+        world.counts().snapshotsInstalled(),
+        0,
+        0,
+        0,
+        world.counts().comparisons(),
+        world.oracles().applied().lastIndex(),
+        world.oracles().holders().leaseNanos(),
+        0,
+        faults,
+        Map.of());
+  }
 
   public long seed() {
     return scenario.seed();

@@ -177,6 +177,9 @@ public final class Simulation {
     if (scenario.profile().baseOf(scenario.seed()).hasEtcdClients()) {
       return new EtcdRun(scenario, plan, listener).run();
     }
+    if (scenario.profile().baseOf(scenario.seed()) == Profile.LASTING) {
+      return new LastingRun(scenario, plan, listener).run();
+    }
     return new Simulation(scenario, plan, listener).run();
   }
 

@@ -10,15 +10,15 @@ import dev.palisade.proto.etcd.RequestOp;
 import dev.palisade.sim.oracle.KeyState;
 
 /** Builds and reads the messages of etcd's API. */
-final class Messages {
+public final class Messages {
   private Messages() {}
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
 
   /** The end of the range of keys with this prefix. */
-  static ByteString endOf(String prefix) {
+  public static ByteString endOf(String prefix) {
     return bytes(prefix + "~");
   }
 
@@ -30,11 +30,11 @@ final class Messages {
     return compare(key, Compare.CompareTarget.MOD).setModRevision(revision).build();
   }
 
-  static Compare.Builder compare(String key, Compare.CompareTarget target) {
+  public static Compare.Builder compare(String key, Compare.CompareTarget target) {
     return Compare.newBuilder().setKey(bytes(key)).setTarget(target);
   }
 
-  static RequestOp put(String key, String value, long lease) {
+  public static RequestOp put(String key, String value, long lease) {
     return RequestOp.newBuilder()
         .setRequestPut(
             PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).setLease(lease))

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> its requests
  * @param <R> its answers
  */
-final class Rpc<Q, R> {
+public final class Rpc<Q, R> {
   /**
    * What a call carries beside its messages.
    *
    * @param timeoutNanos 0 for no deadline
    */
-  record Headers(Proof proof, boolean needsLeader, List<String> fences, long timeoutNanos) {}
+  public record Headers(Proof proof, boolean needsLeader, List<String> fences, long timeoutNanos) {}
 
   private final World world;
   private final long clusterId;
@@ -50,7 +50,7 @@ final class Rpc<Q, R> {
   private boolean hasEnded;
 
   /** {@code ended} runs exactly once, and no answer follows it. */
-  Rpc(
+  public Rpc(
       World world,
       SimNode node,
       MethodDescriptor<Q, R> method,
@@ -71,16 +71,16 @@ final class Rpc<Q, R> {
     }
   }
 
-  void send(Q request) {
+  public void send(Q request) {
     toNode.carry(() -> atNode(call -> call.inbox.addLast(request)));
   }
 
-  void halfClose() {
+  public void halfClose() {
     toNode.carry(() -> atNode(call -> call.isHalfClosed = true));
   }
 
   /** The client gives up now; the node learns of it later. */
-  void cancel(Status why) {
+  public void cancel(Status why) {
     if (!hasEnded) {
       toNode.carry(() -> atNode(Served::cancelled));
       end(why);

@@ -66,6 +66,25 @@ public final class FaultInjector {
     world.nodes().forEach(SimNode::heal);
   }
 
+  /** Injects no more faults, and repairs only these nodes and their links to each other. */
+  public void freeze(List<SimNode> majority) {
+    over = true;
+    world
+        .trace()
+        .note("all faults last, except among " + majority.stream().map(SimNode::id).toList());
+    world.network().weather(Weather.CALM);
+    for (SimNode node : majority) {
+      majority.forEach(other -> world.network().repair(node.id(), other.id()));
+      node.heal();
+    }
+    for (SimNode node : world.nodes()) {
+      node.stalls().freezeIfPaused();
+      if (node.hardware().stalledNanos() > 0) {
+        node.hardware().stallDisk(Hardship.FOR_EVER_NANOS);
+      }
+    }
+  }
+
   /** The faults that were injected, by kind, in the order of their declaration. */
   public Map<Fault.Kind, Integer> injected() {
     return injected;

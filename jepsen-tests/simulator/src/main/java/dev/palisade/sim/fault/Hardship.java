@@ -11,6 +11,15 @@ public final class Hardship {
   /** By then, the nodes have measured their conditions. */
   public static final long LEARNED_NANOS = 6_000 * MILLI;
 
+  /** Longer than any run. */
+  public static final long FOR_EVER_NANOS = Long.MAX_VALUE / 2;
+
+  /** The longest wait of a starved node for a processor. */
+  public static final long WAIT_NANOS = 30 * MILLI;
+
+  /** Its longest collection of garbage. */
+  public static final long COLLECTION_NANOS = 900 * MILLI;
+
   private Hardship() {}
 
   /**
@@ -27,7 +36,8 @@ public final class Hardship {
   private static void share(World world, SimNode node, Rng rng, long collectsNanos) {
     long now = world.scheduler().nowNanos();
     boolean collects = now >= collectsNanos;
-    long wait = collects ? rng.between(100 * MILLI, 900 * MILLI) : rng.between(MILLI, 30 * MILLI);
+    long wait =
+        collects ? rng.between(100 * MILLI, COLLECTION_NANOS) : rng.between(MILLI, WAIT_NANOS);
     long next = collects ? now + rng.between(3_000 * MILLI, 12_000 * MILLI) : collectsNanos;
     node.stalls().pause(wait);
     world

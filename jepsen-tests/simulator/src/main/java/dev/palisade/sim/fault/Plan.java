@@ -43,6 +43,9 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
     if (profile == Profile.ORDINARY_LIFE) {
       return ordinary(rng);
     }
+    if (profile == Profile.LASTING) {
+      return beforeFreeze(rng);
+    }
     if (profile.hasEtcdClients()) {
       return forEtcdClients(rng);
     }
@@ -135,6 +138,17 @@ public record Plan(List<Fault> faults, Weather weather, long chaosNanos, Drill d
             Kind.TRANSFER,
             Kind.TAKE_SNAPSHOT));
     long chaos = rng.between(15 * SECOND, 30 * SECOND);
+    return afterSetUp(rng, kinds, chaos);
+  }
+
+  /** A short time of faults that damage nothing. Those that have not ended by then last. */
+  private static Plan beforeFreeze(Rng rng) {
+    List<Kind> kinds = new ArrayList<>(kinds(rng, EnumSet.of(Family.NETWORK, Family.PROCESS)));
+    kinds.addAll(List.of(Kind.LOSE_POWER, Kind.STALL_DISK, Kind.SLOW_DISK, Kind.TRANSFER));
+    return afterSetUp(rng, kinds, rng.between(3 * SECOND, 8 * SECOND));
+  }
+
+  private static Plan afterSetUp(Rng rng, List<Kind> kinds, long chaos) {
     long meanGap = rng.pick(List.of(SECOND / 2, SECOND, 3 * SECOND));
     List<Fault> faults = new ArrayList<>();
     for (long at = 3 * SECOND; at < chaos; at += rng.around(meanGap)) {

@@ -56,9 +56,14 @@ public enum Profile {
   FOUNDING(EnumSet.noneOf(Family.class)),
   /** Links and processes, while members come and go by name and URL, as with etcd's tools. */
   INSTALLER(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
+  /** Links, processes and disks; then bad conditions last, and a majority must serve. */
+  LASTING(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.DISK, Family.OPERATION)),
   /** Another profile, by {@link #baseOf} the seed, with clients that stay on one node. */
   FORWARDING(EnumSet.allOf(Family.class)),
-  /** All faults, in a mix that differs from seed to seed. One seed in ten has etcd's clients. */
+  /**
+   * All faults, in a mix that differs from seed to seed. One seed in ten has etcd's clients, and
+   * one in twenty has conditions that last.
+   */
   EVERYTHING(EnumSet.allOf(Family.class));
 
   private final EnumSet<Family> families;
@@ -72,6 +77,7 @@ public enum Profile {
     if (this == EVERYTHING) {
       return switch (Math.floorMod(seed, 20)) {
         case 10 -> ETCD;
+        case 14 -> LASTING;
         case 19 -> ETCD_OPERATIONS;
         default -> this;
       };

@@ -65,6 +65,14 @@ public enum Oracle {
   CLEAN_REFUSAL("a refused call has changed nothing"),
   INVARIANTS("the replica's own invariants, of its state and of each step, hold"),
   PROGRESS("without faults, or with one that a majority survives, requests complete in time"),
+  LEADER_STAYS(
+      "while a majority can talk and write, however slowly, a leader is elected and stays"),
+  CALL_ANSWERED("a call is answered within the syncs, round trips and work that it needs"),
+  LEASE_LIVES("a lease that is renewed in time lives, and its holder learns that in time"),
+  LOCK_PASSES("the lock of a dead holder passes on, whatever other clients do"),
+  WATCH_GOES_ON("a watcher that keeps up is never ended, and gets every change"),
+  WRITE_FITS("no write is refused for space while its bytes fit"),
+  CLIENT_GETS_IN("a new client finds the leader, opens a session and writes"),
   GOODPUT("during an overload and soon after it, the cluster answers most of what it can in time"),
   STABILITY("a replica that a healthy majority does not need does not depose its leader");
 

@@ -2,6 +2,7 @@ package dev.palisade.sim.world;
 
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Bounds;
+import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
 import java.io.IOException;
@@ -20,7 +21,9 @@ public final class Hardware {
   private final SimStore store;
   private final SimSnapshots snapshots;
   private final SimClock clock;
-  private final NodeSizes sizes;
+  private final Meter applierWork;
+  private final Meter readerWork;
+  private NodeSizes sizes;
   private boolean wiped;
 
   /** Whether the hash of the state does not match its rows. */
@@ -28,6 +31,7 @@ public final class Hardware {
 
   private long stalledUntilNanos;
   private long slowDiskNanos;
+  private long longSyncNanos;
   private long slowProcessNanos;
 
   Hardware(World world, NodeId id, Rng rng) {
@@ -38,6 +42,8 @@ public final class Hardware {
     this.store = new SimStore(rng, world.settings().storeFlushChance());
     this.snapshots = new SimSnapshots(store, rng);
     sizes = NodeSizes.draw(world.seed(), id);
+    applierWork = new Meter(world);
+    readerWork = new Meter(world);
     long drift = world.settings().maxDriftPpm();
     long offset = world.settings().maxOffsetMillis();
     this.clock =
@@ -46,6 +52,19 @@ public final class Hardware {
 
   NodeSizes sizes() {
     return sizes;
+  }
+
+  /** Replaces the memory plan that the seed drew; call it before the node starts. */
+  public void sizes(StateSizes state, int pieceBytes) {
+    sizes = new NodeSizes(state, pieceBytes);
+  }
+
+  Meter applierWork() {
+    return applierWork;
+  }
+
+  Meter readerWork() {
+    return readerWork;
   }
 
   SimDisk disk() {
@@ -100,7 +119,8 @@ public final class Hardware {
   }
 
   KvStateMachine openState(Bounds bounds) {
-    return new KvStateMachine(store, bounds, sizes.state());
+    return new KvStateMachine(
+        new MeteredStore(store, applierWork, readerWork), bounds, sizes.state());
   }
 
   /** The process ended, so the store loses everything that was not flushed. */
@@ -184,12 +204,29 @@ public final class Hardware {
     slowDiskNanos = nanos;
   }
 
+  /**
+   * From now on, each sync takes this much longer. Unlike with {@link #slowDisk}, a write that
+   * arrives meanwhile waits for the next one.
+   */
+  public void longSyncs(long nanos) {
+    longSyncNanos = nanos;
+  }
+
+  long longSyncNanos() {
+    return longSyncNanos;
+  }
+
+  /** How much longer a sync takes for both reasons. */
+  public long syncNanos() {
+    return slowDiskNanos + longSyncNanos;
+  }
+
   /** Each turn of a process begins this much later; 0 ends it. */
   public void slowProcess(long nanos) {
     slowProcessNanos = nanos;
   }
 
-  long slowProcessNanos() {
+  public long slowProcessNanos() {
     return slowProcessNanos;
   }
 
@@ -225,7 +262,7 @@ public final class Hardware {
   }
 
   /** How much longer the disk is stalled. */
-  long stalledNanos() {
+  public long stalledNanos() {
     return Math.max(0, stalledUntilNanos - scheduler.nowNanos());
   }
 

@@ -156,16 +156,29 @@ public final class Network {
 
   /** Repairs all links; held messages arrive soon. */
   public void mendAll() {
-    links.forEach(
-        (direction, link) -> {
-          link.cuts = 0;
-          link.clogs = 0;
-          link.loss = 0;
-          link.delayNanos = 0;
-          link.failing = null;
-          link.held.forEach(arrival -> scheduler.after(delay(), arrival));
-          link.held.clear();
-        });
+    links.values().forEach(this::repair);
+  }
+
+  /** Repairs one direction, whatever is wrong with it. */
+  public void repair(NodeId from, NodeId to) {
+    repair(link(from, to));
+  }
+
+  private void repair(Link link) {
+    link.cuts = 0;
+    link.clogs = 0;
+    link.loss = 0;
+    link.delayNanos = 0;
+    link.failing = null;
+    link.held.forEach(arrival -> scheduler.after(delay(), arrival));
+    link.held.clear();
+  }
+
+  /** Whether neither direction between two nodes is cut or clogged. */
+  public boolean connects(NodeId one, NodeId other) {
+    Link there = link(one, other);
+    Link back = link(other, one);
+    return there.cuts + there.clogs + back.cuts + back.clogs == 0;
   }
 
   /** Carries a message from one node to another. */

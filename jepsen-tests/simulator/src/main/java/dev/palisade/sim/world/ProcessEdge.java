@@ -294,6 +294,7 @@ public final class ProcessEdge {
           () -> {
             waiting--;
             read.run(view, () -> {});
+            reader.add(node.hardware().readerWork().take());
             view.close();
           });
     }

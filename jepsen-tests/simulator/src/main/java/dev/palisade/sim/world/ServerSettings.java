@@ -69,7 +69,7 @@ public record ServerSettings(Pins changed) {
     return DetectorSettings.DEFAULT.maxClockOffsetMillis();
   }
 
-  boolean runsDetectors() {
+  public boolean runsDetectors() {
     return get(Setting.DETECTORS) == 1;
   }
 

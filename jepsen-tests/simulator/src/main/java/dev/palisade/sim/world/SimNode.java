@@ -300,7 +300,7 @@ public final class SimNode {
   }
 
   private void take(SimProcess of, Turn turn) {
-    if (process() != of) {
+    if (process() != of || stalls.isFrozen()) {
       return;
     }
     long pausedNanos = stalls.pausedNanos();

@@ -25,6 +25,8 @@ import dev.palisade.raft.replica.spi.Transport;
 import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.oracle.Violation;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +49,11 @@ final class SimProcess implements ReplicaListener {
   private boolean writerDue;
   private boolean applierDue;
   private boolean snapshotterDue;
+  private boolean isApplierAtWork;
   private final Alarm snapshotAlarm;
   private final Alarm applierAlarm;
   private long timerAtNanos = Long.MAX_VALUE;
+  private final List<Runnable> afterSync = new ArrayList<>();
   private boolean clockSuspect;
 
   /** For the entries that the next turn of the applier will apply. */
@@ -228,11 +232,48 @@ final class SimProcess implements ReplicaListener {
       node.run(this, Math.min(stalledNanos, Stalls.LOOK_AGAIN_NANOS), this::writerTurn);
       return;
     }
+    if (!afterSync.isEmpty()) {
+      return; // The end of the sync takes this turn.
+    }
     writerDue = false;
-    replica.logWriter().runOnce();
+    long syncNanos = node.hardware().longSyncNanos();
+    replica.logWriter().runOnce(syncNanos == 0 ? Runnable::run : afterSync::add);
+    if (!afterSync.isEmpty()) {
+      node.run(this, syncNanos, this::syncEnded);
+    }
+  }
+
+  private void syncEnded() {
+    afterSync.forEach(Runnable::run);
+    afterSync.clear();
+    writerTurn();
+  }
+
+  /**
+   * In the middle of a turn, lets the time pass that the applier's rows have cost, while the rest
+   * of the world runs. One stack cannot interleave several such turns. So only a leader does it,
+   * which must answer renewals meanwhile; a follower pays before its next turn. No fault may end
+   * the process while rows cost time.
+   */
+  void payForRows() {
+    long owedNanos = leads() ? node.hardware().applierWork().take() : 0;
+    isApplierAtWork = true;
+    for (; owedNanos > 0; owedNanos = node.stalls().pausedNanos()) {
+      world.scheduler().runUntil(world.scheduler().nowNanos() + owedNanos);
+    }
+    isApplierAtWork = false;
   }
 
   private void applierTurn() throws IOException {
+    if (isApplierAtWork) {
+      applierDue = false; // The turn that runs asks for the next one.
+      return;
+    }
+    long owedNanos = node.hardware().applierWork().take();
+    if (owedNanos > 0) {
+      node.run(this, owedNanos, this::applierTurn);
+      return;
+    }
     long heldNanos = node.stalls().applierHeldNanos();
     if (heldNanos > 0) {
       node.run(this, Math.min(heldNanos, Stalls.LOOK_AGAIN_NANOS), this::applierTurn);

@@ -104,7 +104,8 @@ final class SimSnapshots implements SnapshotStore {
       throw new StateDamagedException("a row of the state is gone", null);
     }
     store.flush();
-    KvStateMachine machine = new KvStateMachine(store);
+    // On a copy, because opening a state continues a sweep that the applier may be in.
+    KvStateMachine machine = new KvStateMachine(store.snapshot());
     byte[] payload = machine.membership();
     Membership membership =
         payload == null ? initial : MembershipCodec.decode(ByteBuffer.wrap(payload));

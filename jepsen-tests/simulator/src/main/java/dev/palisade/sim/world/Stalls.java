@@ -12,6 +12,7 @@ public final class Stalls {
   private final SimClock clock;
   private long pausedUntilNanos;
   private long applierHeldUntilNanos;
+  private boolean isFrozen;
 
   /** Whether the process exchanges heartbeats with its peers, and nothing else. */
   private boolean isHollow;
@@ -31,6 +32,15 @@ public final class Stalls {
   public void pause(long nanos) {
     world.trace().note(id + " is paused");
     pausedUntilNanos = Math.max(pausedUntilNanos, world.scheduler().nowNanos() + nanos);
+  }
+
+  /** If the process is paused now, it never continues. */
+  public void freezeIfPaused() {
+    isFrozen = pausedNanos() > 0;
+  }
+
+  public boolean isFrozen() {
+    return isFrozen;
   }
 
   /** Suspends the machine: its processes and its monotonic clock stop. */

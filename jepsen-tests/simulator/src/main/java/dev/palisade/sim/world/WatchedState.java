@@ -103,7 +103,13 @@ final class WatchedState implements StateMachine<Outcome> {
     Replica<Outcome> replica = process.replica();
     requireQuorum(entries.getLast().id(), replica.membership());
     verdicts.require(entries, replica.membership());
-    List<Outcome> outcomes = machine.apply(entries, meanwhile);
+    List<Outcome> outcomes =
+        machine.apply(
+            entries,
+            () -> {
+              process.payForRows();
+              meanwhile.run();
+            });
     List<Entry> applied = entries.subList(0, outcomes.size());
     oracles
         .trueTime()
@@ -118,6 +124,7 @@ final class WatchedState implements StateMachine<Outcome> {
     node.world()
         .trace()
         .note(3, machine.appliedIndex(), () -> node.id() + " applied " + machine.appliedIndex());
+    process.payForRows();
     return outcomes;
   }
 

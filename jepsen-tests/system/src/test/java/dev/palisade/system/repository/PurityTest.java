@@ -45,6 +45,7 @@ class PurityTest {
     "dev.palisade.sim.etcd",
     "dev.palisade.sim.fault",
     "dev.palisade.sim.founding",
+    "dev.palisade.sim.lasting",
     "dev.palisade.sim.life",
     "dev.palisade.sim.oracle",
     "dev.palisade.sim.world"

@@ -6,6 +6,7 @@ import dev.palisade.raft.clock.TimeSource;
 import dev.palisade.raft.log.Wal;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,15 @@ public final class LogWriter {
    *     since a repeated sync proves nothing
    */
   public boolean runOnce() {
+    return runOnce(Runnable::run);
+  }
+
+  /**
+   * The same for a disk whose sync returns before its time has passed, as a simulated one does.
+   *
+   * @param afterSync runs what tells the replica, in order and before the next turn
+   */
+  public boolean runOnce(Consumer<Runnable> afterSync) {
     Reset wanted = reset.getAndSet(null);
     long sequence = wanted == null ? wal.flush(times::appended) : wal.reset(wanted.base());
     if (sequence > 0) {
@@ -63,7 +73,7 @@ public final class LogWriter {
           sequence,
           lastSequence);
       lastSequence = sequence;
-      persisted.accept(sequence);
+      afterSync.accept(() -> persisted.accept(sequence));
     }
     if (wanted != null) {
       Invariant.check(
@@ -71,7 +81,7 @@ public final class LogWriter {
           "D2: an emptied log starts after the snapshot: base %d, snapshot at %d",
           wal.base().index(),
           wanted.base().index());
-      wanted.done().run();
+      afterSync.accept(wanted.done());
     }
     boolean dropped = drop();
     return sequence > 0 || wanted != null || dropped;
