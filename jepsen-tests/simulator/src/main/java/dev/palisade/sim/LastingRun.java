@@ -5,6 +5,7 @@ import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.detect.DetectorSettings;
 import dev.palisade.sim.etcd.Messages;
 import dev.palisade.sim.etcd.Rpc;
 import dev.palisade.sim.fault.FaultInjector;
@@ -41,10 +42,16 @@ final class LastingRun {
     conditions = Conditions.draw(scenario.seed(), scenario.settings());
     Rng rng = Rng.of(scenario.seed(), "settings under lasting conditions");
     Settings sizes = conditions.load().isNone() ? Settings.ordinary(rng) : Settings.steady();
+    DetectorSettings usual = sizes.detectors();
+    // A follower pays for its rows between turns, so to detectors only the leader's would seem
+    // slow.
+    DetectorSettings detectors =
+        new DetectorSettings(
+            usual.phiThreshold(), usual.maxClockOffsetMillis(), conditions.load().isNone());
     world =
         new World(
             scenario.seed(),
-            sizes.forDetection(conditions.nodes(), 0, sizes.detectors(), 1),
+            sizes.forDetection(conditions.nodes(), 0, detectors, 1),
             scenario.settings(),
             listener);
     world.reactions(Reactions.DEFAULT);

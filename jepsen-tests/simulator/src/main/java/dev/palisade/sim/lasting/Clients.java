@@ -1,7 +1,7 @@
 package dev.palisade.sim.lasting;
 
-import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.raft.core.CoreConfig;
+import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;

@@ -45,7 +45,8 @@ final class DeadHolder {
     private void take(long first, long next) {
       clients
           .calls()
-          .within(Oracle.CALL_ANSWERED, 
+          .within(
+              Oracle.CALL_ANSWERED,
               2 * bounds.callNanos(),
               LockGrpc.getLockMethod(),
               request(first),

@@ -43,7 +43,8 @@ final class EtcdCalls {
    *
    * @param takes gets each failure, and returns true if that is an answer too
    */
-  <Q, R> void within(Oracle oracle, 
+  <Q, R> void within(
+      Oracle oracle,
       long boundNanos,
       MethodDescriptor<Q, R> method,
       Q request,
@@ -51,9 +52,7 @@ final class EtcdCalls {
       Predicate<Status> takes) {
     Deadlines.Due due =
         deadlines.expect(
-            oracle,
-            "call " + (opened + 1) + ", " + method.getBareMethodName(),
-            boundNanos);
+            oracle, "call " + (opened + 1) + ", " + method.getBareMethodName(), boundNanos);
     repeat(
         method,
         request,

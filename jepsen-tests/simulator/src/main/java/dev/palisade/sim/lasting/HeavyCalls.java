@@ -1,6 +1,5 @@
 package dev.palisade.sim.lasting;
 
-import dev.palisade.sim.oracle.Oracle;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
@@ -9,6 +8,7 @@ import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.sim.etcd.Messages;
+import dev.palisade.sim.oracle.Oracle;
 import io.grpc.Status;
 import java.util.Collections;
 
@@ -79,7 +79,8 @@ final class HeavyCalls {
   private void list() {
     clients
         .calls()
-        .within(Oracle.CALL_ANSWERED, 
+        .within(
+            Oracle.CALL_ANSWERED,
             clients.bounds().longWorkNanos(),
             KVGrpc.getRangeMethod(),
             RangeRequest.newBuilder()
@@ -112,7 +113,8 @@ final class HeavyCalls {
   private void compact(long revision) {
     clients
         .calls()
-        .within(Oracle.CALL_ANSWERED, 
+        .within(
+            Oracle.CALL_ANSWERED,
             clients.bounds().longWorkNanos(),
             KVGrpc.getCompactMethod(),
             CompactionRequest.newBuilder()

@@ -15,7 +15,12 @@ import dev.palisade.sim.world.World;
  * @param timeoutNanos the longest base of the election timeout
  */
 record ProgressBounds(
-    long syncNanos, long tripNanos, long waitsNanos, long timeoutNanos, int slowdown, HeavyLoad load) {
+    long syncNanos,
+    long tripNanos,
+    long waitsNanos,
+    long timeoutNanos,
+    int slowdown,
+    HeavyLoad load) {
   /** A tick of the edge, a heartbeat, and a full link in each direction. */
   private static final long TIMERS_NANOS = 500 * Conditions.MILLI;
 
@@ -37,7 +42,12 @@ record ProgressBounds(
     long pauses = conditions.isStarved() ? conditions.nodes() * Hardship.COLLECTION_NANOS : 0;
     long repeats = conditions.loss() > 0 ? REPEATS * (trip + TIMERS_NANOS) : 0;
     return new ProgressBounds(
-        sync + turn, trip, TIMERS_NANOS + pauses + repeats, timeout, conditions.isStarved() ? 2 : 1, conditions.load());
+        sync + turn,
+        trip,
+        TIMERS_NANOS + pauses + repeats,
+        timeout,
+        conditions.isStarved() ? 2 : 1,
+        conditions.load());
   }
 
   /** A ballot takes a timeout, a pre-vote and a vote, which the candidate and the voter sync. */

@@ -56,7 +56,9 @@ final class RenewedLease {
     long sentNanos = clients.nowNanos();
     clients
         .calls()
-        .within(Oracle.LEASE_LIVES, ttlNanos + clients.bounds().callNanos(),
+        .within(
+            Oracle.LEASE_LIVES,
+            ttlNanos + clients.bounds().callNanos(),
             LeaseGrpc.getLeaseKeepAliveMethod(),
             LeaseKeepAliveRequest.newBuilder().setID(id).build(),
             answer -> answered(sentNanos, answer.getTTL() > 0),
