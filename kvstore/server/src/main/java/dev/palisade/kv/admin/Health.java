@@ -2,6 +2,7 @@ package dev.palisade.kv.admin;
 
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.raft.core.Status;
+import dev.palisade.raft.detect.Verdict;
 import dev.palisade.raft.jobs.JobFigures;
 import dev.palisade.raft.jobs.LoopFigures;
 import java.util.ArrayList;
@@ -26,8 +27,11 @@ public final class Health {
   /** A thread that never waits for the disk is stuck if one turn takes longer. */
   static final long LONGEST_TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Clients of a node whose disk is slower wait for too long. */
+  /** Clients of a node whose disk is slower wait for too long, if other nodes are faster. */
   static final long LONGEST_WRITE_MICROS = 1_000_000;
+
+  /** Such a disk hangs, whatever those of the others do. */
+  private static final long HUNG_WRITE_MICROS = 30_000_000;
 
   /** The threads that wait for the disk. */
   private static final Set<String> WAIT_FOR_DISK = Set.of("log-writer", "applier", "snapshots");
@@ -85,17 +89,18 @@ public final class Health {
   }
 
   private static HealthCheck diskKeepsUp(NodeReadings node) {
-    long micros =
-        node.node().health().reports().stream()
-            .filter(report -> report.observer().equals(node.node().health().self()))
-            .mapToLong(report -> report.vitals().disk().micros())
-            .findFirst()
-            .orElse(0);
+    var health = node.node().health();
+    long micros = health.own().disk().micros();
+    boolean standsOut =
+        health.verdicts().stream()
+            .anyMatch(
+                each -> each.kind() == Verdict.Kind.DISK && each.node().equals(health.self()));
+    long allowedMicros = standsOut ? LONGEST_WRITE_MICROS : HUNG_WRITE_MICROS;
     return new HealthCheck(
         "disk",
-        micros <= LONGEST_WRITE_MICROS,
+        micros <= allowedMicros,
         "a write to the log takes %.1f ms, and %,d ms are allowed"
-            .formatted(micros / 1e3, LONGEST_WRITE_MICROS / 1_000));
+            .formatted(micros / 1e3, allowedMicros / 1_000));
   }
 
   private static HealthCheck hasRoom(NodeReadings node) {

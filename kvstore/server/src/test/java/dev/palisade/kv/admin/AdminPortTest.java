@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.http.Page;
 import dev.palisade.kv.http.Routes;
+import dev.palisade.raft.NodeId;
 import dev.palisade.raft.jobs.Jobs;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -76,6 +77,16 @@ class AdminPortTest {
     assertThat(ready.statusCode()).isEqualTo(503);
     assertThat(ready.body()).contains("[-] leader: no leader is known").endsWith("\nfailed\n");
     assertThat(get("/livez").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void aSlowDiskKeepsClientsAwayOnlyIfItStandsOutOrHangs() throws Exception {
+    node.diskMicros = 31_000_000;
+    assertThat(get("/readyz").body()).contains("[-] disk: ");
+    node.diskMicros = 3_000_000;
+    assertThat(get("/readyz").statusCode()).isEqualTo(200);
+    node.slowDisk = new NodeId(1);
+    assertThat(get("/readyz").body()).contains("[-] disk: ");
   }
 
   @Test

@@ -38,6 +38,7 @@ public final class SampleNode implements ObservedNode {
   boolean isRepairing;
   volatile Optional<HealthCheck> certificate = Optional.empty();
   long diskMicros = 900;
+  NodeId slowDisk = new NodeId(9);
   boolean canaryPasses = true;
   LoopFigures replicaLoop = new LoopFigures("replica", true, 0, 1_000_000_000);
   LoopFigures logLoop = new LoopFigures("log-writer", true, 0, 2_000_000_000);
@@ -115,7 +116,7 @@ public final class SampleNode implements ObservedNode {
     }
     NodeId self = new NodeId(1);
     Verdict slow =
-        new Verdict(Verdict.Kind.DISK, new NodeId(9), null, "a write takes long", List.of(self), 0);
+        new Verdict(Verdict.Kind.DISK, slowDisk, null, "a write takes long", List.of(self), 0);
     return new Health(self, List.of(new Report(self, 7, vitals, seen)), List.of(slow));
   }
 

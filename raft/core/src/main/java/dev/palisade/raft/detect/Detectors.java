@@ -217,16 +217,19 @@ public final class Detectors {
   private void allowDelays(Report own, TreeMap<NodeId, Report> fresh, List<NodeId> voters) {
     List<Report> concerned = new ArrayList<>(List.of(own));
     long distanceNanos = 0;
+    int gaps = 0;
     for (var link : links.entrySet()) {
       Report other = fresh.getOrDefault(link.getKey(), own);
       link.getValue()
           .allow(1_000 * Allowance.micros(List.of(own, other), Allowance.WAITS_OF_A_STEP));
       if (voters.contains(link.getKey())) {
         concerned.add(other);
+        // The last beats of a dead voter stay as they were.
+        gaps = Math.max(gaps, fresh.containsKey(link.getKey()) ? link.getValue().gaps() : 0);
         distanceNanos = Math.max(distanceNanos, link.getValue().distanceNanos());
       }
     }
-    extraTimeoutNanos = Allowance.extraTimeoutNanos(concerned, distanceNanos / 1_000);
+    extraTimeoutNanos = Allowance.extraTimeoutNanos(concerned, distanceNanos / 1_000, gaps);
   }
 
   private void follow(List<NodeId> members, long nowNanos) {
@@ -274,7 +277,7 @@ public final class Detectors {
     Vitals vitals =
         new Vitals(
             sample.leads(),
-            lateness.discount(disk.next(sample.disk())),
+            lateness.discount(disk.nextOfDisk(sample.disk())),
             lateness.discount(apply.nextBySize(sample.apply())),
             commit.next(sample.commit()),
             lateness.permille(),

@@ -53,7 +53,11 @@ final class Evacuation {
     NodeId best =
         why == null
             ? null
-            : best(health, voters.stream().filter(each -> !slowDisks.contains(each)).toList());
+            : best(
+                health,
+                voters.stream()
+                    .filter(each -> !slowDisks.contains(each) && doesBetter(health, each, why))
+                    .toList());
     if (why == null || best == null) {
       return null;
     }
@@ -88,6 +92,20 @@ final class Evacuation {
       }
     }
     return null;
+  }
+
+  /** When all disks become slow, a voter's report may not say so yet; its acknowledgements do. */
+  private static boolean doesBetter(Health health, NodeId voter, Verdict why) {
+    long ownMicros = health.own().disk().micros();
+    long mostMicros =
+        Math.max(Outliers.SLOW_DISK_MICROS, ownMicros / Outliers.SPREAD_OF_SLOW_DISKS);
+    return why.kind() != Verdict.Kind.DISK
+        || (ownMicros > 0
+            && health.linkFrom(voter).stream()
+                .allMatch(
+                    link ->
+                        link.requests().replication().micros() - link.roundTripMicros()
+                            <= mostMicros));
   }
 
   /** The voter with the fastest disk among those that nobody suspects and that keep up. */

@@ -34,10 +34,16 @@ public record Health(
 
   /** See {@link Report.Vitals#waitMicros}; of this node. */
   public long waitMicros() {
+    return own().waitMicros();
+  }
+
+  /** How this node itself is doing. */
+  public Report.Vitals own() {
     return reports.stream()
         .filter(report -> report.observer().equals(self))
-        .mapToLong(report -> report.vitals().waitMicros())
-        .sum();
+        .map(Report::vitals)
+        .findFirst()
+        .orElse(Report.Vitals.IDLE);
   }
 
   /** Whether a member runs: by its reports, or in another group by the probes. */

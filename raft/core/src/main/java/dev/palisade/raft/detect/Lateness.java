@@ -19,6 +19,9 @@ final class Lateness {
   /** The timers of an idle machine are this inexact. */
   private static final long NOISE_NANOS = 2_000_000;
 
+  /** A single pause is over when it shows, so it must not make a process slow by itself. */
+  private static final long MOST_OF_ONE_PAUSE_NANOS = 500_000_000;
+
   private final long[] nanos = new long[TICKS];
   private int next;
 
@@ -27,12 +30,12 @@ final class Lateness {
     next = (next + 1) % TICKS;
   }
 
-  /** The share of the last ten seconds for which this process stood still. */
+  /** The share of the last ten seconds for which this process stood still again and again. */
   int permille() {
-    long late = 0;
-    for (long each : nanos) {
-      late += each > STANDSTILL_NANOS ? each : 0;
-    }
+    long[] sorted = Arrays.stream(nanos).sorted().toArray();
+    sorted[TICKS - 1] =
+        Math.min(sorted[TICKS - 1], Math.max(MOST_OF_ONE_PAUSE_NANOS, sorted[TICKS - 2]));
+    long late = Arrays.stream(sorted).filter(each -> each > STANDSTILL_NANOS).sum();
     return (int) Math.min(1_000, 1_000 * late / (TICKS * Detectors.TICK_NANOS));
   }
 

@@ -18,6 +18,10 @@ final class LinkWatch {
   private static final int NEWEST = 1;
 
   private static final long LATE_NANOS = 20_000_000;
+
+  /** A beat that is this late has probably waited for a lost packet. */
+  private static final long HELD_NANOS = 150_000_000;
+
   private static final long SANE_NANOS = 60_000_000_000L;
 
   private final NodeId peer;
@@ -35,6 +39,7 @@ final class LinkWatch {
   private long arrived;
 
   private long late;
+  private long held;
 
   /** How many beats were sent in this run, at most 64. */
   private int expected;
@@ -67,6 +72,7 @@ final class LinkWatch {
       highest = beat.number() - 1;
       arrived = 0;
       late = 0;
+      held = 0;
       expected = 0;
       usualRoundTripNanos = 0;
       clock.forget();
@@ -77,6 +83,7 @@ final class LinkWatch {
     if (ahead > 0) {
       arrived = ahead >= Long.SIZE ? 0 : arrived << ahead;
       late = ahead >= Long.SIZE ? 0 : late << ahead;
+      held = ahead >= Long.SIZE ? 0 : held << ahead;
       expected = (int) Math.min(Long.SIZE, expected + ahead);
       if (isOwnFault) {
         // What was sent while this process stood still may be lost: its connections ended.
@@ -94,6 +101,7 @@ final class LinkWatch {
     }
     if (!isOwnFault && isLate(beat, at, roundTrip, isFirst)) {
       late |= bit;
+      held |= at.nanos() - beat.sentNanos() - usualTransitNanos > HELD_NANOS ? bit : 0;
     }
   }
 
@@ -163,6 +171,12 @@ final class LinkWatch {
   /** A round trip that no single pause has lengthened. */
   long distanceNanos() {
     return samples.leastRoundTripNanos();
+  }
+
+  /** How often the last 64 beats were interrupted, by one or more that were lost or held up. */
+  int gaps() {
+    long missed = expected == 0 ? 0 : (~arrived | held) & (-1L >>> (Long.SIZE - expected));
+    return Long.bitCount(missed & ~(missed << 1));
   }
 
   /** Ends a window. */

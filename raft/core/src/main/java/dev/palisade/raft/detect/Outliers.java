@@ -15,7 +15,8 @@ import java.util.function.Function;
  * Finds nodes that are much slower than the others. A node is an outlier if it is beyond the median
  * of all plus four median absolute deviations, <em>and</em> takes twice as long as the median,
  * <em>and</em> three times as long as it usually does, <em>and</em> exceeds the median by an
- * absolute floor. So neither a busy cluster nor a machine that was always slower is accused.
+ * absolute floor. So neither a busy cluster nor a machine that was always a little slower is
+ * accused.
  */
 final class Outliers {
   private static final long DISK_FLOOR_MICROS = 10_000;
@@ -23,6 +24,12 @@ final class Outliers {
 
   /** A write that takes this long is a stall, and one window is enough. */
   private static final long STALLED_MICROS = 500_000;
+
+  /** Such a disk is slow whatever is usual for it, and a window holds only a few of its writes. */
+  static final long SLOW_DISK_MICROS = 100_000;
+
+  /** A single write may have waited for another one, so equal disks differ by less than this. */
+  static final int SPREAD_OF_SLOW_DISKS = 4;
 
   /** A second in ten. */
   private static final int LATE_FLOOR_PERMILLE = 100;
@@ -72,6 +79,10 @@ final class Outliers {
   /** Whether this node is an outlier. */
   boolean includes(NodeId node) {
     Duration duration = durations.get(node);
+    if (duration != null && kind == Kind.DISK && duration.micros() > SLOW_DISK_MICROS) {
+      return duration.micros() > SPREAD_OF_SLOW_DISKS * median
+          && isFar(duration.micros(), median, deviation);
+    }
     return duration != null
         && duration.micros() > median + floorMicros
         && duration.micros() > 3 * duration.usualMicros()
@@ -108,7 +119,7 @@ final class Outliers {
     return vitals.queue().isGrowing() ? Urgency.EARLY : Urgency.USUAL;
   }
 
-  /** Only entries that are durable are applied, so a slow disk also makes applying slow. */
+  /** The state is on the same disk, so a slow disk also makes applying slow. */
   private boolean isExplained(NodeId node, List<Finding> findings) {
     return kind == Kind.APPLY
         && findings.stream().anyMatch(each -> each.kind() == Kind.DISK && each.node().equals(node));

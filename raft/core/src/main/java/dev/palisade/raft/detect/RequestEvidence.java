@@ -53,6 +53,7 @@ final class RequestEvidence {
   void find() {
     for (Report report : reports.values()) {
       if (report.vitals().leads() && isUnexplained(report.observer())) {
+        findStalledFollowers(report);
         findIdle(report);
         findSlowFollowers(report);
       }
@@ -61,10 +62,25 @@ final class RequestEvidence {
     findFailingCanaries();
   }
 
+  /**
+   * If most disks stall, none stands out; but a leader that has written the entries knows better.
+   */
+  private void findStalledFollowers(Report leader) {
+    for (Link link : unexplainedLinks(leader)) {
+      long micros = 1_000 * link.requests().unacknowledgedMillis() - pauseMicros;
+      if (micros >= 1_000 * IDLE_MILLIS
+          && waitsForDisk(link.peer())
+          && !waitsForDisk(leader.observer())) {
+        add(Kind.WORK, link.peer(), "it has waited for its disk for " + waited(link), leader);
+      }
+    }
+  }
+
   /** Heartbeats pass, but the entries that the leader sends are not acknowledged. */
   private void findIdle(Report leader) {
     List<Link> idle =
         unexplainedLinks(leader).stream()
+            .filter(link -> !waitsForDisk(link.peer()))
             .filter(
                 link ->
                     link.requests().unacknowledgedMillis() - pauseMicros / 1_000
@@ -82,6 +98,12 @@ final class RequestEvidence {
     }
   }
 
+  /** Its disk explains late acknowledgements, even if it is no slower than those of the others. */
+  private boolean waitsForDisk(NodeId node) {
+    Report report = reports.get(node);
+    return report != null && report.vitals().disk().micros() > Outliers.SLOW_DISK_MICROS;
+  }
+
   private static String waited(Link link) {
     return String.format(Locale.ROOT, "%.1f s", link.requests().unacknowledgedMillis() / 1e3);
   }
@@ -92,7 +114,9 @@ final class RequestEvidence {
     Outliers outliers =
         new Outliers(Kind.REPLICATION, cohort, REPLICATION_FLOOR_MICROS + pauseMicros);
     for (Link link : unexplainedLinks(leader)) {
-      if (outliers.includes(link.peer()) && !isShaky(leader.observer(), link.peer())) {
+      if (outliers.includes(link.peer())
+          && !isShaky(leader.observer(), link.peer())
+          && !waitsForDisk(link.peer())) {
         add(Kind.REPLICATION, link.peer(), outliers.describe(link.peer()), leader);
       }
     }

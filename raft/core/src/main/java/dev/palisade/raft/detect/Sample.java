@@ -8,7 +8,7 @@ import java.util.SortedMap;
  *
  * @param leads whether it leads
  * @param disk writes to the log, with their sync
- * @param apply entries from their commit until the state machine has them
+ * @param apply entries that are committed and durable, until the state machine has them
  * @param commit on a leader, entries from their proposal until a majority has them
  * @param queued on a leader, the entries that it has proposed and not applied yet
  * @param peers the requests to each other member

@@ -18,6 +18,8 @@ final class WorkWatch {
 
   private Work before = Work.NONE;
   private long usualMicros;
+  private long lastMeanMicros;
+  private long shownCount;
   private long usualEntryNanos;
 
   /** The window that ends now. */
@@ -37,6 +39,27 @@ final class WorkWatch {
     Duration window = new Duration(micros, usualMicros);
     usualMicros = learn(usualMicros, micros);
     return window;
+  }
+
+  /**
+   * As {@link #next}, for a disk, which others are compared with even if it ends few writes. A long
+   * write is expected to take as long as the last ones. Few writes accuse nobody, but they show
+   * that the disk works as usual.
+   */
+  Duration nextOfDisk(Work now) {
+    long pieces = now.count() - before.count();
+    if (pieces > 0) {
+      lastMeanMicros = (now.totalNanos() - before.totalNanos()) / pieces / 1_000;
+    }
+    boolean hasWritten = now.count() != shownCount;
+    shownCount = now.count();
+    Duration window = next(now);
+    if (!window.equals(Duration.NONE)) {
+      return new Duration(Math.max(window.micros(), lastMeanMicros), window.usualMicros());
+    }
+    return hasWritten && lastMeanMicros < 3 * usualMicros
+        ? new Duration(Math.max(1, lastMeanMicros), usualMicros)
+        : window;
   }
 
   /**

@@ -79,7 +79,7 @@ public final class WorkTimes {
     leads = now.role() == RoleName.LEADER;
     queued = leads ? now.lastIndex() - now.appliedIndex() : 0;
     disk.turnEnded(now.durableIndex(), now.lastIndex(), nowNanos);
-    apply.turnEnded(now.appliedIndex(), now.commitIndex(), nowNanos);
+    apply.turnEnded(now.appliedIndex(), Math.min(now.commitIndex(), now.durableIndex()), nowNanos);
     if (leads) {
       commit.turnEnded(now.commitIndex(), now.lastIndex(), nowNanos);
     } else {

@@ -154,6 +154,66 @@ class DetectorsTest {
   }
 
   @Test
+  void aLeaderHandsOverForRepeatedPausesButNotForOneThatIsOver() {
+    ring.run(70);
+    pauseLeader();
+    assertThat(ring.run(20).handedOverTo).isEmpty();
+
+    pauseLeader();
+    ring.run(3);
+    pauseLeader();
+    assertThat(ring.run(5).handedOverTo).containsExactly(N2);
+  }
+
+  private void pauseLeader() {
+    ring.paused.add(N1);
+    ring.run(1.3).paused.clear();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {300_000, 500_000, 3_000_000})
+  void aLeaderWithOneWriterHandsOverOnlyIfOtherDisksAreFaster(long micros) {
+    ring.run(70).hasOneWriter = true;
+    ring.writeMicros.put(N1, 500L);
+    ring.run(1);
+    ring.members.forEach(node -> ring.writeMicros.put(node, micros));
+    ring.run(10);
+    for (int window = 0; window < 40; window++) {
+      assertThat(ring.run(0.5).verdicts(1)).isEmpty();
+    }
+    assertThat(ring.handedOverTo).isEmpty();
+
+    ring.writeMicros.keySet().retainAll(List.of(N1));
+    assertThat(ring.run(10).handedOverTo).containsExactly(N2);
+  }
+
+  @Test
+  void slowFollowersAreNamedInPlaceOfTheirFastLeader() {
+    ring.run(70).hasOneWriter = true;
+    ring.writeMicros.putAll(Map.of(N2, 3_000_000L, N3, 3_000_000L));
+
+    assertThat(ring.run(20).verdicts(1)).extracting(Verdict::node).containsExactly(N2, N3);
+    assertThat(ring.handedOverTo).isEmpty();
+  }
+
+  @Test
+  void aLeaderWhoseDiskWasAlwaysVerySlowHandsOver() {
+    ring.writeMicros.put(N1, 500_000L);
+    assertThat(ring.run(130).handedOverTo).containsExactly(N2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1, 210})
+  void lostPacketsLengthenTheTimeoutsButOneOutageDoesNot(long delayMillis) {
+    ring.run(20).weather = (_, _, _) -> delayMillis;
+    ring.run(3).weather = (_, _, _) -> 1;
+    assertThat(ring.run(2).of(N1).extraTimeoutNanos()).isZero();
+
+    ring.weather = (_, _, number) -> number % 10 == 0 ? delayMillis : 1;
+    assertThat(ring.run(15).of(N1).extraTimeoutNanos()).isBetween(1_200_000_000L, 1_400_000_000L);
+  }
+
+  @Test
   void aSlowLeaderStaysIfEverybodyElseIsSuspected() {
     ring.run(70);
     ring.paused.add(N2);

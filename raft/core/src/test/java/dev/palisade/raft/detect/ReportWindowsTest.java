@@ -10,12 +10,12 @@ class ReportWindowsTest {
   private static final long SECOND = 1_000_000_000L;
 
   @Test
-  void aStandstillCountsForTenSeconds() {
+  void halfASecondOfASingleStandstillCountsForTenSeconds() {
     Lateness lateness = new Lateness();
     lateness.add(SECOND);
 
     for (long nanos = 0; nanos < 10 * SECOND; nanos += Detectors.TICK_NANOS) {
-      assertThat(lateness.permille()).isEqualTo(100);
+      assertThat(lateness.permille()).isEqualTo(50);
       lateness.add(0);
     }
     assertThat(lateness.permille()).isZero();

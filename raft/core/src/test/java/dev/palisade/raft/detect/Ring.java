@@ -4,6 +4,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Detectors.Tick;
 import dev.palisade.raft.detect.Sample.Work;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -39,6 +40,10 @@ final class Ring {
   BiFunction<NodeId, NodeId, LinkErrors.@Nullable Cause> failing = (_, _) -> null;
 
   LongSupplier queued = () -> 0;
+
+  /** Whether a node ends one write after the other, each when the slowest disk has the last one. */
+  boolean hasOneWriter;
+
   final List<NodeId> handedOverTo = new ArrayList<>();
   Weather weather = (_, _, _) -> 1;
   NodeId leader;
@@ -113,6 +118,7 @@ final class Ring {
   /** Ten writes a tick. */
   private Sample sample(NodeId node) {
     Work now = after(work.getOrDefault(node, Work.NONE), writeMicros.getOrDefault(node, 500L));
+    now = hasOneWriter ? singleWrites(node) : now;
     work.put(node, now);
     TreeMap<NodeId, Sample.Peer> own = peers.computeIfAbsent(node, _ -> new TreeMap<>());
     members.forEach(
@@ -121,7 +127,24 @@ final class Ring {
     return new Sample(leads, now, Work.NONE, Work.NONE, leads ? queued.getAsLong() : 0, own);
   }
 
+  private Work singleWrites(NodeId node) {
+    Work before = work.getOrDefault(node, Work.NONE);
+    long own = 1_000 * writeMicros.getOrDefault(node, 500L);
+    long age =
+        (nowNanos + 100 * MILLI * node.value()) % (1_000 * Collections.max(writeMicros.values()));
+    long ended = age < Detectors.TICK_NANOS ? 1 : 0;
+    return new Work(
+        before.count() + ended,
+        before.entries() + ended,
+        before.totalNanos() + ended * own,
+        age < own ? age : 0);
+  }
+
   private Sample.Peer requests(NodeId from, NodeId to, Sample.Peer before) {
+    if (hasOneWriter && from.equals(leader)) {
+      Work writes = work.getOrDefault(to, Work.NONE);
+      return new Sample.Peer(writes, writes.pendingNanos(), before.errors());
+    }
     LinkErrors.Cause cause = failing.apply(from, to);
     return new Sample.Peer(
         from.equals(leader)

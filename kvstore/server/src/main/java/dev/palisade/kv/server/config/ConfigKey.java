@@ -250,7 +250,7 @@ public enum ConfigKey {
   DISK_DEADLINE_MILLIS(
       Group.FAILURES,
       number(100, 600_000).byDefault(2_000),
-      "a leader steps down if a write to its log takes longer"),
+      "a leader gives way to much faster voters if a write to its log takes longer"),
   MAX_CLOCK_OFFSET_MILLIS(
       Group.FAILURES,
       number(1, 3_600_000).byDefault(500),

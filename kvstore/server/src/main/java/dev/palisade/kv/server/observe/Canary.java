@@ -66,6 +66,9 @@ public final class Canary {
    * another leader would be just as overloaded, or just as full.
    */
   public synchronized HealthCheck checkFor(HealthMonitor monitor) {
+    if (last != null && !wasAnswered && monitor.writesSlowly()) {
+      return last; // Another one would keep the disks busy, and a put would wait for two syncs.
+    }
     HealthCheck now = refresh();
     if (wasAnswered) {
       monitor.canaryAnswered();

@@ -31,6 +31,7 @@ final class IdAgreement {
   private static final long ROUND_NANOS = 1_000_000_000;
   private static final long RANK_NANOS = 300_000_000;
   private static final int MOST_BACKOFF = 10;
+  private static final int MOST_DOUBLINGS = 10;
 
   private final List<NodeId> voters;
 
@@ -42,6 +43,9 @@ final class IdAgreement {
   private Founding vote;
   private boolean hasBegun;
   private long nextBallotNanos;
+
+  /** Each doubles the wait, so that the four saves of a ballot fit however slow the disks are. */
+  private int ownBallots;
 
   IdAgreement(Founding vote, long random, Consumer<Founding> save) {
     this.vote = vote;
@@ -69,6 +73,7 @@ final class IdAgreement {
     peers.forEach(peer -> promise(peer.promised(), nowNanos));
     if (rank >= 0 && nowNanos - nextBallotNanos >= 0) {
       promise((vote.promised() / RANKS + 1) * RANKS + rank, nowNanos);
+      ownBallots = Math.min(ownBallots + 1, MOST_DOUBLINGS);
     }
     long ballot = vote.promised();
     for (Founding peer : peers) {
@@ -98,8 +103,8 @@ final class IdAgreement {
   private void promise(long ballot, long nowNanos) {
     if (ballot > vote.promised()) {
       cast(ballot, vote.accepted(), vote.clusterId());
-      nextBallotNanos =
-          nowNanos + Math.min(ballot / RANKS, MOST_BACKOFF) * (ROUND_NANOS + rank * RANK_NANOS);
+      long backoff = Math.max(Math.min(ballot / RANKS, MOST_BACKOFF), 1L << ownBallots);
+      nextBallotNanos = nowNanos + backoff * (ROUND_NANOS + rank * RANK_NANOS);
     }
   }
 

@@ -35,6 +35,7 @@ public final class HealthMonitor {
   private final TimeSource time;
   private final ReplicaListener listener;
   private final Detectors detectors;
+  private final SlowWrites slowWrites = new SlowWrites();
   private final WaitingBeats arrivals = new WaitingBeats();
   private final AtomicInteger failedCanaries = new AtomicInteger();
   private volatile Health health;
@@ -86,16 +87,24 @@ public final class HealthMonitor {
   }
 
   /**
-   * Such a check got no answer in time. It does not count while the node replays its log, or
-   * applies a large entry.
+   * Such a check got no answer in time. It does not count while the node replays its log, applies a
+   * large entry, or {@link #writesSlowly}.
    */
   public void canaryTimedOut() {
     Status status = replica.status();
     if (status.commitIndex() - status.appliedIndex() < ENTRIES_OF_A_REPLAY
-        && longStepNanos() == longStepsAtCanary) {
+        && longStepNanos() == longStepsAtCanary
+        && !writesSlowly()) {
       failedCanaries.incrementAndGet();
     }
     longStepsAtCanary = longStepNanos();
+  }
+
+  /**
+   * Whether this node leads, and its last writes were so slow that a canary would delay clients.
+   */
+  public boolean writesSlowly() {
+    return slowWrites.areRecent(time.monotonicNanos());
   }
 
   private long longStepNanos() {
@@ -144,6 +153,7 @@ public final class HealthMonitor {
     tick.beats().forEach(each -> transport.beat(each.to(), each.beat()));
     health =
         detectors.health().withElectionNanos(replica.waitLonger(detectors.extraTimeoutNanos()));
+    slowWrites.observe(health.own(), now.nanos());
     nextNanos = detectors.dueNanos();
     tell(tick);
     return true;

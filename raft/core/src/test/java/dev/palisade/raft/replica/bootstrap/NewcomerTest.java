@@ -14,6 +14,8 @@ import dev.palisade.raft.replica.bootstrap.PeerState.Silent;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Single decisions of the node at m1; the simulator's profile {@code founding} runs whole clusters.
@@ -62,6 +64,28 @@ class NewcomerTest {
       decide(node, new Founding(EMPTY, N2), DOWN);
       assertThat(node.state()).isNotEqualTo(new Founding(EMPTY, N1));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "9, 9", "0, 9", "9, 0", "90, 90"})
+  void twoFoundersAgreeHoweverLongTheirVotesTakeToSave(long firstSeconds, long secondSeconds) {
+    long[] saveMillis = {1_000 * firstSeconds, 1_000 * secondSeconds};
+    long[] busyUntil = new long[2];
+    Founding[] shown = {new Founding(EMPTY, N1), new Founding(EMPTY, N2)};
+    List<IdAgreement> founders =
+        List.of(
+            new IdAgreement(shown[0], 10, _ -> busyUntil[0] += saveMillis[0]),
+            new IdAgreement(shown[1], 20, _ -> busyUntil[1] += saveMillis[1]));
+    boolean isChosen = false;
+    for (long now = 0; now < 15 * Math.max(saveMillis[0], saveMillis[1]) && !isChosen; now += 50) {
+      int turn = (int) (now / 50 % 2);
+      if (now >= busyUntil[turn]) {
+        busyUntil[turn] = now;
+        shown[turn] = founders.get(turn).vote();
+        isChosen = founders.get(turn).step(List.of(shown[1 - turn]), now * 1_000_000).isPresent();
+      }
+    }
+    assertThat(isChosen).isTrue();
   }
 
   @Test
