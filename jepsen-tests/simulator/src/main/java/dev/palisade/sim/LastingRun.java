@@ -1,6 +1,7 @@
 package dev.palisade.sim;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.PutRequest;
@@ -55,6 +56,7 @@ final class LastingRun {
             scenario.settings(),
             listener);
     world.reactions(Reactions.DEFAULT);
+    world.bounds(Bounds.STANDARD.withSweptChanges(HeavyLoad.STEP_KEYS / 4)); // Four are in flight.
     // The naive model is too slow for so many keys. Replicas are still compared with each other.
     world.oracles().applied().judgeBy((_, _) -> {});
     StateSizes state = new StateSizes(1 << 20, 0, HeavyLoad.STEP_KEYS);

@@ -27,14 +27,16 @@ final class DeadHolder {
     return hasPassedOn;
   }
 
-  /** A lease may end during an election; then both clients begin again, with another lock. */
+  /**
+   * A lease may end in an election, or before its grant is answered. Then both take longer ones.
+   */
   private final class Attempt {
     private final int number = ++attempts;
     private final ProgressBounds bounds = clients.bounds();
-    private final long seconds = bounds.leaseSeconds() + clients.rng().below(6);
+    private final long seconds = number * bounds.leaseSeconds() + clients.rng().below(6);
     private final RenewedLease holder = new RenewedLease(clients, seconds, this::giveUp);
     private final RenewedLease waiter =
-        new RenewedLease(clients, bounds.leaseSeconds(), this::giveUp);
+        new RenewedLease(clients, number * bounds.leaseSeconds(), this::giveUp);
     private Deadlines.@Nullable Due handover;
 
     void begin() {

@@ -76,8 +76,8 @@ public record HeavyLoad(
         + costs.of(rows, rows, keyBytes);
   }
 
-  /** The changes of the catalog and of one round of the job. */
-  int changes() {
-    return (CATALOG_FOLDERS + 2 * folders) * FOLDER_KEYS;
+  /** The steps for all changes of the catalog and of the job. A long key counts as several. */
+  int steps() {
+    return (CATALOG_FOLDERS + 2 * folders * Math.ceilDiv(keyBytes, 256)) * FOLDER_KEYS / STEP_KEYS;
   }
 }

@@ -68,11 +68,9 @@ record ProgressBounds(
     return 4 * tripNanos + 4 * syncNanos + 2 * slowdown * load.entriesNanos() + waitsNanos;
   }
 
-  /**
-   * A renewal waits for the leader to sync what is committed, and for steps, but not for entries.
-   */
+  /** A renewal waits for steps of work, but neither for whole entries nor for a sync. */
   long renewalNanos() {
-    return 4 * tripNanos + 2 * syncNanos + 2 * slowdown * load.stepsNanos() + waitsNanos;
+    return 4 * tripNanos + 2 * slowdown * load.stepsNanos() + waitsNanos;
   }
 
   /** The shortest lease that can be renewed in time, after each third of it. */
@@ -94,6 +92,6 @@ record ProgressBounds(
 
   /** For work on all changes of the heavy clients, with a call for each step. */
   long longWorkNanos() {
-    return (2 + 2L * load.changes() / HeavyLoad.STEP_KEYS) * callNanos();
+    return (2 + load.steps()) * callNanos();
   }
 }

@@ -588,7 +588,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     position.appliedIndex = entry.id().index();
     position.appliedTerm = entry.id().term();
     if (sweepsInSteps() && outcome instanceof Outcome.Compacted && decoded.isCompaction()) {
-      sweep.step(batch);
+      sweep.step(batch, bounds.sweptChanges());
     } else if (position.isSweeping() && !sweepsInSteps()) {
       // Write the decision first, so that an interrupted sweep is noticed and continues.
       writeOut();

@@ -4,9 +4,9 @@ import dev.palisade.kv.edge.node.InternalCommand;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.state.KvStateMachine;
+import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Outcome;
-import dev.palisade.kv.state.keys.Sweep;
 import dev.palisade.raft.replica.PendingProposal;
 import dev.palisade.raft.replica.Replica;
 import java.util.ArrayList;
@@ -87,7 +87,8 @@ public final class SweepSteps {
   private void propose(long deadlineNanos) {
     KvStateMachine machine = state.get();
     Long before = changesBefore;
-    long written = before == null ? 0 : (machine.changesMade() - before) / Sweep.STEP_CHANGES;
+    long written =
+        before == null ? 0 : (machine.changesMade() - before) / Bounds.STANDARD_SWEPT_CHANGES;
     changesBefore = machine.changesMade();
     int count = Math.clamp(2 * written, LEAST_AT_ONCE, MOST_AT_ONCE);
     List<PendingProposal<Outcome>> steps = new ArrayList<>(count);

@@ -18,6 +18,7 @@ package dev.palisade.kv.state.command;
  * @param placeBytes of all places in locks, each counted as {@code Place.costBytes}
  * @param handovers locks that one command may grant to those who wait; later ones grant the others
  * @param rules what else differs between the programs that wrote a log
+ * @param sweptChanges the most changes whose versions one entry of a compaction drops
  */
 public record Bounds(
     int sessions,
@@ -29,7 +30,8 @@ public record Bounds(
     int leases,
     long placeBytes,
     int handovers,
-    Rules rules) {
+    Rules rules,
+    int sweptChanges) {
   /** The program whose rules give a log its meaning. */
   public enum Rules {
     CURRENT,
@@ -43,6 +45,9 @@ public record Bounds(
 
   /** Each rewrites the history of its fence, up to 20 KiB. */
   private static final int STANDARD_HANDOVERS = 1_000;
+
+  /** Another number needs a new feature level. */
+  public static final int STANDARD_SWEPT_CHANGES = 1_000;
 
   /** The limits of a cluster. docs/operate/sizing.md lists how much heap they allow. */
   public static final Bounds STANDARD =
@@ -71,6 +76,32 @@ public record Bounds(
           STANDARD_HANDOVERS,
           Rules.FORMAT_2);
 
+  /** With the standard steps of a compaction. */
+  public Bounds(
+      int sessions,
+      long sessionAnswerBytes,
+      long totalAnswerBytes,
+      int answers,
+      int fences,
+      long protectionBytes,
+      int leases,
+      long placeBytes,
+      int handovers,
+      Rules rules) {
+    this(
+        sessions,
+        sessionAnswerBytes,
+        totalAnswerBytes,
+        answers,
+        fences,
+        protectionBytes,
+        leases,
+        placeBytes,
+        handovers,
+        rules,
+        STANDARD_SWEPT_CHANGES);
+  }
+
   /** Uses the current rules. */
   public Bounds(
       int sessions,
@@ -93,5 +124,20 @@ public record Bounds(
         placeBytes,
         handovers,
         Rules.CURRENT);
+  }
+
+  public Bounds withSweptChanges(int changes) {
+    return new Bounds(
+        sessions,
+        sessionAnswerBytes,
+        totalAnswerBytes,
+        answers,
+        fences,
+        protectionBytes,
+        leases,
+        placeBytes,
+        handovers,
+        rules,
+        changes);
   }
 }

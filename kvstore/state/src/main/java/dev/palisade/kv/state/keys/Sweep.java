@@ -18,10 +18,8 @@ import org.jspecify.annotations.Nullable;
  * of the sweep and the hash of the rest, so an interrupted sweep continues where it stopped.
  */
 public final class Sweep {
-  /** The most changes of a {@link #step}. Another number needs a new feature level. */
-  public static final int STEP_CHANGES = 1_000;
 
-  /** A change counts as the bytes of its key, and at least as these. Also part of the level. */
+  /** A change counts as the bytes of its key, and at least as these. Part of the feature level. */
   private static final int LEAST_CHANGE_BYTES = 256;
 
   /** The approximate number of changes in one batch. */
@@ -74,9 +72,9 @@ public final class Sweep {
    * Like {@link #run}, for the next few changes; they are the same on every replica. The caller
    * writes the batch, together with the position.
    */
-  public void step(Batch into) {
+  public void step(Batch into, int mostChanges) {
     isWhole = false;
-    advance(into, (long) STEP_CHANGES * LEAST_CHANGE_BYTES);
+    advance(into, (long) mostChanges * LEAST_CHANGE_BYTES);
     batch = new Batch();
   }
 
