@@ -15,6 +15,7 @@ import dev.palisade.sim.world.Rng;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link Drill} on a healthy cluster and judges the result. */
@@ -91,10 +92,7 @@ final class DrillRun {
         others(follower).forEach(other -> mendBoth(follower.id(), other));
         requireTermStays(leader, 3 * SECOND, "a follower that was cut off is back");
       }
-      case PARTED_FROM_LEADER -> {
-        cutBoth(leader.id(), follower.id());
-        requireTermStays(leader, 6 * SECOND, "the link between a follower and the leader is cut");
-      }
+      case PARTED_FROM_LEADER -> partFrom(leader, follower);
       case SUSPENDED_LEADER -> suspend(leader, () -> {});
       case SUSPENDED_LESSOR -> {
         Lessee lessee = new Lessee(world, leader, counts);
@@ -114,6 +112,17 @@ final class DrillRun {
         }
       }
     }
+  }
+
+  /** The leader may hand over to a node that reaches both, but the follower must not depose it. */
+  private void partFrom(SimNode leader, SimNode follower) {
+    cutBoth(leader.id(), follower.id());
+    int evacuations = world.oracles().evacuations().count();
+    requireTermStays(
+        leader,
+        6 * SECOND,
+        "the link between a follower and the leader is cut",
+        () -> world.oracles().evacuations().count() > evacuations);
   }
 
   private void damageLeader(SimNode leader, SimNode follower) {
@@ -220,6 +229,11 @@ final class DrillRun {
   }
 
   private void requireTermStays(SimNode leader, long forNanos, String fault) {
+    requireTermStays(leader, forNanos, fault, () -> false);
+  }
+
+  private void requireTermStays(
+      SimNode leader, long forNanos, String fault, BooleanSupplier hasHandedOver) {
     Replica<?> replica = leader.replica();
     if (replica == null) {
       return;
@@ -227,7 +241,8 @@ final class DrillRun {
     long term = replica.status().term();
     world.scheduler().runUntil(world.scheduler().nowNanos() + forNanos);
     Replica<?> now = leader.replica();
-    if (now == null || !leader.leads() || now.status().term() != term) {
+    if (!hasHandedOver.getAsBoolean()
+        && (now == null || !leader.leads() || now.status().term() != term)) {
       throw new Violation(
           Oracle.STABILITY,
           "%s, and the leader of term %d was deposed; %s"

@@ -20,6 +20,9 @@ final class Evacuation {
   /** After a transfer that failed. */
   private static final long TRY_AGAIN_NANOS = 5_000_000_000L;
 
+  /** A link that only loses some messages is never silent for this long. */
+  private static final long CUT_MILLIS = 2_000;
+
   /**
    * A leader should hand over.
    *
@@ -49,7 +52,7 @@ final class Evacuation {
     if (!isLeader || nowNanos - earliestNanos < 0) {
       return null;
     }
-    Verdict why = reason(health);
+    Verdict why = reason(health, voters);
     NodeId best =
         why == null
             ? null
@@ -79,19 +82,30 @@ final class Evacuation {
   }
 
   /** The failure of this node because of which it should not lead; null if there is none. */
-  private static @Nullable Verdict reason(Health health) {
+  private static @Nullable Verdict reason(Health health, List<NodeId> voters) {
     for (Verdict verdict : health.verdicts()) {
       boolean isReason =
           switch (verdict.kind()) {
             case NETWORK, DISK, PROCESS, APPLY, WORK, CANARY -> true;
-            case DOWN, LINK, REPLICATION -> false;
+            case LINK -> cutsVoters(verdict, health, voters);
+            case DOWN, REPLICATION -> false;
             case CLOCK -> false; // A leader decides nothing by its clock.
           };
-      if (isReason && verdict.node().equals(health.self())) {
+      if (isReason && verdict.concerns(health.self())) {
         return verdict;
       }
     }
     return null;
+  }
+
+  /** A voter that is cut off from its leader serves no client, but would under another leader. */
+  private static boolean cutsVoters(Verdict link, Health health, List<NodeId> voters) {
+    return voters.contains(link.node())
+        && health.reports().stream()
+            .filter(
+                report -> report.observer().equals(link.to()) && voters.contains(report.observer()))
+            .flatMap(report -> report.links().stream())
+            .anyMatch(each -> each.peer().equals(link.node()) && each.silentMillis() >= CUT_MILLIS);
   }
 
   /** When all disks become slow, a voter's report may not say so yet; its acknowledgements do. */

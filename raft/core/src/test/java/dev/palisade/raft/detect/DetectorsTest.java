@@ -197,6 +197,13 @@ class DetectorsTest {
   }
 
   @Test
+  void aLeaderThatReachesOnlyOneFollowerHandsOverToItOnce() {
+    ring.run(70).weather = (from, to, _) -> from.equals(N3) || to.equals(N3) ? 1 : -1;
+    assertThat(ring.run(3).handedOverTo).containsExactly(N3);
+    assertThat(ring.run(70).handedOverTo).containsExactly(N3);
+  }
+
+  @Test
   void aLeaderWhoseDiskWasAlwaysVerySlowHandsOver() {
     ring.writeMicros.put(N1, 500_000L);
     assertThat(ring.run(130).handedOverTo).containsExactly(N2);
