@@ -1,6 +1,8 @@
 package dev.palisade.sim.lasting;
 
+import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.sim.fault.FaultInjector;
 import dev.palisade.sim.fault.Hardship;
 import dev.palisade.sim.world.CostModel;
@@ -132,12 +134,10 @@ public record Conditions(
   /** As often as a server does. No run stores more than this, so every write fits. */
   private void measureDisks(World world) {
     long stateBytes = 64 << 20;
+    DiskBudget disk = new DiskBudget(diskBytes, freeBytes - stateBytes, 64 << 20, stateBytes, 0);
     for (SimNode node : world.nodes()) {
       if (node.edge() instanceof ProcessEdge edge) {
-        edge.space()
-            .observe(
-                List.of(
-                    Space.Usage.ofDisk(diskBytes - freeBytes + stateBytes, diskBytes, stateBytes)));
+        edge.space().observe(new Space.Measurement(disk, StateBudget.NONE));
       }
     }
     world.scheduler().after(SECOND / 2, () -> measureDisks(world));

@@ -1,10 +1,11 @@
 package dev.palisade.sim.life;
 
+import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.sim.world.ProcessEdge;
 import dev.palisade.sim.world.SimNode;
 import dev.palisade.sim.world.World;
-import java.util.List;
 
 /**
  * Measures the small disks of the nodes as often as a server does, and tells their edges. A disk
@@ -53,7 +54,8 @@ final class Disks {
     for (SimNode node : world.nodes()) {
       ProcessEdge edge = node.edge();
       if (edge != null) {
-        node.deliver(() -> edge.space().observe(List.of(new Space.Usage("disk", used, BYTES))));
+        DiskBudget disk = new DiskBudget(BYTES, BYTES - used, 0, 0, 0);
+        node.deliver(() -> edge.space().observe(new Space.Measurement(disk, StateBudget.NONE)));
       }
     }
   }

@@ -33,6 +33,9 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
 
   private void limits() {
     limit("quota-backend-bytes", ConfigKey.MAX_STATE_BYTES);
+    if (given.get("quota-backend-bytes", "0").number() > 0) {
+      settings.setDefault(ConfigKey.ETCD_QUOTA, true);
+    }
     limit("max-request-bytes", ConfigKey.MAX_REQUEST_BYTES);
     limit("max-txn-ops", ConfigKey.MAX_TXN_OPS);
     given

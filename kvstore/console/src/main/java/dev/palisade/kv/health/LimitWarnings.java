@@ -13,7 +13,7 @@ final class LimitWarnings {
   /** One principal gets four fifths of a shared limit, so the warning must come before that. */
   private static final double LIMIT_FROM = 0.7;
 
-  /** Puts stop when 85 % of the disk is used. */
+  /** Puts stop at 1. Of a disk, only the room that the node has left counts. */
   private static final double SPACE_FROM = 0.8;
 
   private LimitWarnings() {}
@@ -51,7 +51,11 @@ final class LimitWarnings {
                     each.getAdvice())));
       }
     }
-    addSpace(found, node, "disk", "its disk or max-state-bytes; delete keys and compact");
+    addSpace(
+        found,
+        node,
+        "disk",
+        "its room on the disk or in max-state-bytes; free some, or delete keys and compact");
     addSpace(found, node, "quota", "a quota; 'palisade quota list' shows which");
     return found;
   }

@@ -29,6 +29,6 @@ class LimitWarningsTest {
     assertThat(LimitWarnings.of(List.of(node(1, 70_000, 0.82), node(2, 70_001, 0.1))))
         .containsExactly(
             "n2 counts 70,001 of at most 100,000 leases; revoke some",
-            "n1 uses 82 % of its disk or max-state-bytes; delete keys and compact");
+            "n1 uses 82 % of its room on the disk or in max-state-bytes; free some, or delete keys and compact");
   }
 }

@@ -16,6 +16,7 @@ import dev.palisade.kv.edge.call.RequestSizes;
 import dev.palisade.kv.edge.call.Routing;
 import dev.palisade.kv.edge.forward.AdminRequests;
 import dev.palisade.kv.edge.forward.Forwarding;
+import dev.palisade.kv.edge.forward.PeerSpace;
 import dev.palisade.kv.edge.lease.Leases;
 import dev.palisade.kv.edge.lock.LeaseAndLockRounds;
 import dev.palisade.kv.edge.lock.LockWaiters;
@@ -59,7 +60,8 @@ public final class Edge {
   private final TimeSource time;
   private final ClientLimits limits;
   private final Connections connections;
-  private final Space space = new Space();
+  private final Space space;
+  private final PeerSpace peerSpace;
   private final Admission admission;
   private final Admission renewals;
   private final AdmissionQueue queue;
@@ -93,6 +95,8 @@ public final class Edge {
     limits = settings.limits();
     connections = ports.connections();
     ClientTurns turns = ports.turns();
+    space = new Space(time);
+    peerSpace = new PeerSpace(replica, space, ports.peers());
 
     // What every call passes.
     EdgeSettings.Most most = settings.inFlight();
@@ -191,7 +195,9 @@ public final class Edge {
 
   /** A frame of another node arrived. Call it in a turn that serves clients. */
   public void received(NodeId from, ForwardFrame frame) {
-    forwarding.received(from, frame);
+    if (!peerSpace.takes(from, frame)) {
+      forwarding.received(from, frame);
+    }
     answering.turns().run();
   }
 
@@ -216,6 +222,7 @@ public final class Edge {
     if (calls.mayResume() && isResumeDue.compareAndSet(false, true)) {
       answering.turns().add(this::resume);
     }
+    space.tick(now);
     forwarding.tick(now);
     queue.tick(now);
     connections.tick(now, answering.turns());
@@ -267,6 +274,10 @@ public final class Edge {
   /** Whether there is room for more data; its caller measures the disk. */
   public Space space() {
     return space;
+  }
+
+  public PeerSpace peerSpace() {
+    return peerSpace;
   }
 
   /** Whether this node has lately dropped young revisions for lack of room. */

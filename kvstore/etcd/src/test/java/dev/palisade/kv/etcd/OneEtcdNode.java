@@ -245,7 +245,7 @@ public final class OneEtcdNode implements Scheduler {
             7, () -> 1, node.replica::membership, node.edge, node::machine, node.leadership, this);
     var noFiles =
         new EtcdMaintenance.Storage(
-            () -> 0, 0, caller -> caller.onError(Status.UNIMPLEMENTED.asException()));
+            Runnable::run, caller -> caller.onError(Status.UNIMPLEMENTED.asException()));
     return List.of(
         new EtcdKv(served),
         new EtcdLeases(served),

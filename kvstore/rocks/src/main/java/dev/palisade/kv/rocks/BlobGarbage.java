@@ -88,10 +88,15 @@ final class BlobGarbage {
   }
 
   boolean isWorthIt(Need need) throws RocksDBException {
+    return bytesWorth(need) > 0
+        || areTooMany(oldestFirst().size(), db.getLongProperty("rocksdb.live-blob-file-size"));
+  }
+
+  /** The garbage, or 0 if it is too little to move values for. */
+  long bytesWorth(Need need) throws RocksDBException {
     long all = db.getLongProperty("rocksdb.live-blob-file-size");
     long garbage = db.getLongProperty("rocksdb.live-blob-file-garbage-size");
-    return garbage >= Math.max(need.leastBytes, all / need.oneIn)
-        || areTooMany(oldestFirst().size(), all);
+    return garbage >= Math.max(need.leastBytes, all / need.oneIn) ? garbage : 0;
   }
 
   /**
@@ -130,7 +135,7 @@ final class BlobGarbage {
     return !batch.isEmpty();
   }
 
-  private List<String> oldestFirst() throws RocksDBException {
+  List<String> oldestFirst() throws RocksDBException {
     return db.getLiveFiles(false).files.stream()
         .filter(BlobFiles::isBlob)
         .map(name -> name.replace("/", ""))

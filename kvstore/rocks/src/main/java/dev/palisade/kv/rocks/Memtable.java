@@ -3,6 +3,7 @@ package dev.palisade.kv.rocks;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Layout;
 import dev.palisade.raft.Invariant;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -69,6 +70,8 @@ final class Memtable {
   /** Only the thread that adds uses it. */
   private int changes;
 
+  private volatile int versionBytes;
+
   /** Everything below is complete. */
   private volatile int end = FIRST;
 
@@ -111,16 +114,38 @@ final class Memtable {
     return bytes <= entries.length - next;
   }
 
-  /** Adds a batch, for which there is room. Readers see all of it or nothing. */
-  void add(Batch batch) {
+  /**
+   * Adds a batch, for which there is room. Readers see all of it or nothing. Returns whether it
+   * drops versions of keys.
+   */
+  boolean add(Batch batch) {
+    int versions = versionBytes;
+    boolean dropsVersions = false;
     for (Batch.Change change : batch.changes()) {
       switch (change) {
-        case Batch.Change.Put(var key, var value) -> add(key, value);
-        case Batch.Change.Delete(var key) -> add(key, null);
+        case Batch.Change.Put(var key, var value) -> {
+          add(key, value);
+          versions += isVersion(key) ? key.length + value.length : 0;
+        }
+        case Batch.Change.Delete(var key) -> {
+          add(key, null);
+          dropsVersions |= isVersion(key);
+        }
       }
     }
+    versionBytes = versions;
     changes += batch.changes().size();
     end = next;
+    return dropsVersions;
+  }
+
+  private static boolean isVersion(byte[] key) {
+    return key.length > 0 && key[0] == Layout.HISTORY;
+  }
+
+  /** The size of its rows that are versions of keys. */
+  int versionBytes() {
+    return versionBytes;
   }
 
   private void add(byte[] key, byte @Nullable [] value) {
@@ -300,6 +325,7 @@ final class Memtable {
       }
     }
     changes = 0;
+    versionBytes = 0;
     next = FIRST;
     end = FIRST;
   }

@@ -90,18 +90,19 @@ final class Memtables {
         Math.min(wantedBytes, Math.max(StoreSizes.STANDARD.memtableBytes(), diskBytes / 256));
   }
 
-  /** Waits while too many tables are full. */
-  synchronized void write(Batch batch) {
+  /** Waits while too many tables are full. Returns whether the batch drops versions of keys. */
+  synchronized boolean write(Batch batch) {
     requireWorking();
     long bytes = Memtable.bytesOf(batch);
     if (!tables[0].hasRoomFor(bytes)
         || (tables.length == 1 && tables[0].changes() >= MOST_CHANGES)) {
       begin(bytes);
     }
-    tables[0].add(batch);
+    boolean dropsVersions = tables[0].add(batch);
     if (tables[0].usedBytes() >= WORTH_A_FILE_BYTES) {
       startWriter();
     }
+    return dropsVersions;
   }
 
   /** Returns once everything is in files. */
@@ -271,6 +272,11 @@ final class Memtables {
       bytes += table.usedBytes();
     }
     return bytes;
+  }
+
+  /** See {@link Memtable#versionBytes}. */
+  long versionBytes() {
+    return Arrays.stream(tables).mapToLong(Memtable::versionBytes).sum();
   }
 
   /** The newest value of a key, {@link #DELETED}, or null if the files decide. */

@@ -3,6 +3,7 @@ package dev.palisade.kv.rocks;
 import dev.palisade.kv.state.Scrub;
 import dev.palisade.kv.state.StateSummary;
 import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateSize;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
@@ -75,7 +76,7 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   private final DurationCounts snapshotTimes = new DurationCounts();
   private boolean isClosed;
   private final Duration scrubEvery;
-  private long scrubbedNanos = System.nanoTime();
+  private volatile long scrubbedNanos = System.nanoTime();
   private volatile RocksStore store;
   private Path database;
 
@@ -186,9 +187,25 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
   }
 
   @Override
-  public long diskBytes() {
-    RocksFigures now = figures();
-    return now == null ? 0 : now.fileBytes() + now.memoryTableBytes();
+  public StateSize size() {
+    long snapshotBytes = snapshots.fileBytes();
+    synchronized (closing) {
+      return isClosed ? StateSize.NONE : store.size(snapshotBytes);
+    }
+  }
+
+  @Override
+  public boolean hasRoomForSnapshot() {
+    return store.hasRoomForSnapshot();
+  }
+
+  @Override
+  public boolean isCheckDue() {
+    return isScrubDue() && store.hasRoomForSnapshot();
+  }
+
+  private boolean isScrubDue() {
+    return scrubEvery.toNanos() <= System.nanoTime() - scrubbedNanos;
   }
 
   @Override
@@ -240,7 +257,10 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
         store.checkpoint(draft);
       }
       Map<String, Part> known = snapshots.knownIn(draft);
-      boolean isScrubDue = System.nanoTime() - scrubbedNanos >= scrubEvery.toNanos();
+      boolean isScrubDue = isScrubDue();
+      if (isScrubDue) {
+        scrubbedNanos = System.nanoTime();
+      }
       store.verify(draft, isScrubDue ? Set.of() : known.keySet(), pauses.get());
       if (isScrubDue) {
         scrub(draft);
@@ -263,7 +283,6 @@ public final class RocksState implements StateStorage, SnapshotStore, AutoClosea
    * checksums.
    */
   private void scrub(Path checkpoint) {
-    scrubbedNanos = System.nanoTime();
     try (RocksStore view = RocksStore.view(checkpoint)) {
       String defect = Scrub.defectOf(view);
       if (defect != null) {

@@ -4,9 +4,11 @@ import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.LargeBatch;
 import dev.palisade.kv.state.store.Scratch;
 import dev.palisade.kv.state.store.StateDamagedException;
+import dev.palisade.kv.state.store.StateSize;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.StoreException;
 import dev.palisade.raft.jobs.Jobs;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,9 @@ import org.rocksdb.Status;
  * one. One thread writes, any thread reads; a cursor must be closed before the store.
  */
 public final class RocksStore implements Store {
+  /** What a snapshot writes beside the memtables, with a margin. */
+  private static final long SNAPSHOT_BYTES = 16 << 20;
+
   private final Path directory;
   private final RocksOptions options;
   private static final Pattern FILE =
@@ -50,6 +56,7 @@ public final class RocksStore implements Store {
   private final AbsentKeys absent;
   private final Jobs jobs;
   private final FileChecks checks = new FileChecks();
+  private final AtomicLong drops = new AtomicLong();
   private @Nullable StagedFiles staged;
 
   /**
@@ -253,7 +260,9 @@ public final class RocksStore implements Store {
 
   @Override
   public void write(Batch batch) {
-    memtables.write(batch);
+    if (memtables.write(batch)) {
+      drops.incrementAndGet();
+    }
     absent.written(batch);
   }
 
@@ -355,6 +364,32 @@ public final class RocksStore implements Store {
         figure("is-write-stopped") > 0);
   }
 
+  /**
+   * Its size. The store must be open.
+   *
+   * @param snapshotBytes of the tables and blob files of all snapshots
+   */
+  StateSize size(long snapshotBytes) {
+    RocksFigures now = figures();
+    try {
+      return new StateSize(
+          now.fileBytes() + now.memoryTableBytes(),
+          VersionBytes.in(db, now.fileBytes()) + memtables.versionBytes(),
+          garbage.bytesWorth(BlobGarbage.Need.URGENT)
+              + Math.max(0, snapshotBytes - now.fileBytes()),
+          drops.get(),
+          hasRoomForSnapshot());
+    } catch (RocksDBException failure) {
+      throw failed("measure", failure);
+    }
+  }
+
+  /** A node that cannot write its memtables stops. */
+  boolean hasRoomForSnapshot() {
+    File disk = directory.toFile();
+    return disk.getUsableSpace() >= memtables.bytes() + SNAPSHOT_BYTES || disk.getTotalSpace() == 0;
+  }
+
   long figure(String name) {
     try {
       return db.getLongProperty("rocksdb." + name);
@@ -447,6 +482,7 @@ public final class RocksStore implements Store {
         memtables.flush(meanwhile); // Their rows are older, but would hide those of the files.
         files.ingest(paths, meanwhile);
         absent.forget();
+        drops.incrementAndGet();
         DurableFiles.delete(directory.resolve(StagedFiles.FOLDER));
       } catch (RocksDBException | IOException failure) {
         throw failed("write to", failure);

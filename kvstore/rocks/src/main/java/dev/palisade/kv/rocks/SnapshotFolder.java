@@ -140,6 +140,16 @@ final class SnapshotFolder {
     return kept.isEmpty() ? null : kept.lastEntry().getValue().manifest.snapshot();
   }
 
+  /** The size of the tables and blob files of all snapshots; a file that they share counts once. */
+  synchronized long fileBytes() {
+    return kept.values().stream()
+        .flatMap(each -> each.manifest.parts().stream())
+        .filter(part -> FileChecks.neverChanges(part.name()))
+        .distinct()
+        .mapToLong(Part::bytes)
+        .sum();
+  }
+
   synchronized Optional<SnapshotManifest> manifest(String reference) {
     return Optional.ofNullable(find(reference)).map(found -> found.manifest);
   }
@@ -196,12 +206,10 @@ final class SnapshotFolder {
    */
   Snapshot add(SnapshotManifest manifest, Path draft, boolean wasFetched) throws IOException {
     Path target = folder(manifest);
-    synchronized (this) {
-      Kept same = find(manifest.snapshot().reference());
-      if (same != null) {
-        DurableFiles.delete(draft);
-        return same.manifest.snapshot();
-      }
+    Kept same = lookUp(manifest.snapshot().reference());
+    if (same != null) {
+      DurableFiles.delete(draft);
+      return same.manifest.snapshot();
     }
     DurableFiles.delete(target); // This belongs to a snapshot that was unreadable.
     DurableFiles.replace(draft.resolve(SnapshotManifest.NAME), manifest.encode());

@@ -1,7 +1,9 @@
 package dev.palisade.kv.rocks;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +52,9 @@ final class SpaceReclaim {
   private volatile boolean isCollecting;
 
   private boolean hadNoBatch;
+
+  /** The blob files that it found then. Clients may make garbage in newer ones for ever. */
+  private Set<String> blobFiles = Set.of();
 
   SpaceReclaim(RocksDB db, TableFiles files, BlobGarbage garbage) {
     this.garbage = garbage;
@@ -105,6 +110,10 @@ final class SpaceReclaim {
       wasStuck = false;
       isCollecting = true;
       hadNoBatch = false;
+      blobFiles = Set.copyOf(garbage.oldestFirst());
+    }
+    if (isCollecting && Collections.disjoint(blobFiles, garbage.oldestFirst())) {
+      isCollecting = false;
     }
     if (next == null && isCollecting) {
       boolean hasBatch = garbage.collect(BlobGarbage.Need.URGENT, freeBytes.getAsLong());

@@ -45,7 +45,7 @@ class BlobFilesTest {
       replica.kept.reclaimSpace();
       replica.kept.take(Entries.INITIAL);
       assertThat(blobBytesIn(folder.resolve("db-1"))).isGreaterThan(200_000);
-      assertThat(replica.kept.diskBytes()).isGreaterThan(200_000);
+      assertThat(replica.kept.size().bytes()).isGreaterThan(200_000);
       assertThat(replica.recomputedHash()).isEqualTo(replica.hash());
     }
   }

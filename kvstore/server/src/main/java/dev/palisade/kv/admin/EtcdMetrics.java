@@ -104,16 +104,18 @@ final class EtcdMetrics {
   }
 
   private static void size(RocksFigures rocks, StateReadings.Disk disk, Exposition into) {
-    long bytes = rocks.fileBytes() + rocks.memoryTableBytes();
+
     into.gauge(
-        "etcd_mvcc_db_total_size_in_bytes", "Size of the state, in files and in memory.", bytes);
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the state, in files and in memory; with etcd-quota, without its indexes.",
+        disk.stateBytes());
     into.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
         "Estimate of the bytes that the newest data takes in the files.",
-        rocks.liveBytes());
+        Math.min(rocks.liveBytes(), disk.stateBytes()));
     into.gauge(
         "etcd_server_quota_backend_bytes",
-        "How large the state can get: max-state-bytes, or its size and the free space of its disk.",
-        disk.maxStateBytes() > 0 ? disk.maxStateBytes() : bytes + disk.freeBytes());
+        "How large the state can get: max-state-bytes, or less if its disk lacks the room.",
+        disk.quotaBytes());
   }
 }

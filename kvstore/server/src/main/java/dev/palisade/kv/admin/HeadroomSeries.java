@@ -15,6 +15,7 @@ public final class HeadroomSeries {
    * @param applyNanos how long the thread that applies entries was busy
    * @param servingNanos the processor time of the threads that serve clients
    * @param disk the fuller one of the disk and the state's limit
+   * @param diskFilled the same on a scale that grows evenly with the bytes
    * @param memory the fuller one of the limits for operations in flight and for unread answers
    * @param quota the fullest quota
    */
@@ -25,6 +26,7 @@ public final class HeadroomSeries {
       long applyNanos,
       long servingNanos,
       double disk,
+      double diskFilled,
       double memory,
       double quota) {}
 
@@ -36,7 +38,7 @@ public final class HeadroomSeries {
   public Headroom next(Reading now) {
     Reading before = last;
     last = now;
-    long diskFull = disk.observe(now.atNanos(), now.disk());
+    long diskFull = disk.observe(now.atNanos(), now.diskFilled());
     long quotaFull = quota.observe(now.atNanos(), now.quota());
     if (before == null || now.atNanos() <= before.atNanos()) {
       return Headroom.getDefaultInstance();

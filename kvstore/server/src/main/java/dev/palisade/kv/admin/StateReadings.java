@@ -32,7 +32,8 @@ public record StateReadings(
   /**
    * The size of a file system, and how much of it this process can still use.
    *
-   * @param maxStateBytes how much of it the state may use; 0 for all of it
+   * @param stateBytes the size of the state, as its limit counts it
+   * @param quotaBytes the size at which puts stop
    */
-  public record Disk(long bytes, long freeBytes, long maxStateBytes) {}
+  public record Disk(long bytes, long freeBytes, long stateBytes, long quotaBytes) {}
 }

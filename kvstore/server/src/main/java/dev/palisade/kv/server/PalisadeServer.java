@@ -10,7 +10,6 @@ import dev.palisade.kv.audit.AuditLog;
 import dev.palisade.kv.edge.Edge;
 import dev.palisade.kv.edge.Ports;
 import dev.palisade.kv.edge.admission.Connections;
-import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.Leadership;
 import dev.palisade.kv.edge.observe.EdgeFigures;
 import dev.palisade.kv.etcd.call.EtcdNode;
@@ -276,7 +275,7 @@ public final class PalisadeServer implements AutoCloseable {
         config.listen().clients() == null
             ? ofNativeApi
             : new ClientConnections(ofNativeApi.capacity(), connections),
-        new EtcdServices(config, node, storage, snapshots, access, passwords, clients)
+        new EtcdServices(config, node, space::reclaimNow, snapshots, access, passwords, clients)
             .on(probes.node()),
         settings.hasAllPages() ? probes() : probes.basic(),
         probes.gate(),
@@ -586,11 +585,7 @@ public final class PalisadeServer implements AutoCloseable {
 
   private void startBackup(NodeStorage nodeStorage) {
     if (backup != null) {
-      backup.start(
-          node.replica(),
-          nodeStorage,
-          state::machine,
-          () -> edge.space().level() == Space.Level.ENOUGH);
+      backup.start(node.replica(), nodeStorage, state::machine, edge.space());
       figures.backedUp(backup::state);
     }
   }

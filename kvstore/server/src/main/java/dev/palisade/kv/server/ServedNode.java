@@ -4,6 +4,7 @@ import dev.palisade.kv.admin.HealthCheck;
 import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.admin.ObservedNode;
 import dev.palisade.kv.admin.StateReadings;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.rocks.RocksState;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.disk.DiskRoom;
@@ -55,7 +56,8 @@ record ServedNode(PalisadeServer server, RocksState rocks, ServerConfig config)
 
   private StateReadings.Disk disk() {
     DiskRoom room = DiskRoom.of(config.data());
+    Space.Measurement space = server.edge().space().measured();
     return new StateReadings.Disk(
-        room.sizeBytes(), room.availableBytes(), config.storage().maxStateBytes());
+        room.sizeBytes(), room.availableBytes(), space.state().usedBytes(), space.quotaBytes());
   }
 }

@@ -15,11 +15,12 @@ class HeadroomSeriesTest {
 
   @Test
   void aBusyThreadIsMeasuredBetweenTwoReadings() {
-    assertThat(series.next(new Reading(0, 0.5, 0, 0, 0, 0, 0, 0)))
+    assertThat(series.next(new Reading(0, 0.5, 0, 0, 0, 0, 0, 0, 0)))
         .isEqualTo(Headroom.getDefaultInstance());
 
     Headroom now =
-        series.next(new Reading(10 * SECOND, 0.5, 9 * SECOND, 2 * SECOND, SECOND, 0.25, 0.125, 1));
+        series.next(
+            new Reading(10 * SECOND, 0.5, 9 * SECOND, 2 * SECOND, SECOND, 0.25, 0.97, 0.125, 1));
 
     assertThat(now.getServing()).isEqualTo(0.1);
     assertThat(now.getSaturationsList())

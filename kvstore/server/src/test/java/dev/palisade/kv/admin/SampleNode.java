@@ -167,6 +167,6 @@ public final class SampleNode implements ObservedNode {
         new StateReadings.Counts(800_000, 700_000, 5, 6, 4, 2, 1),
         new RocksFigures(1 << 30, 1 << 29, 1 << 20, 1 << 21, 0, 1, false),
         times,
-        new StateReadings.Disk(1L << 40, 1L << 39, 0));
+        new StateReadings.Disk(1L << 40, 1L << 39, (1 << 30) + (1 << 20), 1L << 39));
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.proto.etcd.DefragmentRequest;
+import dev.palisade.proto.etcd.MaintenanceGrpc;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.GetRequest;
@@ -19,6 +21,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.RepeatedTest;
@@ -53,7 +58,7 @@ class FullStateTest {
       NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
   private final KvGrpc.KvBlockingStub kv = KvGrpc.newBlockingStub(channel);
 
-  /** Whether the last refusal rests on a measurement alone, and so lasts. */
+  /** Whether the last refusal came after a measurement and a reclaim, and so lasts. */
   private volatile boolean isMeasured;
 
   FullStateTest() throws IOException {}
@@ -72,7 +77,7 @@ class FullStateTest {
                   assertThat((long) accepted.incrementAndGet() * VALUE_BYTES)
                       .isLessThan(LIMIT_BYTES);
                 }
-                return !accepts(put(KEYS, 1)) && isMeasured;
+                return isMeasured;
               });
 
       // Into files: values that are only in memory would go with any flush.
@@ -92,6 +97,49 @@ class FullStateTest {
           .isEqualTo(put(0, VALUE_BYTES).getValue());
       assertThat(halts).isEmpty();
     } finally {
+      channel.shutdownNow();
+      node.stop();
+    }
+  }
+
+  @Test
+  void defragmentFreesDeadValuesAndTheSnapshotThatHoldsThemBeforeItAnswers() throws IOException {
+    int etcdPort = LoopbackPorts.next();
+    Map<String, String> idle =
+        Map.of(
+            "PALISADE_LISTEN_ETCD",
+            "http://127.0.0.1:" + etcdPort,
+            "PALISADE_CANARY_SECONDS",
+            "0",
+            "PALISADE_COMPARE_STATES_SECONDS",
+            "0");
+    NodeSupervisor node = new NodeSupervisor(config(0, idle), (_, cause) -> halts.add(cause));
+    node.start();
+    ManagedChannel etcd =
+        NettyChannelBuilder.forAddress("127.0.0.1", etcdPort).usePlaintext().build();
+    try {
+      await("a leader").ignoreExceptions().until(() -> accepts(put(0, VALUE_BYTES)));
+      kv.put(put(1, 2 * VALUE_BYTES));
+      SnapshotsGrpc.newBlockingStub(channel).take(TakeSnapshotRequest.getDefaultInstance());
+      kv.compact(CompactRequest.newBuilder().setRevision(kv.put(put(1, 1)).getRevision()).build());
+      SnapshotsGrpc.newBlockingStub(channel).take(TakeSnapshotRequest.getDefaultInstance());
+
+      MaintenanceGrpc.newBlockingStub(etcd)
+          .withDeadlineAfter(1, TimeUnit.MINUTES)
+          .defragment(DefragmentRequest.getDefaultInstance());
+
+      try (Stream<Path> files = Files.walk(directory)) {
+        assertThat(
+                files
+                    .filter(file -> file.toString().matches(".*[.](sst|blob)"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum())
+            .as("one value, in the database and in its snapshot")
+            .isBetween(2L * VALUE_BYTES, 3L * VALUE_BYTES);
+      }
+      assertThat(halts).isEmpty();
+    } finally {
+      etcd.shutdownNow();
       channel.shutdownNow();
       node.stop();
     }
@@ -185,7 +233,7 @@ class FullStateTest {
       return true;
     } catch (StatusRuntimeException refused) {
       if (String.valueOf(refused.getMessage()).contains("no room for new data")) {
-        isMeasured = !String.valueOf(refused.getMessage()).contains("latest puts");
+        isMeasured = !String.valueOf(refused.getMessage()).contains("new data yet");
         return false;
       }
       throw refused;

@@ -1,233 +1,340 @@
 package dev.palisade.kv.edge.admission;
 
-import static java.util.Comparator.comparingDouble;
-
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Step;
+import dev.palisade.kv.state.store.StateSize;
 import dev.palisade.proto.kv.Error;
+import dev.palisade.raft.clock.TimeSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the leader has room for more data. It refuses new data long before its disk is full, so
- * that the log can still take what makes room: deletions, compactions and releases. It needs no
- * operator to accept data again. Thread-safe.
+ * Whether the leader has room for more data. It refuses new data while its disk can still take what
+ * makes room: deletions, compactions and releases. But first a put waits until dead data is
+ * reclaimed. No operator is needed to accept data again. Thread-safe.
  */
 public final class Space {
-  /** What is still accepted. */
+  /** What is still accepted, from the most to the least. */
   public enum Level {
     /** Everything. */
     ENOUGH,
+    /** Everything, but puts wait. */
+    RECLAIMING,
     /** Everything but puts. */
     NO_NEW_DATA,
-    /** Reads, renewals, and what makes room. Another node should lead. */
-    READ_ONLY
+    /** Reads, renewals, and what makes room. */
+    READ_ONLY;
+
+    public boolean isFull() {
+      return isWorseThan(RECLAIMING);
+    }
+
+    public boolean isWorseThan(Level other) {
+      return compareTo(other) > 0;
+    }
+
+    Level orWorse(Level other) {
+      return isWorseThan(other) ? this : other;
+    }
   }
 
   /**
-   * A resource that can be used up.
+   * What a node finds at one moment.
    *
-   * @param name as an operator knows it
+   * @param mayCutHistory whether its settings let it drop young revisions for lack of room
    */
-  public record Usage(String name, long usedBytes, long limitBytes) {
-    /** The store rewrites its files in parts of at most about this size. */
-    private static final long MOST_PART_BYTES = 512L << 20;
+  public record Measurement(
+      DiskBudget disk, StateBudget state, StateSize files, boolean mayCutHistory) {
+    static final Measurement NONE = new Measurement(DiskBudget.UNKNOWN, StateBudget.NONE);
 
-    /** For the log and the memtables, which grow meanwhile. */
-    private static final long MOST_MARGIN_BYTES = 128L << 20;
+    /** etcd's standard alert fires above this share of the quota. */
+    private static final double ALERT_FROM = 0.95;
+
+    /** Of a store that keeps no dead data. */
+    public Measurement(DiskBudget disk, StateBudget state) {
+      this(disk, state, StateSize.NONE, true);
+    }
+
+    /** The budget with the least room; it need not have the largest share. */
+    SpaceBudget tightest() {
+      return state.roomBytes() < disk.roomBytes() ? state : disk;
+    }
+
+    boolean isTight() {
+      return share() >= TIGHT_FROM;
+    }
+
+    /** See {@link SpaceBudget#share}. */
+    public double share() {
+      return Math.max(disk.share(), state.share());
+    }
+
+    /** Another share that ends at 1. It grows evenly with the bytes, as a forecast needs it. */
+    public double filled() {
+      return tightest() instanceof DiskBudget && disk.sizeBytes() > 0
+          ? 1 - (double) disk.roomBytes() / disk.sizeBytes()
+          : state.share();
+    }
 
     /**
-     * The usage of a disk that has the state on it. The store must write new files before it can
-     * delete old ones, also to free the space of deleted keys. If a tenth of the disk is too little
-     * for that, the rest counts as used, up to 90 %: so it stops puts, but no other writes.
+     * How large the state can get. Near the end of the disk's room it is less, so that the alert
+     * also fires in time if other files fill the disk beside a tiny state.
      */
-    public static Usage ofDisk(long usedBytes, long allBytes, long stateBytes) {
-      return ofDisk(usedBytes, allBytes, stateBytes, 0);
-    }
-
-    /** The same, and it keeps this much free to record the ends of leases. */
-    public static Usage ofDisk(long usedBytes, long allBytes, long stateBytes, long leaseBytes) {
-      long toRewrite =
-          leaseBytes
-              + 2 * Math.min(stateBytes, MOST_PART_BYTES)
-              + Math.min(stateBytes, MOST_MARGIN_BYTES);
-      long counted = Math.min(usedBytes + toRewrite - allBytes / 10, allBytes - allBytes / 10);
-      return counted > usedBytes
-          ? new Usage("disk (with the room to rewrite the state)", counted, allBytes)
-          : new Usage("disk", usedBytes, allBytes);
-    }
-
-    double share() {
-      return limitBytes <= 0 ? 0 : (double) usedBytes / limitBytes;
+    public long quotaBytes() {
+      long ofDisk =
+          disk.share() >= ALERT_FROM
+              ? (long) (state.usedBytes() / disk.share())
+              : state.usedBytes() + disk.roomBytes();
+      return state.limitBytes() > 0 ? Math.min(state.limitBytes(), ofDisk) : ofDisk;
     }
   }
 
-  /**
-   * From this share on, young revisions are compacted too. The store frees space with a delay, so
-   * this is well before the leader refuses data.
-   */
-  public static final double SHORT_HISTORY_FROM = 0.7;
-
-  private static final double NO_NEW_DATA_FROM = 0.85;
-  private static final double READ_ONLY_FROM = 0.95;
-
-  /**
-   * How far the usage must fall below a threshold before the limit ends, so that it does not begin
-   * again at once.
-   */
-  private static final double DISTANCE = 0.03;
+  /** From this share on, a node reclaims dead data before any put has to wait for that. */
+  public static final double TIGHT_FROM = 0.7;
 
   private static final long RETRY_MILLIS = 10_000;
 
-  /** By then the recent puts have been measured. */
-  private static final long MEASURED_MILLIS = 1_000;
+  /** A caller that waits gets this only at its deadline. */
+  private static final Error NOT_YET =
+      WireErrors.overloaded(
+          "this node has no room for new data yet: it measures the latest puts, or reclaims dead data",
+          200);
+
+  /** An older measurement says nothing about a disk. */
+  private static final long VALID_NANOS = 30_000_000_000L;
+
+  /** What the rows of a put take beside its key and value. */
+  private static final long PUT_BYTES = 256;
+
+  /** The second measurement after a command has seen its effect. */
+  private static final int LOOKS_TO_SEE = 2;
 
   /**
-   * The level, and the resource that caused it.
+   * A measurement, and what follows from it.
    *
-   * @param refusal shared by all calls that are refused until the next measurement; null if none
-   *     are
-   * @param tightest the resource with the fewest bytes left for puts; it need not be the fullest
-   * @param dataUpTo no further put begins once {@link #admittedBytes} has reached this
-   * @param fullAt nor one that would take it beyond this
+   * @param seenBytes the part of {@link #admittedBytes} that it has seen
+   * @param isCurrent false before the first measurement, and once they have ceased
    */
   private record View(
-      Level level,
-      Usage scarcest,
-      @Nullable Error refusal,
-      Usage tightest,
-      long dataUpTo,
-      long fullAt) {}
+      Measurement measured,
+      Level ofDisk,
+      Level ofState,
+      boolean mayFindRoom,
+      boolean cutsHistory,
+      long seenBytes,
+      boolean isCurrent) {
+    static View outdated(StateBudget state, long seenBytes) {
+      Level ofState = state.roomBytes() > 0 ? Level.ENOUGH : Level.NO_NEW_DATA;
+      Measurement rest = new Measurement(DiskBudget.UNKNOWN, state);
+      return new View(rest, Level.ENOUGH, ofState, false, false, seenBytes, false);
+    }
 
-  private static final Usage UNMEASURED = new Usage("disk", 0, 0);
+    Level level() {
+      return ofDisk.orWorse(ofState);
+    }
+  }
 
-  private volatile View view =
-      new View(Level.ENOUGH, UNMEASURED, null, UNMEASURED, Long.MAX_VALUE, Long.MAX_VALUE);
+  private final TimeSource time;
+  private final ReclaimPlan plan = new ReclaimPlan();
+  private volatile View view = View.outdated(StateBudget.NONE, 0);
+  private volatile Level ofMajority = Level.ENOUGH;
 
   /** Of all puts so far. They arrive faster than the usage is measured. */
   private final AtomicLong admittedBytes = new AtomicLong();
 
-  /** The same at the previous measurement. Later puts may not have reached the state yet. */
+  private final AtomicBoolean largePutWaits = new AtomicBoolean();
+  private final AtomicInteger looksToSeeCompaction = new AtomicInteger();
+
+  /** The admitted bytes at the last measurement. Later puts may not have reached the state yet. */
   private long admittedBefore;
 
-  private volatile long freeDiskBytes = Long.MAX_VALUE;
+  private long measuredNanos;
 
-  public void observeFreeDisk(long bytes) {
-    freeDiskBytes = bytes;
+  public Space(TimeSource time) {
+    this.time = time;
   }
 
-  /** How much one command may write to record its deletions. */
-  public long deletionBytes() {
-    return Math.max(1, freeDiskBytes / 2);
-  }
-
-  /** Sets the current usage of the resources, and returns the new level. One caller at a time. */
-  public Level observe(List<Usage> usages) {
+  /** Takes a measurement, and returns this node's own level. Only for the thread that ticks. */
+  public Level observe(Measurement now) {
     View before = view;
-    Usage scarcest = before.scarcest();
-    double most = -1;
-    for (Usage each : usages) {
-      if (each.share() > most) {
-        most = each.share();
-        scarcest = each;
-      }
-    }
-    boolean wasReadOnly = before.level() == Level.READ_ONLY;
-    boolean wasLimited = before.level() != Level.ENOUGH;
-    Level now = Level.ENOUGH;
-    if (most >= READ_ONLY_FROM - (wasReadOnly ? DISTANCE : 0)) {
-      now = Level.READ_ONLY;
-    } else if (most >= NO_NEW_DATA_FROM - (wasLimited ? DISTANCE : 0)) {
-      now = Level.NO_NEW_DATA;
-    }
+    measuredNanos = time.monotonicNanos();
+    boolean isAfterPass = plan.observe(now, largePutWaits.getAndSet(false), measuredNanos);
+    boolean cutsHistory =
+        now.mayCutHistory()
+            && (now.disk().needsShorterHistory() || now.state().needsShorterHistory())
+            && (isAfterPass || before.cutsHistory() || !now.files().canReclaim());
     view =
         new View(
             now,
-            scarcest,
-            now == Level.ENOUGH ? null : noRoom(scarcest),
-            usages.stream()
-                .filter(each -> each.limitBytes() > 0)
-                .min(
-                    comparingDouble(
-                        each -> NO_NEW_DATA_FROM * each.limitBytes() - each.usedBytes()))
-                .orElse(scarcest),
-            admittedAt(NO_NEW_DATA_FROM, usages),
-            admittedAt(1, usages));
+            levelOfDisk(now.disk(), before.ofDisk()),
+            levelOf(now.state(), before.ofState()),
+            plan.mayFindRoom(),
+            cutsHistory,
+            admittedBefore,
+            true);
     admittedBefore = admittedBytes.get();
-    return now;
+    looksToSeeCompaction.updateAndGet(looks -> Math.max(0, looks - 1));
+    return view.level();
   }
 
-  /** The value of {@link #admittedBytes} at which the first resource may reach this share. */
-  private long admittedAt(double share, List<Usage> usages) {
-    return usages.stream()
-        .filter(each -> each.limitBytes() > 0)
-        .mapToLong(each -> admittedBefore + (long) (share * each.limitBytes()) - each.usedBytes())
-        .min()
-        .orElse(Long.MAX_VALUE);
-  }
-
-  /** Counts a command of this size against the room, until a measurement has seen it. */
-  public void admitted(Command command, long bytes) {
-    if (bringsData(command)) {
-      admittedBytes.addAndGet(bytes);
+  /** Other programs change a disk all the time, so a refusal ends only a step after it began. */
+  private Level levelOfDisk(DiskBudget disk, Level before) {
+    if (disk.isExhausted()) {
+      return Level.READ_ONLY;
     }
+    return before.isFull() && disk.roomBytes() <= disk.stepBytes()
+        ? Level.NO_NEW_DATA
+        : levelOf(disk, before);
+  }
+
+  private Level levelOf(SpaceBudget budget, Level before) {
+    if (budget.roomBytes() > 0) {
+      return Level.ENOUGH;
+    }
+    if (plan.mayFindRoom() && !plan.wasInVain() && !before.isFull()) {
+      return Level.RECLAIMING;
+    }
+    return budget.isExhausted() ? Level.READ_ONLY : Level.NO_NEW_DATA;
+  }
+
+  /** Sets what the disks of a majority of the voters still accept. */
+  public void observeMajority(Level level) {
+    ofMajority = level;
+  }
+
+  /**
+   * Forgets the disks if the measurements have ceased. The operator's limit stays, and all further
+   * puts count against it.
+   */
+  public void tick(long nowNanos) {
+    View last = view;
+    if (last.isCurrent() && nowNanos - measuredNanos > VALID_NANOS) {
+      view = View.outdated(last.measured().state(), last.seenBytes());
+      ofMajority = Level.ENOUGH;
+    }
+  }
+
+  public ReclaimPlan plan() {
+    return plan;
+  }
+
+  public Measurement measured() {
+    return view.measured();
   }
 
   /** What is accepted now. */
   public Level level() {
-    return view.level();
+    return view.level().orWorse(ofMajority);
   }
 
-  /** How much of the scarcest resource is used, from 0 to 1. */
-  public double used() {
-    return view.scarcest().share();
+  /** What this node's disk alone would accept. */
+  public Level diskLevel() {
+    return view.ofDisk();
   }
 
-  /** The resource of which the largest share is used. */
-  public Usage scarcest() {
-    return view.scarcest();
+  /** Whether young revisions are compacted too. */
+  public boolean cutsHistory() {
+    return view.cutsHistory();
   }
 
-  /** Why there is too little room, for people. */
+  /** Whether the log may stay for an archive. The last pass before a refusal drops it. */
+  public boolean hasRoomForBacklog() {
+    DiskBudget disk = measured().disk();
+    return disk.roomBytes() > disk.stepBytes();
+  }
+
+  /** How much one command may write to record its deletions. */
+  public long deletionBytes() {
+    DiskBudget disk = measured().disk();
+    return disk.sizeBytes() == 0 ? SpaceBudget.UNLIMITED : Math.max(1, disk.freeBytes() / 2);
+  }
+
+  /** How much room there is, for people. */
   public String describe() {
-    return describe(view.scarcest());
+    return ofMajority.isWorseThan(view.level())
+        ? "too few of the voters that keep up have room on their disks"
+        : measured().tightest().describe();
   }
 
-  private static String describe(Usage scarcest) {
-    return "%.0f %% of the %s is used: %,d of %,d bytes"
-        .formatted(
-            100 * scarcest.share(), scarcest.name(), scarcest.usedBytes(), scarcest.limitBytes());
+  /** Counts a command of this size against the room, until a measurement has seen it. */
+  public void admitted(Command command, long bytes) {
+    long puts = command instanceof Command.Write write ? putsIn(write.root()) : 0;
+    if (puts > 0) {
+      admittedBytes.addAndGet(bytes + puts * PUT_BYTES);
+    } else if (command instanceof Command.Compact) {
+      looksToSeeCompaction.set(LOOKS_TO_SEE);
+    }
   }
 
   /** The error for a command of this size that is not accepted now; null if it is. */
   public @Nullable Error refusal(Command command, long bytes) {
     View now = view;
-    if (now.level() == Level.ENOUGH) {
-      long admitted = admittedBytes.get();
-      boolean fits = admitted <= now.dataUpTo() && admitted + bytes <= now.fullAt();
-      return fits || !bringsData(command) ? null : tooLittleRoom(now.tightest(), bytes);
+    Level level = now.level().orWorse(ofMajority);
+    if (level == Level.ENOUGH) {
+      return bringsData(command) ? refusalOfPut(now, bytes) : null;
     }
     if (makesRoom(command)) {
       return null;
     }
-    return now.level() == Level.NO_NEW_DATA && !bringsData(command) ? null : now.refusal();
+    if (level != Level.READ_ONLY && !bringsData(command)) {
+      return null;
+    }
+    boolean isReclaiming = !level.isFull() || (now.level().isFull() && now.mayFindRoom());
+    return isReclaiming || hasJustCompacted(now) ? NOT_YET : noRoom("");
   }
 
-  private static Error noRoom(Usage scarcest) {
+  private @Nullable Error refusalOfPut(View now, long bytes) {
+    DiskBudget disk = now.measured().disk();
+    StateBudget state = now.measured().state();
+    long largest = Math.min(disk.largestPutBytes(), state.largestPutBytes());
+    if (bytes > largest) {
+      largePutWaits.set(true);
+      return now.mayFindRoom() || hasJustCompacted(now)
+          ? NOT_YET
+          : noRoom(" of %,d bytes".formatted(bytes));
+    }
+    long unseen = admittedBytes.get() - now.seenBytes();
+    // The disk gets each put twice: in the log, and in the state.
+    if (unseen + bytes <= largest && takes(disk, 2 * unseen) && takes(state, unseen)) {
+      return null;
+    }
+    return now.isCurrent() ? NOT_YET : noRoom(" after the puts since its last measurement");
+  }
+
+  /** With less than a step, the last puts would trickle in for long. */
+  private static boolean takes(SpaceBudget budget, long unseenBytes) {
+    return unseenBytes <= Math.max(budget.roomBytes(), budget.stepBytes());
+  }
+
+  private boolean hasJustCompacted(View now) {
+    return now.isCurrent() && looksToSeeCompaction.get() > 0;
+  }
+
+  private Error noRoom(String which) {
     return WireErrors.diskFull(
-        "this node has no room for new data: %s; delete keys and compact, or give it more room"
-            .formatted(describe(scarcest)),
+        "this node has no room for new data%s: %s; delete keys and compact, or give it more room"
+            .formatted(which, describe()),
         RETRY_MILLIS);
   }
 
-  private static Error tooLittleRoom(Usage scarcest, long bytes) {
-    return WireErrors.diskFull(
-        ("this node has no room for new data of %,d bytes: %s, without the latest puts; delete keys"
-                + " and compact, or give it more room")
-            .formatted(bytes, describe(scarcest)),
-        MEASURED_MILLIS);
+  private static long putsIn(Step step) {
+    return switch (step) {
+      case Step.Put _ -> 1;
+      case Step.Choice choice -> Math.max(putsIn(choice.success()), putsIn(choice.failure()));
+      case Step.Delete _, Step.Get _, Step.Range _, Step.OfFence _ -> 0;
+    };
+  }
+
+  private static long putsIn(List<Step> steps) {
+    long puts = 0;
+    for (Step step : steps) {
+      puts += putsIn(step);
+    }
+    return puts;
   }
 
   private static boolean bringsData(Command command) {

@@ -73,7 +73,7 @@ public final class HistoryCompaction {
     long mostToCompact = machine.ordinalOf(leastAge.mostToCompact(machine));
     long counted = keepsSum ? mostToCompact : Math.min(newest, mostToCompact + keepRevisions);
     PendingProposal<Outcome> due = next(counted, compacted, machine::revisionOf, deadlineNanos);
-    if (due != null || counted == newest || space.used() < Space.SHORT_HISTORY_FROM) {
+    if (due != null || counted == newest || !space.cutsHistory()) {
       return due;
     }
     PendingProposal<Outcome> early = next(newest, compacted, machine::revisionOf, deadlineNanos);

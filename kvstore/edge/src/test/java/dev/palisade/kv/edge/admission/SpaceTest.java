@@ -6,62 +6,103 @@ import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.Space.Level;
-import dev.palisade.kv.edge.admission.Space.Usage;
+import dev.palisade.kv.edge.admission.Space.Measurement;
+import dev.palisade.kv.state.store.StateSize;
+import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.Result;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A disk that fills up stops new data first, and everything but what makes room later. */
+/** A node judges by the bytes that it needs, and reclaims dead data before it refuses anything. */
 class SpaceTest {
-  private static Level used(Space space, int percentOfDisk, int percentOfState) {
-    return space.observe(
-        List.of(new Usage("disk", percentOfDisk, 100), new Usage("state", percentOfState, 100)));
+  private static final long MIB = 1 << 20;
+  private static final long GIB = 1 << 30;
+  private static final long LIMIT = 100_000;
+
+  private final OneNode node = OneNode.leading();
+  private final TestClient client = new TestClient(node);
+  private final Space space = node.edge.space();
+  private long drops;
+  private long deadBytes;
+
+  SpaceTest() throws IOException {}
+
+  @Test
+  void aDiskThatOtherProgramsFillServesWhileItHasTheBytesThatTheNodeNeeds() throws IOException {
+    for (long state : List.of(2_000L, 2 * GIB, 4 * GIB)) {
+      assertThat(disk(5 * GIB, state)).isEqualTo(Level.ENOUGH);
+      assertThat(put(1_000)).isEqualTo("done");
+      assertThat(space.cutsHistory()).isFalse();
+      assertThat(space.hasRoomForBacklog()).isTrue();
+      assertThat(space.measured().isTight()).isFalse();
+    }
+    assertThat(disk(5 * GIB, 100 * GIB)).isEqualTo(Level.ENOUGH);
+    assertThat(space.cutsHistory()).isFalse();
+
+    assertThat(disk(241 * MIB, 0)).isEqualTo(Level.ENOUGH);
+    assertThat(space.hasRoomForBacklog()).isFalse();
+    assertThat(disk(240 * MIB, 0)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(disk(80 * MIB, 0)).isEqualTo(Level.READ_ONLY);
+    assertThat(disk(250 * MIB, 0)).as("until a step is free").isEqualTo(Level.NO_NEW_DATA);
+    assertThat(disk(251 * MIB, 0)).isEqualTo(Level.ENOUGH);
   }
 
   @Test
-  void theFullestResourceDecides() {
-    Space space = new Space();
-    assertThat(used(space, 84, 10)).isEqualTo(Level.ENOUGH);
-    assertThat(used(space, 20, 85)).isEqualTo(Level.NO_NEW_DATA);
-    assertThat(space.describe()).isEqualTo("85 % of the state is used: 85 of 100 bytes");
-    assertThat(used(space, 95, 85)).isEqualTo(Level.READ_ONLY);
-    assertThat(space.observe(List.of(new Usage("state", 5_000, 0)))).isEqualTo(Level.ENOUGH);
+  void aSmallDiskRefusesPutsWhileItStillHasRoomToRewriteTheState() {
+    assertThat(new DiskBudget(1_000 * MIB, 0, 64 * MIB, 200 * MIB, 0).neededBytes())
+        .isEqualTo(578 * MIB);
+    assertThat(new DiskBudget(1_000 * MIB, 0, 64 * MIB, 0, 700 * MIB).neededBytes())
+        .isEqualTo(750 * MIB);
+    assertThat(new DiskBudget(200 * MIB, 0, 64 * MIB, 0, 0).neededBytes()).isEqualTo(30 * MIB);
   }
 
   @Test
-  void aPutThatDoesNotFitHearsOfTheResourceThatLacksTheRoom() throws Exception {
-    OneNode node = OneNode.leading();
-    TestClient client = new TestClient(node);
-    node.edge
-        .space()
-        .observe(List.of(new Usage("disk", 720_000, 1_000_000), new Usage("state", 0, 100)));
-
-    client.send(TestClient.put(1, "a", "x".repeat(200)));
-    node.settle();
-
-    assertThat(client.results.getLast().getError().getMessage()).contains("of the state is used");
+  void theHistoryIsCutOnlyIfThatCanMakeRoomAndTheSettingsAllowIt() {
+    disk(100 * MIB, MIB);
+    assertThat(space.cutsHistory()).isFalse();
+    disk(2 * GIB, 2 * GIB);
+    assertThat(space.cutsHistory()).isTrue();
+    space.observe(
+        new Measurement(space.measured().disk(), StateBudget.NONE, StateSize.NONE, false));
+    assertThat(space.cutsHistory()).isFalse();
   }
 
   @Test
-  void aLimitEndsOnlyWhenSomeRoomIsFreeAgain() {
-    Space space = new Space();
-    used(space, 95, 0);
-    assertThat(used(space, 93, 0)).isEqualTo(Level.READ_ONLY);
-    assertThat(used(space, 91, 0)).isEqualTo(Level.NO_NEW_DATA);
-    assertThat(used(space, 84, 0)).isEqualTo(Level.NO_NEW_DATA);
-    assertThat(used(space, 81, 0)).isEqualTo(Level.ENOUGH);
+  void etcdsAlertFiresBeforePutsStop() {
+    for (long state : List.of(4_096L, GIB, 50 * GIB)) {
+      long needed = new DiskBudget(200 * GIB, 0, 64 * MIB, state, 0).neededBytes();
+      disk(needed + 5 * GIB, state);
+      assertThat(space.measured().quotaBytes()).isEqualTo(state + 5 * GIB);
+      assertThat(disk(needed + 200 * MIB, state)).isEqualTo(Level.ENOUGH);
+      assertThat((double) state / space.measured().quotaBytes()).isGreaterThan(0.95);
+    }
+    assertThat(state(98_000, false)).isEqualTo(Level.ENOUGH);
+    assertThat(space.measured().quotaBytes()).isEqualTo(LIMIT);
+  }
+
+  @Test
+  void aLimitTakesAtMostItsBytesAndAQuotaAtLeast() throws IOException {
+    state(98_000, false);
+    assertThat(put(3_000)).isEqualTo("full");
+    assertThat(client.results.getLast().getError().getMessage())
+        .contains("98 % of the state's limit");
+    state(99_999, true);
+    assertThat(put(3_000)).isEqualTo("done");
+
+    assertThat(state(99_000, false)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(state(100_000, true)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(state(110_000, true)).isEqualTo(Level.READ_ONLY);
   }
 
   @Test
   void keysCanBeDeletedAndReadWhileNoDataIsAccepted() throws Exception {
-    OneNode node = OneNode.leading();
-    TestClient client = new TestClient(node);
     client.sendPuts(0, 1);
     node.settle();
-    used(node.edge.space(), 96, 0);
+    disk(MIB, 0);
 
     Operation.Builder delete =
         Operation.newBuilder()
@@ -82,66 +123,120 @@ class SpaceTest {
     assertThat(client.results).filteredOn(Result::hasGet).hasSize(1);
     assertThat(client.results).filteredOn(Result::hasDelete).hasSize(1);
 
-    used(node.edge.space(), 50, 0);
+    disk(GIB, 0);
     client.send(TestClient.put(5, "a", "1"));
     node.settle();
     assertThat(client.results.getLast().hasPut()).as("without an operator").isTrue();
   }
 
   @Test
-  void aSmallDiskRefusesPutsWhileItStillHasRoomToRewriteTheState() {
-    long mib = 1 << 20;
-    assertThat(levelOf(Space.Usage.ofDisk(400 * mib, 1_000 * mib, 150 * mib)))
-        .isEqualTo(Space.Level.ENOUGH);
-    assertThat(levelOf(Space.Usage.ofDisk(400 * mib, 1_000 * mib, 150 * mib, 700 * mib)))
-        .isEqualTo(Space.Level.NO_NEW_DATA);
-    assertThat(levelOf(Space.Usage.ofDisk(500 * mib, 1_000 * mib, 200 * mib)))
-        .isEqualTo(Space.Level.NO_NEW_DATA);
-    assertThat(levelOf(Space.Usage.ofDisk(940 * mib, 1_000 * mib, 400 * mib)))
-        .isEqualTo(Space.Level.NO_NEW_DATA);
-    assertThat(levelOf(Space.Usage.ofDisk(950 * mib, 1_000 * mib, 400 * mib)))
-        .isEqualTo(Space.Level.READ_ONLY);
-    assertThat(Space.Usage.ofDisk(84_000 * mib, 100_000 * mib, 80_000 * mib))
-        .as("a tenth of a large disk is enough")
-        .isEqualTo(new Space.Usage("disk", 84_000 * mib, 100_000 * mib));
-  }
-
-  @Test
-  void putsBetweenTwoMeasurementsDoNotOvershootTheLimit() throws Exception {
-    OneNode node = OneNode.leading();
-    TestClient client = new TestClient(node);
-    Space space = node.edge.space();
-    space.observe(List.of(new Usage("state", 0, 100_000)));
-
-    for (int id = 1; id <= 25; id++) {
-      client.send(TestClient.put(id, "k" + id, "v".repeat(10_000)));
-      node.settle();
-      if (id == 5) { // The state does not have these puts yet.
-        space.observe(List.of(new Usage("state", 0, 100_000)));
+  void putsBetweenTwoMeasurementsDoNotOvershootTheLimit() throws IOException {
+    state(0, false);
+    for (int number = 1; number <= 12; number++) {
+      assertThat(put(10_000)).isEqualTo(number <= 9 ? "done" : "wait");
+      if (number == 5) { // The state does not have these puts yet.
+        state(0, false);
       }
     }
-
-    assertThat(client.results).filteredOn(Result::hasPut).hasSize(9);
-    assertThat(client.results.getLast().getError().getMessage()).contains("no room for new data");
-    assertThat(client.results.getLast().getError().getOverloaded().getDiskFull()).isTrue();
+    state(1_000, false); // They compress well.
+    assertThat(put(10_000)).isEqualTo("done");
   }
 
   @Test
-  void aPutThatIsLargerThanTheRestOfTheRoomIsRefused() throws Exception {
-    OneNode node = OneNode.leading();
-    TestClient client = new TestClient(node);
-    node.edge.space().observe(List.of(new Usage("state", 80_000, 100_000)));
+  void aPutWaitsUntilDeadDataIsReclaimed() throws IOException {
+    assertThat(put(1)).isEqualTo("done");
+    assertThat(files(LIMIT)).isEqualTo(Level.RECLAIMING);
+    assertThat(put(1)).isEqualTo("wait");
+    assertThat(space.cutsHistory()).isFalse();
+    assertThat(passLeaves(LIMIT)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(put(1)).isEqualTo("full");
+    assertThat(space.cutsHistory()).isTrue();
 
-    client.send(TestClient.put(1, "large", "v".repeat(20_000)), TestClient.put(2, "small", "v"));
+    client.send(
+        Operation.newBuilder().setId(1).setCompact(CompactRequest.newBuilder().setRevision(2)));
     node.settle();
-
-    assertThat(client.results)
-        .filteredOn(Result::hasPut)
-        .extracting(Result::getId)
-        .containsOnly(2L);
+    assertThat(put(1)).isEqualTo("wait");
+    drops++;
+    files(LIMIT);
+    assertThat(files(LIMIT)).as("the alarm stays").isEqualTo(Level.NO_NEW_DATA);
+    assertThat(put(1)).isEqualTo("wait");
+    assertThat(passLeaves(0)).isEqualTo(Level.ENOUGH);
+    assertThat(put(1)).isEqualTo("done");
   }
 
-  private static Space.Level levelOf(Space.Usage usage) {
-    return new Space().observe(List.of(usage));
+  @Test
+  void aLargePutGetsAPassOfItsOwn() throws IOException {
+    files(50_000);
+    assertThat(space.plan().begins()).isFalse();
+    assertThat(put(60_000)).isEqualTo("wait");
+    files(50_000);
+    passLeaves(50_000);
+    assertThat(put(60_000)).isEqualTo("full");
+    assertThat(put(1)).isEqualTo("done");
+  }
+
+  @Test
+  void aStoreWithoutDeadDataIsRewrittenOnlyAFewTimes() {
+    int passes = 0;
+    for (long look = 0; look < 10_000; look++) {
+      files(Math.min(LIMIT, 100 * look));
+      if (space.plan().begins()) {
+        space.plan().ended();
+        passes++;
+      }
+    }
+    assertThat(passes).isBetween(5, 8);
+    assertThat(space.level()).isEqualTo(Level.NO_NEW_DATA);
+
+    deadBytes = LIMIT / 2; // A reader has let go of old files.
+    files(LIMIT);
+    assertThat(space.plan().begins()).isTrue();
+  }
+
+  @Test
+  void withoutMeasurementsTheDiskIsForgottenAndTheOperatorsLimitHolds() throws IOException {
+    space.observe(
+        new Measurement(new DiskBudget(GIB, 0, 0, 0, 0), new StateBudget(0, LIMIT, false)));
+    assertThat(put(60_000)).isEqualTo("full");
+    node.sleep(30_000);
+    node.pass(200);
+    assertThat(put(60_000)).isEqualTo("done");
+    assertThat(put(60_000)).isEqualTo("full");
+  }
+
+  private Level disk(long freeBytes, long stateBytes) {
+    DiskBudget disk = new DiskBudget(200 * GIB, freeBytes, 64 * MIB, stateBytes, 0);
+    return space.observe(new Measurement(disk, new StateBudget(stateBytes, 0, false)));
+  }
+
+  private Level state(long bytes, boolean isQuota) {
+    return space.observe(
+        new Measurement(DiskBudget.UNKNOWN, new StateBudget(bytes, LIMIT, isQuota)));
+  }
+
+  /** Half a second later, of a store that may have dead data. */
+  private Level files(long bytes) {
+    node.sleep(500);
+    StateSize size = new StateSize(bytes, bytes, deadBytes, drops, true);
+    return space.observe(
+        new Measurement(DiskBudget.UNKNOWN, new StateBudget(bytes, LIMIT, false), size, true));
+  }
+
+  private Level passLeaves(long bytes) {
+    assertThat(space.plan().begins()).isTrue();
+    assertThat(space.plan().hasFreedEnough()).isFalse();
+    space.plan().ended();
+    return files(bytes);
+  }
+
+  private String put(int bytes) throws IOException {
+    client.send(TestClient.put(1, "k", "v".repeat(bytes)));
+    node.settle();
+    Result result = client.results.getLast();
+    if (result.hasPut()) {
+      return "done";
+    }
+    assertThat(result.getError().getMessage()).contains("no room for new data");
+    return result.getError().getOverloaded().getDiskFull() ? "full" : "wait";
   }
 }

@@ -9,7 +9,9 @@ import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.edge.forward.ThreeNodes.Call;
 import dev.palisade.kv.edge.forward.ThreeNodes.Node;
 import dev.palisade.proto.kv.Consistency;
@@ -102,7 +104,10 @@ class WaitingCallersTest {
 
   @Test
   void aFullDiskIsReportedAtOnce() {
-    leader.edge.space().observe(List.of(new Space.Usage("disk", 90, 100)));
+    leader
+        .edge
+        .space()
+        .observe(new Space.Measurement(new DiskBudget(100, 10, 0, 0, 0), StateBudget.NONE));
     Call call = follower.await(follower.connect(), put(1, "k", "v"), 0);
 
     cluster.settle();

@@ -62,6 +62,7 @@ class HistoryCompactionTest {
   }
 
   private static HistoryCompaction keeping(long revisions) throws IOException {
-    return new HistoryCompaction(revisions, 0, false, new Space(), new OneNode(OneNode.SETTINGS));
+    OneNode node = new OneNode(OneNode.SETTINGS);
+    return new HistoryCompaction(revisions, 0, false, new Space(node), node);
   }
 }

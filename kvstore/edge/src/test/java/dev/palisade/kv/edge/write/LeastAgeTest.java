@@ -7,7 +7,9 @@ import dev.palisade.kv.edge.EdgeSettings;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.ClientLimits;
+import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.state.ForeignState;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.store.MemoryStore;
@@ -87,11 +89,11 @@ class LeastAgeTest {
 
   @Test
   void aNodeThatRunsShortOfRoomKeepsOnlyTheNewest() throws IOException {
-    node.edge.space().observe(List.of(new Space.Usage("state", 69_000_000, 100_000_000)));
+    useOfLimit(69);
     write(20);
     assertThat(oldestReadable()).isEqualTo(1);
 
-    node.edge.space().observe(List.of(new Space.Usage("state", 71_000_000, 100_000_000)));
+    useOfLimit(71);
     node.pass(50);
 
     assertThat(oldestReadable()).isEqualTo(16);
@@ -106,7 +108,7 @@ class LeastAgeTest {
   void droppingOldRevisionsOnAFullDiskCutsNothingShort() throws IOException {
     write(20);
     node.sleep(61_000);
-    node.edge.space().observe(List.of(new Space.Usage("state", 71_000_000, 100_000_000)));
+    useOfLimit(71);
     node.pass(200);
 
     assertThat(oldestReadable()).isEqualTo(16);
@@ -168,6 +170,11 @@ class LeastAgeTest {
             60,
             keepsSum,
             ClientLimits.STANDARD));
+  }
+
+  private void useOfLimit(int percent) {
+    StateBudget state = new StateBudget(percent * 1_000_000L, 100_000_000, false);
+    node.edge.space().observe(new Space.Measurement(DiskBudget.UNKNOWN, state));
   }
 
   private void write(int revisions) throws IOException {

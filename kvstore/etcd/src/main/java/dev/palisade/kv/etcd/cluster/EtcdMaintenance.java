@@ -1,6 +1,6 @@
 package dev.palisade.kv.etcd.cluster;
 
-import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
 import dev.palisade.kv.etcd.call.EtcdNode;
@@ -32,7 +32,6 @@ import dev.palisade.raft.replica.Replica;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /** etcd's service Maintenance. All calls but MoveLeader are about the node that gets them. */
 public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
@@ -43,12 +42,11 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
   /**
    * The state on the disk.
    *
-   * @param bytes its size; must not block
-   * @param mostBytes 0 for no limit but the disk
+   * @param reclaim frees all dead data, and then runs its argument in a turn that serves clients
    * @param backup sends a backup to a caller
    */
   public record Storage(
-      LongSupplier bytes, long mostBytes, Consumer<StreamObserver<SnapshotResponse>> backup) {}
+      Consumer<Runnable> reclaim, Consumer<StreamObserver<SnapshotResponse>> backup) {}
 
   public EtcdMaintenance(EtcdNode node, Replica<?> replica, Storage storage) {
     this.node = node;
@@ -58,7 +56,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
 
   /** Whether this node, as a leader, refuses new data. That is etcd's alarm NOSPACE. */
   public static boolean isFull(EtcdNode node) {
-    return node.edge().space().level() != Space.Level.ENOUGH;
+    return node.edge().space().level().isFull();
   }
 
   @Override
@@ -67,15 +65,15 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     var raft = replica.status();
     NodeId leader = raft.leader();
     Membership members = replica.membership();
-    long bytes = storage.bytes().getAsLong();
+    StateBudget size = node.edge().space().measured().state();
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
             .setHeader(node.header())
             .setVersion(EtcdVersion.OF_NODE)
             .setStorageVersion(EtcdVersion.OF_CLUSTER)
-            .setDbSize(bytes)
-            .setDbSizeInUse(bytes)
-            .setDbSizeQuota(storage.mostBytes())
+            .setDbSize(size.usedBytes())
+            .setDbSizeInUse(size.usedBytes())
+            .setDbSizeQuota(size.limitBytes())
             .setLeader(leader == null ? 0 : MemberIds.of(node.clusterId(), leader, members))
             .setRaftIndex(Math.max(raft.commitIndex(), applied))
             .setRaftTerm(raft.term())
@@ -114,11 +112,14 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     }
   }
 
-  /** The store merges its files by itself. */
+  /** Unlike in etcd, the node serves meanwhile. */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
-    new EtcdCall<>(node, observer)
-        .answer(DefragmentResponse.newBuilder().setHeader(node.header()).build());
+    EtcdCall<DefragmentResponse> call = new EtcdCall<>(node, observer);
+    storage
+        .reclaim()
+        .accept(
+            () -> call.answer(DefragmentResponse.newBuilder().setHeader(node.header()).build()));
   }
 
   @Override

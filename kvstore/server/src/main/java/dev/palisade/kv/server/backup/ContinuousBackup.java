@@ -12,6 +12,7 @@ import dev.palisade.kv.backup.ship.Source;
 import dev.palisade.kv.backup.targets.ArchiveTarget;
 import dev.palisade.kv.backup.targets.ClusterArchive;
 import dev.palisade.kv.backup.targets.NoteFile;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.rocks.SnapshotManifest;
 import dev.palisade.kv.server.config.BackupSettings;
 import dev.palisade.kv.server.config.SavedText;
@@ -40,7 +41,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,22 +114,20 @@ public final class ContinuousBackup {
   }
 
   /**
-   * @param hasRoom whether the disk can hold a backlog
+   * @param space says whether the disk can hold a backlog and a rehearsal
    */
   public void start(
-      Replica<?> replica,
-      NodeStorage storage,
-      Supplier<KvStateMachine> state,
-      BooleanSupplier hasRoom) {
+      Replica<?> replica, NodeStorage storage, Supplier<KvStateMachine> state, Space space) {
     replica
         .snapshotter()
         .keepForArchive(
-            () -> hasRoom.getAsBoolean() ? neededFrom() : Long.MAX_VALUE, settings.backlogBytes());
+            () -> space.hasRoomForBacklog() ? neededFrom() : Long.MAX_VALUE,
+            settings.backlogBytes());
     Source source =
         new ReplicaSource(
             replica, storage.snapshots(), state, snapshot -> hold(storage.storage(), snapshot));
     Rehearsals.Live live =
-        new Rehearsals.Live(config.data(), replica, state, storage.storage(), () -> isClosing);
+        new Rehearsals.Live(config.data(), replica, state, space, () -> isClosing);
     repeat(workers.shipper, () -> ship(source, live));
   }
 

@@ -7,10 +7,10 @@ import dev.palisade.kv.backup.rehearsal.Rehearser;
 import dev.palisade.kv.backup.rehearsal.RehearsingNode;
 import dev.palisade.kv.backup.restore.ScratchRestore;
 import dev.palisade.kv.backup.ship.Keeper;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.state.KvStateMachine;
-import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.proto.kv.RehearsalState;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.replica.Replica;
@@ -37,7 +37,7 @@ public final class Rehearsals implements RehearsingNode {
       Path data,
       Replica<?> replica,
       Supplier<KvStateMachine> state,
-      StateStorage storage,
+      Space space,
       BooleanSupplier isClosing) {}
 
   private final Live live;
@@ -130,7 +130,7 @@ public final class Rehearsals implements RehearsingNode {
         new ScratchRestore(
                 archive,
                 folder,
-                SpareRoom.of(live.data, live.storage.diskBytes()),
+                SpareRoom.of(live.data, live.space),
                 () -> {
                   requireRunning();
                   progress.run();

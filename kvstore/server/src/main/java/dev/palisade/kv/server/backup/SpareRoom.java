@@ -3,6 +3,7 @@ package dev.palisade.kv.server.backup;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
 import dev.palisade.kv.backup.restore.ScratchRestore;
+import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.server.disk.DiskRoom;
 import java.lang.management.ManagementFactory;
@@ -16,27 +17,24 @@ import java.util.Objects;
 
 /** How much disk and heap a node can lend to a rehearsal, without its clients noticing. */
 final class SpareRoom {
-  /** Before health warns of the disk, and well before the leader refuses data. */
-  private static final double MOST_SHARE = 0.8;
 
   private SpareRoom() {}
 
   /** For one rehearsal. */
-  static ScratchRestore.Room of(Path data, long stateBytes) {
-    DiskRoom before = DiskRoom.of(data);
+  static ScratchRestore.Room of(Path data, Space space) {
     return new ScratchRestore.Room(
-        () -> diskBytes(before, DiskRoom.of(data), stateBytes), SpareRoom::heapBytes);
+        () -> diskBytes(DiskRoom.of(data), space.measured().disk()), SpareRoom::heapBytes);
   }
 
-  /** The rehearsal must not be what cuts the history short, either. */
-  static long diskBytes(DiskRoom before, DiskRoom now, long stateBytes) {
-    boolean keptHistory = below(Space.SHORT_HISTORY_FROM, before, stateBytes) > 0;
-    return below(keptHistory ? Space.SHORT_HISTORY_FROM : MOST_SHARE, now, stateBytes);
-  }
-
-  private static long below(double share, DiskRoom disk, long stateBytes) {
-    return (long) (share * disk.sizeBytes())
-        - Space.Usage.ofDisk(disk.usedBytes(), disk.sizeBytes(), stateBytes).usedBytes();
+  /** A rehearsal writes faster than the node measures its disk. */
+  static long diskBytes(DiskRoom now, DiskBudget last) {
+    return new DiskBudget(
+            now.sizeBytes(),
+            now.availableBytes(),
+            last.segmentBytes(),
+            last.stateBytes(),
+            last.leaseBytes())
+        .spareBytes();
   }
 
   /** Most of what was allocated since the last collection is garbage, and does not count. */

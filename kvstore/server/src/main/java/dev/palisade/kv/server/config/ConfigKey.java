@@ -95,6 +95,11 @@ public enum ConfigKey {
       Group.ETCD,
       oneOf("palisade", "etcd").byDefault("palisade"),
       "what 'etcdctl snapshot save' gets: 'palisade' for a backup, or 'etcd' for a file that etcd's tools check and restore too"),
+  ETCD_QUOTA(
+      Group.ETCD,
+      flag(false),
+      "true makes max-state-bytes count only the versions of keys, as etcd's quota does, and not"
+          + " their indexes"),
   BCRYPT_COST(
       Group.ETCD,
       number(0, Credential.Bcrypt.MOST_COST).byDefault(0),
@@ -149,16 +154,21 @@ public enum ConfigKey {
   KEEP_SECONDS(
       Group.STORAGE,
       number(0, 31_536_000).orEmpty(),
-      "younger revisions stay readable beyond keep-revisions, until 70 % of the disk or of"
-          + " max-state-bytes is used; empty means 600, or 0 if keep-revisions is set"),
+      "younger revisions stay readable beyond keep-revisions; empty means 600, or 0 if"
+          + " keep-revisions is set"),
   KEEP_SUM(
       Group.STORAGE,
       flag(false),
       "true adds the two: keep-revisions counts only revisions that are older than keep-seconds"),
+  CUT_HISTORY(
+      Group.STORAGE,
+      flag(true),
+      "true lets a leader that is short of room ignore keep-seconds; with false, it keeps that"
+          + " history and refuses new data sooner"),
   MAX_STATE_BYTES(
       Group.STORAGE,
       number(0, 1L << 50).byDefault(0),
-      "the size that the state may have on disk; from 85 % on, the leader refuses new data; 0 for"
+      "the size that the state may have on disk; the leader refuses puts beyond it; 0 for"
           + " no limit but the disk; give all nodes the same"),
   BACKUP_TO(
       Group.BACKUP,

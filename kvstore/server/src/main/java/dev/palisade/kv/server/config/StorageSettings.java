@@ -8,13 +8,17 @@ import java.nio.file.Path;
  * How a node keeps its log and its state.
  *
  * @param maxStateBytes the size that the state may have on disk; 0 for no limit but the disk
+ * @param isQuota whether that limit counts as etcd's quota does
+ * @param mayCutHistory whether a lack of room shortens the history
  */
 public record StorageSettings(
     Path data,
     int segmentBytes,
     WhenEmpty whenLogIsEmpty,
     SnapshotOptions snapshots,
-    long maxStateBytes) {
+    long maxStateBytes,
+    boolean isQuota,
+    boolean mayCutHistory) {
 
   static StorageSettings read(GivenSettings given) {
     int segmentBytes = (int) given.number(ConfigKey.SEGMENT_BYTES);
@@ -29,6 +33,8 @@ public record StorageSettings(
             given.number(ConfigKey.SNAPSHOT_LOG_BYTES),
             given.number(ConfigKey.SNAPSHOT_KEEP_LOG_BYTES),
             SnapshotOptions.DEFAULT.chunkBytes()),
-        given.number(ConfigKey.MAX_STATE_BYTES));
+        given.number(ConfigKey.MAX_STATE_BYTES),
+        given.isTrue(ConfigKey.ETCD_QUOTA),
+        given.isTrue(ConfigKey.CUT_HISTORY));
   }
 }

@@ -41,8 +41,12 @@ public final class Chores {
   }
 
   public void look() {
+    lookAt(System.currentTimeMillis());
+  }
+
+  void lookAt(long wallMillis) {
     int rank = replica.membership().voters().indexOf(replica.self());
-    long wallMillis = System.currentTimeMillis();
+
     long now = Math.floorDiv(wallMillis - rank * TURN_MILLIS, TURNS * TURN_MILLIS);
     boolean beginsTurn = round != 0 && now != round;
     round = now;
@@ -50,6 +54,9 @@ public final class Chores {
       if (beginsTurn) {
         storage.flushIfSoonFull();
         replica.snapshotter().takeIfSoonDue();
+        if (storage.isCheckDue() && replica.applier().appliedIndex() > 0) {
+          replica.snapshotter().takeNow(_ -> {});
+        }
       }
       storage.mergeInTurn(++looks > LOOKS_OF_A_START && mayMerge(rank, wallMillis));
     } catch (StoreException e) {

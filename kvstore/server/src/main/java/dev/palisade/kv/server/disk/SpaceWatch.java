@@ -3,46 +3,38 @@ package dev.palisade.kv.server.disk;
 import static dev.palisade.raft.jobs.Job.OnFailure.REPORT;
 
 import dev.palisade.kv.edge.Edge;
+import dev.palisade.kv.edge.admission.DiskBudget;
+import dev.palisade.kv.edge.admission.ReclaimPlan;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.Space.Level;
-import dev.palisade.kv.edge.admission.Space.Usage;
-import dev.palisade.kv.edge.node.ObserverRead;
+import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.config.StorageSettings;
 import dev.palisade.kv.server.port.EdgeTimer;
 import dev.palisade.kv.state.KvStateMachine;
 import dev.palisade.kv.state.command.Outcome;
+import dev.palisade.kv.state.store.StateSize;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.NodeId;
-import dev.palisade.raft.Snapshot;
-import dev.palisade.raft.core.Effect.RoleName;
 import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the disk and the state, and tells the edge how much room there is. A leader with almost
- * none hands leadership over, since another node may have more. A node with too little frees the
- * space of what was deleted. One caller at a time.
+ * Measures the disk and the state, tells the edge how much room there is, and frees dead data when
+ * the edge or an operator asks for it. One caller at a time, unless a method says otherwise.
  */
 public final class SpaceWatch {
   public static final Job JOB = Job.periodic("space", 500, REPORT).on(EdgeTimer.THREAD);
 
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
-
-  /** If no node has room, leadership must not move all the time. */
-  private static final long HAND_OVER_EVERY_NANOS = 60_000_000_000L;
-
-  /** While clients delete, the files are not rewritten for each deletion. */
-  private static final long RECLAIM_EVERY_NANOS = 5_000_000_000L;
-
-  /** A snapshot writes the memtables to files; a node that has no room for them would stop. */
-  private static final long LEAST_FREE_BYTES = 64 << 20;
-
-  private static final long NEVER = -1;
 
   private final ServerConfig config;
   private final StateStorage storage;
@@ -51,17 +43,14 @@ public final class SpaceWatch {
   private final Replica<Outcome> replica;
   private Level level = Level.ENOUGH;
   private boolean isHistoryCutShort;
-  private long handedOverNanos = System.nanoTime() - HAND_OVER_EVERY_NANOS;
   private final Supplier<KvStateMachine> machine;
-  private long reclaimedNanos = System.nanoTime() - RECLAIM_EVERY_NANOS;
+  private final AtomicBoolean hasPassEnded = new AtomicBoolean();
+  private final AtomicInteger demandedPasses = new AtomicInteger();
 
-  /** The compacted revision at which space was last reclaimed. */
-  private volatile long reclaimedRevision = NEVER;
+  /** Completes after a measurement that begins later. */
+  private volatile CompletableFuture<@Nullable Void> nextLook = new CompletableFuture<>();
 
-  /** Of the last snapshot that was taken for this. */
-  private volatile long snapshotIndex = NEVER;
-
-  private volatile boolean awaitsSnapshot;
+  private boolean hasDiskSize = true;
 
   public SpaceWatch(
       ServerConfig config,
@@ -78,87 +67,85 @@ public final class SpaceWatch {
   }
 
   public void look() {
-    Usage disk = disk();
-    Usage state = state();
-    if (disk.limitBytes() > 0) {
-      space.observeFreeDisk(disk.limitBytes() - disk.usedBytes());
-    }
-    long leaseBytes = machine.get().ownership().leases().diskBytesToEnd();
-    Level now =
-        space.observe(
-            List.of(
-                Usage.ofDisk(disk.usedBytes(), disk.limitBytes(), state.usedBytes(), leaseBytes),
-                state));
-    if (now != level) {
-      level = now;
-      tell(now);
-    }
-    tellOfHistory();
-    if (now == Level.READ_ONLY && replica.status().role() == RoleName.LEADER) {
-      handOver();
-    }
-    if (now == Level.ENOUGH) {
-      storage.stopReclaiming();
-      reclaimedRevision = NEVER;
-    } else if (disk.limitBytes() - disk.usedBytes() >= leastFreeBytes(disk)) {
-      reclaim();
-    }
-  }
-
-  /** Memtables grow with the disk, to 64 MiB each, and two may wait. */
-  private static long leastFreeBytes(Usage disk) {
-    return Math.clamp(disk.limitBytes() / 64, LEAST_FREE_BYTES, 3 * LEAST_FREE_BYTES);
-  }
-
-  /** A snapshot also shortens the log, and lets go of the files that the one before it kept. */
-  private void reclaim() {
-    if (awaitsSnapshot) {
-      return;
-    }
-    long now = System.nanoTime();
-    if (storage.isReclaiming()) {
-      // Without a new entry, the old snapshot would stay, and with it the old files.
-      if (replica.applier().appliedIndex() > snapshotIndex) {
-        awaitsSnapshot = true;
-        replica.snapshotter().takeNow(this::taken);
+    CompletableFuture<@Nullable Void> thisLook = nextLook;
+    nextLook = new CompletableFuture<>();
+    try {
+      space.observe(measure());
+      if (edge.peerSpace().look() instanceof NodeId other) {
+        LOG.info("handing leadership over to {}, which has more room", other);
       }
-    } else if (now - reclaimedNanos >= RECLAIM_EVERY_NANOS) {
-      reclaimedNanos = now;
-      replica.readForObserver(
-          new ObserverRead(now + RECLAIM_EVERY_NANOS, this::reclaimIfCompacted, () -> {}));
+    } finally {
+      thisLook.complete(null);
+    }
+    reclaim(space.plan());
+    tell(space.level());
+    tellOfHistory();
+  }
+
+  /**
+   * Frees all dead data now. Any thread.
+   *
+   * @param then runs once the edge knows the new room; it must not block
+   */
+  public void reclaimNow(Runnable then) {
+    demandedPasses.incrementAndGet();
+    Runnable ended =
+        () -> {
+          demandedPasses.decrementAndGet();
+          var _ = nextLook.thenRun(then);
+        };
+    new ReclaimPass(replica, storage, ended).begin(this::afterSweep);
+  }
+
+  /** A large compaction may answer before it has dropped all versions. */
+  private void afterSweep(Runnable then) {
+    if (machine.get().isSweeping()) {
+      var _ = nextLook.thenRun(() -> afterSweep(then));
+    } else {
+      then.run();
     }
   }
 
-  private void taken(Snapshot snapshot) {
-    snapshotIndex = snapshot.index();
-    awaitsSnapshot = false;
-  }
-
-  /** Values leave the store when their history is compacted, not when their keys are deleted. */
-  private void reclaimIfCompacted() {
-    long compacted = machine.get().compactedRevision();
-    if (compacted != reclaimedRevision) {
-      reclaimedRevision = compacted;
-      storage.reclaimSpace();
+  /** The end of a pass counts only from the next look on, when the log has become shorter too. */
+  private void reclaim(ReclaimPlan plan) {
+    if (hasPassEnded.getAndSet(false)) {
+      plan.ended();
+    } else if (plan.begins()) {
+      new ReclaimPass(replica, storage, () -> hasPassEnded.set(true)).begin(Runnable::run);
+    } else if (plan.hasFreedEnough() && demandedPasses.get() == 0) {
+      storage.stopReclaiming();
     }
   }
 
-  private Usage disk() {
+  private Space.Measurement measure() {
+    StorageSettings settings = config.storage();
+    StateSize size = storage.size();
     DiskRoom room = DiskRoom.of(config.data());
-    if (room.sizeBytes() == 0) {
+    if (room.sizeBytes() == 0 && hasDiskSize) { // The log will find out whether the disk works.
       LOG.warn("cannot measure the disk of {}: {}", config.data(), "the system reports no size");
-      return new Usage("disk", 0, 0); // The log will find out whether the disk works.
     }
-    return new Usage("disk", room.usedBytes(), room.sizeBytes());
-  }
-
-  private Usage state() {
-    return new Usage(
-        "state's limit (max-state-bytes)", storage.diskBytes(), config.storage().maxStateBytes());
+    hasDiskSize = room.sizeBytes() > 0;
+    long leaseBytes = machine.get().ownership().leases().diskBytesToEnd();
+    long counted = settings.isQuota() ? size.versionBytes() : size.bytes();
+    return new Space.Measurement(
+        new DiskBudget(
+            room.sizeBytes(),
+            room.availableBytes(),
+            settings.segmentBytes(),
+            size.bytes(),
+            leaseBytes),
+        new StateBudget(counted, settings.maxStateBytes(), settings.isQuota()),
+        size,
+        settings.mayCutHistory());
   }
 
   private void tell(Level now) {
+    if (now == level || now == Level.RECLAIMING) {
+      return;
+    }
+    level = now;
     switch (now) {
+      case RECLAIMING -> {}
       case ENOUGH -> LOG.info("there is room for new data again: {}", space.describe());
       case NO_NEW_DATA ->
           LOG.warn("refusing new data until there is more room: {}", space.describe());
@@ -177,20 +164,5 @@ public final class SpaceWatch {
     } else {
       LOG.info("this node no longer cuts the history short: {}", space.describe());
     }
-  }
-
-  private void handOver() {
-    if (System.nanoTime() - handedOverNanos < HAND_OVER_EVERY_NANOS) {
-      return;
-    }
-    handedOverNanos = System.nanoTime();
-    replica.furthestVoter().ifPresent(this::handOverTo);
-  }
-
-  private void handOverTo(NodeId other) {
-    replica.transfer(
-        other,
-        (done, detail) ->
-            LOG.info("handing leadership over to {}, which may have more room: {}", other, detail));
   }
 }

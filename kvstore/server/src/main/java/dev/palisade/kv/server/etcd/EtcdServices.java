@@ -16,17 +16,17 @@ import dev.palisade.kv.server.port.AccessGuard;
 import dev.palisade.kv.server.port.ClientLoop;
 import dev.palisade.kv.server.port.Passwords;
 import dev.palisade.kv.server.service.SnapshotService;
-import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.runtime.RaftNode;
 import io.grpc.BindableService;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Builds the services of etcd's API from the parts of a node. */
 public record EtcdServices(
     ServerConfig config,
     RaftNode<?> raft,
-    StateStorage storage,
+    Consumer<Runnable> reclaim,
     SnapshotService snapshots,
     AccessGuard guard,
     Passwords passwords,
@@ -46,8 +46,7 @@ public record EtcdServices(
         new EtcdLogins(() -> node.state().get().policy(), passwords, InstantSource.system());
     EtcdMaintenance.Storage disk =
         new EtcdMaintenance.Storage(
-            storage::diskBytes,
-            config.storage().maxStateBytes(),
+            then -> reclaim.accept(() -> clients.run(then)),
             config.etcd().savesEtcdFiles()
                 ? caller -> snapshots.save(caller, EtcdFileStream::encode)
                 : caller -> snapshots.save(caller, new EtcdBackup(), false));

@@ -41,7 +41,8 @@ public final class HeadroomWatch {
                 busyNanos(now, "log-writer"),
                 busyNanos(now, "applier"),
                 servingNanos(),
-                space.used(),
+                space.measured().share(),
+                space.measured().filled(),
                 Math.max(shareOf(now.edge().operationBytes()), shareOf(now.edge().answerBytes())),
                 quota));
     figures.measured(headroom);

@@ -50,17 +50,17 @@ final class LimitUses {
             node.traffic().calls(),
             "let watches share streams, or raise PALISADE_MEMORY or max-open-calls"));
     if (edge.isHistoryCutShort()) {
-      all.add(roomForHistory(edge.space().scarcest()));
+      all.add(roomForHistory(edge.space().measured()));
     }
     return List.copyOf(all);
   }
 
   /** Listed only once it has cost revisions: most clusters write too slowly for it to matter. */
-  private static LimitUse roomForHistory(Space.Usage room) {
+  private static LimitUse roomForHistory(Space.Measurement room) {
     return of(
         "history-room-bytes",
-        room.usedBytes(),
-        (long) (Space.SHORT_HISTORY_FROM * room.limitBytes()),
+        room.state().usedBytes(),
+        (long) (Space.TIGHT_FROM * room.quotaBytes()),
         "the history was cut short: make room on the disk or below max-state-bytes,"
             + " or lower keep-seconds");
   }

@@ -2,7 +2,7 @@ package dev.palisade.kv.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.server.disk.DiskRoom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,28 +15,22 @@ class SpareRoomTest {
   void whatIsSpareCanBeFilledWithoutRefusingPutsOrCuttingTheHistory() {
     for (long size : List.of(512 * MIB, 4_000 * MIB, 1_000_000 * MIB)) {
       for (long used = 0; used < size; used += size / 97) {
-        long state = used / 3;
-        DiskRoom disk = new DiskRoom(used, size - used);
-        long spare = Math.max(0, SpareRoom.diskBytes(disk, disk, state) - 1);
-        Space before = measured(used, size, state);
-        Space after = measured(used + spare, size, state);
-        assertThat(after.level()).isEqualTo(before.level());
-        assertThat(after.used() < Space.SHORT_HISTORY_FROM)
-            .isEqualTo(before.used() < Space.SHORT_HISTORY_FROM);
+        DiskBudget before = measured(used, size, used / 3);
+        long spare = Math.max(0, SpareRoom.diskBytes(new DiskRoom(used, size - used), before) - 1);
+        DiskBudget after = measured(used + spare, size, used / 3);
+        assertThat(after.roomBytes() > 0).isEqualTo(before.roomBytes() > 0);
+        assertThat(after.needsShorterHistory()).isEqualTo(before.needsShorterHistory());
       }
     }
   }
 
   @Test
-  void theThresholdIsThatOfItsBeginning() {
-    DiskRoom now = new DiskRoom(750, 250);
-    assertThat(SpareRoom.diskBytes(now, now, 0)).isEqualTo(50);
-    assertThat(SpareRoom.diskBytes(new DiskRoom(600, 400), now, 0)).isEqualTo(-50);
+  void theFilesOfOtherProgramsDoNotCount() {
+    DiskRoom now = new DiskRoom(195_000 * MIB, 5_000 * MIB);
+    assertThat(SpareRoom.diskBytes(now, measured(0, now.sizeBytes(), 0))).isEqualTo(4_760 * MIB);
   }
 
-  private static Space measured(long used, long size, long state) {
-    Space space = new Space();
-    space.observe(List.of(Space.Usage.ofDisk(used, size, state)));
-    return space;
+  private static DiskBudget measured(long used, long size, long state) {
+    return new DiskBudget(size, size - used, 64 * MIB, state, 0);
   }
 }

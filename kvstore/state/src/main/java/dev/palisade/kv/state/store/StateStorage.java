@@ -33,9 +33,19 @@ public interface StateStorage extends AutoCloseable {
    */
   Optional<ByteBuffer> manifest(String reference);
 
-  /** The size of the state on disk; 0 if there is none, or the storage is closed. Any thread. */
-  default long diskBytes() {
-    return 0;
+  /** The size of the state on disk; none once the storage is closed. Any thread. */
+  default StateSize size() {
+    return StateSize.NONE;
+  }
+
+  /** Whether it has files, and the disk has room for a snapshot of them. Any thread. */
+  default boolean hasRoomForSnapshot() {
+    return false;
+  }
+
+  /** Whether a snapshot should be taken because it would check all rows. Any thread. */
+  default boolean isCheckDue() {
+    return false;
   }
 
   /**

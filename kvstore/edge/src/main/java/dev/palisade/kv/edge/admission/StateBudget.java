@@ -1,0 +1,52 @@
+package dev.palisade.kv.edge.admission;
+
+/**
+ * Compares the size of the state with the limit that an operator has set.
+ *
+ * @param limitBytes 0 for none
+ * @param isQuota whether it stands for etcd's quota, which must hold at least that much; otherwise
+ *     puts take the state to at most that much
+ */
+public record StateBudget(long usedBytes, long limitBytes, boolean isQuota) implements SpaceBudget {
+  public static final StateBudget NONE = new StateBudget(0, 0, false);
+
+  @Override
+  public long roomBytes() {
+    return leftBytes() - (isQuota ? 0 : stepBytes());
+  }
+
+  @Override
+  public long largestPutBytes() {
+    return leftBytes() + (isQuota ? limitBytes / 20 : 0);
+  }
+
+  private long leftBytes() {
+    return limitBytes == 0 ? UNLIMITED : limitBytes - usedBytes;
+  }
+
+  @Override
+  public boolean isExhausted() {
+    return leftBytes() + limitBytes / 10 <= 0;
+  }
+
+  @Override
+  public long stepBytes() {
+    return limitBytes / 100;
+  }
+
+  @Override
+  public double share() {
+    return limitBytes == 0 ? 0 : (double) usedBytes / limitBytes;
+  }
+
+  @Override
+  public boolean needsShorterHistory() {
+    return share() >= Space.TIGHT_FROM;
+  }
+
+  @Override
+  public String describe() {
+    return "%.0f %% of the state's limit (max-state-bytes) is used: %,d of %,d bytes"
+        .formatted(100 * share(), usedBytes, limitBytes);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.palisade.kv.edge.forward;
+
+import dev.palisade.kv.edge.admission.Space;
+import dev.palisade.kv.edge.admission.Space.Level;
+import dev.palisade.proto.forward.ForwardFrame;
+import dev.palisade.proto.kv.OverloadedDetail;
+import dev.palisade.raft.FeatureLevel;
+import dev.palisade.raft.NodeId;
+import dev.palisade.raft.core.Status;
+import dev.palisade.raft.replica.Replica;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the disks of a majority decide what the cluster accepts. A follower stores whatever its
+ * leader has admitted, so it tells the leader when it lacks room. One full disk of three then stops
+ * no write, and the leader never fills the disks that its quorum needs. A silent follower counts as
+ * having room. Thread-safe.
+ */
+public final class PeerSpace {
+  /** A notice holds for so many looks. A leader waits as long for notices before it gives way. */
+  private static final int NOTICE_LOOKS = 10;
+
+  /** A transfer that fails pauses all writes, and followers of older releases send no notices. */
+  private static final int HAND_OVER_EVERY_LOOKS = 120;
+
+  private record Notice(Level level, long atLook) {}
+
+  private final Replica<?> replica;
+  private final Space space;
+  private final Peers peers;
+  private final Map<NodeId, Notice> notices = new HashMap<>();
+  private long looks;
+  private long handOverAtLook = NOTICE_LOOKS;
+  private long committedBefore;
+  private Level told = Level.ENOUGH;
+
+  public PeerSpace(Replica<?> replica, Space space, Peers peers) {
+    this.replica = replica;
+    this.space = space;
+    this.peers = peers;
+  }
+
+  /** Call it after each measurement. Returns the node to which it hands leadership over, if any. */
+  public synchronized @Nullable NodeId look() {
+    looks++;
+    notices.values().removeIf(notice -> looks - notice.atLook() > NOTICE_LOOKS);
+    Status status = replica.status();
+    Level own = space.diskLevel();
+    if (status.leader() instanceof NodeId leader && !leader.equals(replica.self())) {
+      tell(leader, own);
+    }
+    List<NodeId> voters = replica.membership().voters();
+    List<NodeId> keepingUp =
+        status.peers().stream()
+            .filter(peer -> voters.contains(peer.node()) && peer.matchIndex() >= committedBefore)
+            .map(Status.Peer::node)
+            .sorted(Comparator.comparing(this::levelOf))
+            .toList();
+    committedBefore = status.commitIndex();
+    Level ofMajority =
+        Stream.concat(Stream.of(own), keepingUp.stream().map(this::levelOf))
+            .sorted()
+            .skip(voters.size() / 2)
+            .findFirst()
+            .orElse(own);
+    space.observeMajority(ofMajority.isWorseThan(own) ? ofMajority : Level.ENOUGH);
+
+    if (!own.isFull() || !own.isWorseThan(ofMajority) || ofMajority == Level.RECLAIMING) {
+      handOverAtLook = Math.max(handOverAtLook, looks + NOTICE_LOOKS);
+    }
+    if (looks < handOverAtLook) {
+      return null;
+    }
+    handOverAtLook = looks + HAND_OVER_EVERY_LOOKS;
+    replica.transfer(keepingUp.getFirst(), (_, _) -> {});
+    return keepingUp.getFirst();
+  }
+
+  private Level levelOf(NodeId peer) {
+    Notice notice = notices.get(peer);
+    return notice == null ? Level.ENOUGH : notice.level();
+  }
+
+  private void tell(NodeId leader, Level own) {
+    if ((own == Level.ENOUGH && told == Level.ENOUGH)
+        || replica.membership().featureLevel() < FeatureLevel.ANY_NODE) {
+      return;
+    }
+    told = own;
+    ForwardFrame.Builder frame = ForwardFrame.newBuilder();
+    var result = frame.addAnswersBuilder().getResultBuilder();
+    if (own != Level.ENOUGH) {
+      result
+          .getErrorBuilder()
+          .getOverloadedBuilder()
+          .setDiskFull(own.isFull())
+          .setFinal(own == Level.READ_ONLY);
+    }
+    peers.soon(
+        () -> {
+          if (peers.isReady(leader)) {
+            peers.send(leader, frame.build());
+          }
+        });
+  }
+
+  /** Takes a frame if it is a notice, as forward.proto describes it. */
+  public boolean takes(NodeId from, ForwardFrame frame) {
+    if (frame.getRun() != 0
+        || frame.getAnswersCount() != 1
+        || frame.getAnswers(0).getNumber() != 0) {
+      return false;
+    }
+    var result = frame.getAnswers(0).getResult();
+    noticed(from, result.hasError() ? levelIn(result.getError().getOverloaded()) : Level.ENOUGH);
+    return true;
+  }
+
+  private synchronized void noticed(NodeId from, Level level) {
+    notices.put(from, new Notice(level, looks));
+  }
+
+  private static Level levelIn(OverloadedDetail refusal) {
+    if (!refusal.getDiskFull()) {
+      return Level.RECLAIMING;
+    }
+    return refusal.getFinal() ? Level.READ_ONLY : Level.NO_NEW_DATA;
+  }
+}
