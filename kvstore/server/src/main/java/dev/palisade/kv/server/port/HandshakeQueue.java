@@ -18,8 +18,10 @@ import java.util.concurrent.Executor;
 
 /**
  * Computes the TLS handshakes of clients on another thread, so that newcomers and connected clients
- * do not wait for each other. The oldest connection goes first: if a crowd advanced in step, all of
- * its clients could give up half done. Only for the thread that serves clients.
+ * do not wait for each other. Only for the thread that serves clients.
+ *
+ * <p>Handshakes that have begun go first, and then the newest hello. In a long queue, the oldest
+ * hello is that of a client which is about to give up, so all work could be wasted.
  */
 public final class HandshakeQueue {
   /** A task empties the queue, so one more is enough. */
@@ -33,7 +35,7 @@ public final class HandshakeQueue {
 
   private final Executor thread;
 
-  /** The next step of each connection that waits, by the order of their arrival. */
+  /** The next step of each connection that waits, the most urgent first. */
   private final ConcurrentSkipListMap<Long, Runnable> steps = new ConcurrentSkipListMap<>();
 
   private long arrivals;
@@ -65,10 +67,11 @@ public final class HandshakeQueue {
 
   /** While it waits it goes on reading a little, to notice a client that gives up. */
   private final class Handshake extends ChannelDuplexHandler implements Executor {
-    private final long number = arrivals++;
+    private final long number = ++arrivals;
     private final Channel channel;
     private final Probation probation;
     private final Executor gate;
+    private long rank;
     private long receivedBytes;
     private boolean isOver;
 
@@ -89,8 +92,9 @@ public final class HandshakeQueue {
     }
 
     private void enqueue(Runnable step) {
+      rank = rank == 0 ? Long.MAX_VALUE - number : number;
       steps.put(
-          number,
+          rank,
           () -> {
             step.run();
             channel.eventLoop().execute(() -> addTasks(-1));
@@ -138,7 +142,7 @@ public final class HandshakeQueue {
     /** It has succeeded or failed, or its connection is closed. */
     void end() {
       isOver = true;
-      steps.remove(number);
+      steps.remove(rank);
       large -= isLarge() ? 1 : 0;
       if (channel.isOpen()) {
         channel.pipeline().remove(this);

@@ -16,6 +16,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
@@ -24,6 +26,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +51,7 @@ class HandshakeQueueTest {
 
   private final EventLoopGroup loop = EventLoops.single("port");
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Queue<SocketAddress> answered = new ConcurrentLinkedQueue<>();
   private final Semaphore served = new Semaphore(0);
   private final AtomicInteger acceptingTurns = new AtomicInteger();
   private final ClientConnections connections =
@@ -111,6 +115,16 @@ class HandshakeQueueTest {
 
     computeUntilServed(CROWD);
     assertThat(connections.count()).isEqualTo(CROWD + 1);
+  }
+
+  @Test
+  void theNewestHelloIsAnsweredFirst() {
+    List<Channel> clients = connect(3);
+    await(() -> tasks.size() == 3);
+
+    computeUntilServed(3);
+
+    assertThat(answered.peek()).isEqualTo(clients.getLast().localAddress());
   }
 
   @Test
@@ -190,6 +204,17 @@ class HandshakeQueueTest {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       security.shakeHands(context.channel(), Runnable::run);
+      context
+          .pipeline()
+          .addFirst(
+              new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void write(
+                    ChannelHandlerContext socket, Object bytes, ChannelPromise written) {
+                  answered.add(socket.channel().remoteAddress());
+                  socket.write(bytes, written);
+                }
+              });
     }
 
     @Override
