@@ -52,7 +52,7 @@ final class KnownMembers {
     nextRefreshNanos = now + REFRESH_NANOS;
     streams.askStatus(
         leader,
-        settings.connectMillis(),
+        Math.max(settings.connectMillis(), REFRESH_NANOS / 1_000_000),
         new Streams.StatusListener() {
           @Override
           public void answered(StatusResponse status) {

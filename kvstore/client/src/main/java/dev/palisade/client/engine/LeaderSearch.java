@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
  * answer delay nothing.
  */
 final class LeaderSearch {
+  /** For a node that has missed the usual time. It may be far away, or busy. */
+  private static final long PATIENT_MILLIS = 30_000;
+
   private final long statusMillis;
   private final Timers timers;
   private final RandomGenerator random;
@@ -23,6 +26,7 @@ final class LeaderSearch {
   private final LeaderTracker tracker;
 
   private final Set<String> asked = new LinkedHashSet<>();
+  private final Set<String> askedPatiently = new LinkedHashSet<>();
   private final Map<String, Long> claims = new LinkedHashMap<>();
   private final Map<String, String> said = new LinkedHashMap<>();
   private final Rejections rejections = new Rejections();
@@ -31,7 +35,7 @@ final class LeaderSearch {
   private boolean over;
 
   /**
-   * @param statusMillis how long one node may take to answer
+   * @param statusMillis how long the search waits for a node before it asks again
    */
   LeaderSearch(
       long statusMillis,
@@ -83,6 +87,7 @@ final class LeaderSearch {
     if (over) {
       return;
     }
+    long askedNanos = timers.nanoTime();
     streams.askStatus(
         endpoint,
         statusMillis,
@@ -96,6 +101,9 @@ final class LeaderSearch {
           @Override
           public void failed(String reason) {
             onSilence(endpoint, reason);
+            if (timers.nanoTime() - askedNanos >= statusMillis * 1_000_000) {
+              askPatiently(endpoint);
+            }
             askAgain();
           }
 
@@ -113,6 +121,28 @@ final class LeaderSearch {
             if (!over) {
               timers.schedule(() -> ask(endpoint, backoff), backoff.nextNanos());
             }
+          }
+        });
+  }
+
+  /** The short questions continue beside it, because this one may hang on a dead connection. */
+  private void askPatiently(String endpoint) {
+    if (over || !askedPatiently.add(endpoint)) {
+      return;
+    }
+    streams.askStatus(
+        endpoint,
+        PATIENT_MILLIS,
+        new Streams.StatusListener() {
+          @Override
+          public void answered(StatusResponse status) {
+            askedPatiently.remove(endpoint);
+            onStatus(endpoint, status);
+          }
+
+          @Override
+          public void failed(String reason) {
+            askedPatiently.remove(endpoint);
           }
         });
   }

@@ -109,10 +109,24 @@ final class LeaderTracker {
     timers.schedule(
         () -> {
           if (link == current && !link.open) {
-            cut(link, "no connection within " + settings.connectMillis() + " ms");
+            giveUpOpening(link);
           }
         },
         settings.connectMillis() * 1_000_000);
+  }
+
+  /**
+   * Its connection may be nearly there, so that attempt continues during the search. But a sole
+   * endpoint may be a load balancer, where only a new connection reaches another node.
+   */
+  private void giveUpOpening(Link link) {
+    String why = "no connection within " + settings.connectMillis() + " ms";
+    if (settings.endpoints().size() == 1) {
+      cut(link, why);
+    } else {
+      link.abandon(why);
+      engine.onBroken(link, why);
+    }
   }
 
   /** Ends a link that hangs, and its connection, as if the connection had broken. */

@@ -71,7 +71,7 @@ final class SessionKeeper {
   /** Whether the mutation can be sent now. If not, the engine flushes again once it can. */
   boolean admits(Call mutation) {
     if (session == 0) {
-      open();
+      open(Math.max(OPEN_TIMEOUT_NANOS, mutation.deadlineNanos - timers.nanoTime()));
       return false;
     }
     return mutation.sequence != 0 || window.hasRoom();
@@ -201,13 +201,13 @@ final class SessionKeeper {
     }
   }
 
-  private void open() {
+  private void open(long timeoutNanos) {
     if (opening) {
       return;
     }
     opening = true;
     engine.addOwn(
-        new OwnCall(OPEN_TIMEOUT_NANOS) {
+        new OwnCall(timeoutNanos) {
           @Override
           protected void fill(Operation.Builder operation) {
             operation.setOpenSession(OpenSessionRequest.newBuilder().setTtlMillis(ttlMillis));

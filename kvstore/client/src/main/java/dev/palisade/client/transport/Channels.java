@@ -37,6 +37,7 @@ public final class Channels {
   /** Below the ten seconds after which Netty ends a handshake. */
   private static final long HANDSHAKE_NANOS = 8_000_000_000L;
 
+  private static final long PLAIN_ATTEMPT_NANOS = 4_000_000_000L;
   private static final long CLOSE_NANOS = 500_000_000;
 
   private static final Metadata.Key<String> AUTHORIZATION =
@@ -92,9 +93,11 @@ public final class Channels {
 
   /** The channel to host:port. An earlier failed attempt does not delay the next one. */
   public ManagedChannel to(String endpoint) {
+    long longestNanos = areEncrypted() ? HANDSHAKE_NANOS : PLAIN_ATTEMPT_NANOS;
     Connection connection =
         connections.computeIfAbsent(
-            endpoint, each -> new Connection(() -> open(each), 2_000_000L * connectMillis));
+            endpoint,
+            each -> new Connection(() -> open(each), 2_000_000L * connectMillis, longestNanos));
     if (closed) {
       connection.shutdownNow();
     }
@@ -103,8 +106,8 @@ public final class Channels {
 
   /**
    * After a restart, a node computes the TLS handshakes of all its clients in turn. A client that
-   * began again would lose its place and add to that work, so it waits, and its calls try other
-   * nodes meanwhile. A sole endpoint may be a load balancer, where only a new attempt can do that.
+   * began again would add to that work, so it waits, and its calls try other nodes meanwhile. A
+   * sole endpoint may be a load balancer, where only a new attempt can do that.
    */
   long leastAttemptNanos() {
     return areEncrypted() && connections.size() > 1 ? HANDSHAKE_NANOS : 0;

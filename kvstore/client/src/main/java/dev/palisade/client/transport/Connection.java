@@ -13,19 +13,17 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failed attempt, a gRPC channel answers each call with that failure until an attempt
  * succeeds. On a new channel, the call waits for an attempt of its own. One attempt may hang
  * forever, for example if a partition begins right after TCP's handshake, or if the process is
- * stopped. So a channel that does not connect is replaced after a time that doubles up to {@link
- * #LONGEST_NANOS}; a stopped process must not find a crowd of connections when it continues. The
- * channel's {@code enterIdle} would have the same effect, but a call that another thread starts at
- * that moment throws. On a channel that was shut down, such a call ends with UNAVAILABLE.
- * Thread-safe.
+ * stopped. So a channel that does not connect is replaced after a time that doubles up to a limit;
+ * a stopped process must not find a crowd of connections when it continues. The channel's {@code
+ * enterIdle} would have the same effect, but a call that another thread starts at that moment
+ * throws. On a channel that was shut down, such a call ends with UNAVAILABLE. Thread-safe.
  */
 final class Connection {
-  private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(4);
-
   private final Supplier<ManagedChannel> open;
   private ManagedChannel channel;
   private @Nullable ManagedChannel replaced;
   private final long patienceNanos;
+  private final long longestNanos;
   private long waitNanos;
   private long sinceNanos;
 
@@ -34,8 +32,10 @@ final class Connection {
    *
    * @param open makes a channel to the endpoint
    * @param patienceNanos how long the first attempts may take
+   * @param longestNanos how long later ones may take
    */
-  Connection(Supplier<ManagedChannel> open, long patienceNanos) {
+  Connection(Supplier<ManagedChannel> open, long patienceNanos, long longestNanos) {
+    this.longestNanos = Math.max(patienceNanos, longestNanos);
     this.open = open;
     this.channel = open.get();
     this.patienceNanos = patienceNanos;
@@ -58,7 +58,7 @@ final class Connection {
       case TRANSIENT_FAILURE -> replace(now);
       case CONNECTING -> {
         if (now - sinceNanos >= Math.max(waitNanos, leastNanos)) {
-          waitNanos = Math.min(2 * waitNanos, LONGEST_NANOS);
+          waitNanos = Math.min(2 * waitNanos, longestNanos);
           replace(now);
         }
       }

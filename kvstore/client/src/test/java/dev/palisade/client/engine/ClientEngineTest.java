@@ -60,6 +60,40 @@ final class ClientEngineTest {
   }
 
   @Test
+  void aLeaderIsFoundAlthoughEveryNodeTakesSecondsToAnswer() {
+    streams.delayStatuses(time, 3_000);
+    streams.say(ONE, "follower", 2);
+    streams.say(TWO, "leader", 2);
+    put("a");
+    streams.last().breakOff();
+
+    time.passMillis(3_600);
+
+    assertThat(streams.last().endpoint).isEqualTo(TWO);
+  }
+
+  @Test
+  void aSlowAttemptToConnectContinuesDuringTheSearch() {
+    streams.isConnecting = true;
+    put("a");
+
+    time.passMillis(501);
+
+    assertThat(streams.statusAsked).isPositive();
+    assertThat(streams.dropped).isEmpty();
+  }
+
+  @Test
+  void openingASessionMayTakeAsLongAsItsFirstMutationWaits() {
+    streams.say(ONE, "leader", 1);
+    put("a");
+
+    time.passMillis(25_000);
+
+    assertThat(streams.last().operations()).singleElement().matches(Operation::hasOpenSession);
+  }
+
+  @Test
   void callsThatWaitTogetherLeaveInOneBatch() {
     put("a");
     put("b");

@@ -19,13 +19,19 @@ final class ScriptedStreams implements Streams {
   final Map<String, StatusResponse> statuses = new LinkedHashMap<>();
 
   final List<Stream> opened = new ArrayList<>();
+  final List<String> dropped = new ArrayList<>();
+  boolean isConnecting;
 
   /** How often a node was asked what it is. */
   int statusAsked;
 
+  private @Nullable Timers timers;
+  private long statusMillis;
+
   @Override
   public OperationStream create(String endpoint) {
     Stream stream = new Stream(endpoint);
+    stream.isConnecting = isConnecting;
     opened.add(stream);
     return stream;
   }
@@ -36,13 +42,24 @@ final class ScriptedStreams implements Streams {
     StatusResponse status = statuses.get(endpoint);
     if (status == null) {
       listener.failed("no route");
-    } else {
+    } else if (timers == null) {
       listener.answered(status);
+    } else if (statusMillis > timeoutMillis) {
+      timers.schedule(() -> listener.failed("too late"), timeoutMillis * 1_000_000);
+    } else {
+      timers.schedule(() -> listener.answered(status), statusMillis * 1_000_000);
     }
   }
 
+  void delayStatuses(Timers by, long millis) {
+    timers = by;
+    statusMillis = millis;
+  }
+
   @Override
-  public void dropConnection(String endpoint) {}
+  public void dropConnection(String endpoint) {
+    dropped.add(endpoint);
+  }
 
   void say(String endpoint, String role, long term) {
     statuses.put(endpoint, StatusResponse.newBuilder().setRole(role).setTerm(term).build());
@@ -57,6 +74,7 @@ final class ScriptedStreams implements Streams {
     final String endpoint;
     final List<OperationBatch> batches = new ArrayList<>();
     boolean halfClosed;
+    boolean isConnecting;
     boolean isSuspected;
     private @Nullable Listener listener;
 
@@ -67,7 +85,9 @@ final class ScriptedStreams implements Streams {
     @Override
     public void start(Listener listener) {
       this.listener = listener;
-      listener.ready();
+      if (!isConnecting) {
+        listener.ready();
+      }
     }
 
     @Override

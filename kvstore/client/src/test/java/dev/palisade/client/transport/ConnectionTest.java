@@ -22,7 +22,7 @@ final class ConnectionTest {
 
   @Test
   void anAttemptIsNotGivenUpForEachCall() {
-    Connection connection = new Connection(() -> channel, HOUR_NANOS);
+    Connection connection = new Connection(() -> channel, HOUR_NANOS, 0);
     channel.state = ConnectivityState.CONNECTING;
     for (int i = 0; i < 100; i++) {
       assertThat(connection.forCall(0)).isSameAs(channel);
@@ -34,7 +34,7 @@ final class ConnectionTest {
   void afterAFailedAttemptTheNextCallGetsAnotherChannelAtOnce() {
     StateOnly next = new StateOnly();
     Iterator<StateOnly> channels = List.of(channel, next).iterator();
-    Connection connection = new Connection(channels::next, HOUR_NANOS);
+    Connection connection = new Connection(channels::next, HOUR_NANOS, 0);
     channel.state = ConnectivityState.TRANSIENT_FAILURE;
     assertThat(connection.forCall(0)).isSameAs(next);
   }
@@ -44,7 +44,7 @@ final class ConnectionTest {
   void aCallThatEndsWithItsChannelGetsTheNewOneForItsRetry() {
     StateOnly next = new StateOnly();
     Iterator<StateOnly> channels = List.of(channel, next).iterator();
-    Connection connection = new Connection(channels::next, 0);
+    Connection connection = new Connection(channels::next, 0, 0);
     List<ManagedChannel> retried = new ArrayList<>();
     channel.state = ConnectivityState.CONNECTING;
     channel.ended =
@@ -61,7 +61,7 @@ final class ConnectionTest {
   void anAttemptThatHadItsTimeIsGivenUpForAnotherChannel(ConnectivityState state) {
     StateOnly next = new StateOnly();
     Iterator<StateOnly> channels = List.of(channel, next).iterator();
-    Connection connection = new Connection(channels::next, 0);
+    Connection connection = new Connection(channels::next, 0, 0);
     channel.state = state;
     assertThat(connection.forCall(0)).isSameAs(next);
     assertThat(channel.shutDown).isTrue();
@@ -72,7 +72,7 @@ final class ConnectionTest {
   void aLongerTimeKeepsARunningAttemptButNoFailedOne() {
     StateOnly next = new StateOnly();
     Iterator<StateOnly> channels = List.of(channel, next).iterator();
-    Connection connection = new Connection(channels::next, 0);
+    Connection connection = new Connection(channels::next, 0, 0);
     channel.state = ConnectivityState.CONNECTING;
     assertThat(connection.forCall(HOUR_NANOS)).isSameAs(channel);
     channel.state = ConnectivityState.TRANSIENT_FAILURE;
@@ -81,7 +81,7 @@ final class ConnectionTest {
 
   @Test
   void aConnectionThatIsThereIsLeftAlone() {
-    Connection connection = new Connection(() -> channel, 0);
+    Connection connection = new Connection(() -> channel, 0, 0);
     channel.state = ConnectivityState.READY;
     assertThat(connection.forCall(0)).isSameAs(channel);
     assertThat(channel.begunAnew).isZero();
@@ -90,7 +90,7 @@ final class ConnectionTest {
 
   @Test
   void aConnectionThatIsDroppedLetsItsOtherCallsEnd() {
-    Connection connection = new Connection(() -> channel, 0);
+    Connection connection = new Connection(() -> channel, 0, 0);
     connection.shutdown();
     assertThat(channel.closing).isTrue();
     assertThat(channel.shutDown).as("all calls were cancelled").isFalse();
