@@ -147,6 +147,16 @@ public final class OneEtcdNode implements Scheduler {
     node.syncs = syncs;
   }
 
+  /** The node takes what the test sends in this block, and then applies nothing for this long. */
+  public void withStalledApplier(long millis, Runnable sends) {
+    together(
+        () -> {
+          sends.run();
+          node.clientsTurn();
+          node.sleep(millis);
+        });
+  }
+
   public <T> T resultOf(Future<T> call) {
     await(call::isDone);
     return Futures.getUnchecked(call);

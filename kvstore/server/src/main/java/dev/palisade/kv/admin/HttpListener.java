@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,8 +135,16 @@ public final class HttpListener implements AutoCloseable {
             new Http1Connection(new FirstRequest(closeAfter(REQUEST_SECONDS, accepted))));
   }
 
+  /** A long turn of the thread is not the fault of a client, so it counts as one second. */
   private Future<?> closeAfter(long seconds, Channel late) {
-    Future<?> timer = network.schedule(() -> late.close(), seconds, TimeUnit.SECONDS);
+    AtomicLong left = new AtomicLong(seconds);
+    Runnable count =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            late.close();
+          }
+        };
+    Future<?> timer = network.loop().scheduleWithFixedDelay(count, 1, 1, TimeUnit.SECONDS);
     late.closeFuture().addListener(_ -> timer.cancel(false));
     return timer;
   }

@@ -558,7 +558,7 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   private void startJobs(Diagnostics diagnostics) {
-    new EdgeTimer().start(jobs, edge, connections, leadership, port);
+    new EdgeTimer().start(jobs, edge, connections, leadership, port, clients);
     repeatAndHeed(jobs, MemberUpkeep.JOB, members::look);
     repeatAndHeed(
         jobs,

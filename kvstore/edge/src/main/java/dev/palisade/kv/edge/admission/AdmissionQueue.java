@@ -146,9 +146,9 @@ public final class AdmissionQueue {
   }
 
   private void refuseStale(ConnectionQueue flow, long nowNanos) {
-    for (QueuedOperation old = flow.takeStale(nowNanos);
+    for (QueuedOperation old = flow.takeStale(nowNanos, pipeline.commitNanos());
         old != null;
-        old = flow.takeStale(nowNanos)) {
+        old = flow.takeStale(nowNanos, pipeline.commitNanos())) {
       waiting--;
       refused();
       old.refused(Refusal.OVERLOADED);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * in two, and one more tries in every turn. Only turns that serve clients use the queue.
  */
 public final class ConnectionQueue {
-  /** An operation that has waited for this long is refused, however long its caller would wait. */
+  /** The oldest of several operations waits for at most this long and one commit. */
   static final long MOST_WAITING_NANOS = 2_000_000_000;
 
   /** While a queue that has just refused operations is longer, its streams are not read. */
@@ -97,8 +97,13 @@ public final class ConnectionQueue {
     observers.clear();
   }
 
-  /** Removes an operation that has waited for too long; null if there is none. */
-  @Nullable QueuedOperation takeStale(long nowNanos) {
+  /**
+   * Removes an operation that has waited for too long; null if there is none. A wait for one commit
+   * is no sign of a standing queue, and a client with one operation here cannot slow down.
+   *
+   * @param commitNanos how long a commit takes by itself
+   */
+  @Nullable QueuedOperation takeStale(long nowNanos, long commitNanos) {
     if (waiting.isEmpty()) {
       return null;
     }
@@ -109,10 +114,12 @@ public final class ConnectionQueue {
     }
     long delay = nowNanos - oldest.arrivedNanos();
     long timeout = oldest.deadlineNanos() - oldest.arrivedNanos();
-    long mostDelay = Math.min(timeout / 2, MOST_WAITING_NANOS);
+    boolean isAlone = size == 1 && !hasRefusedLately;
+    long mostDelay =
+        isAlone ? timeout / 2 : Math.min(timeout / 2, MOST_WAITING_NANOS + commitNanos);
     isGettingLate = delay > mostDelay / 2;
     boolean isLate = delay > mostDelay;
-    boolean isDropped = coDel.drops(delay, timeout, nowNanos);
+    boolean isDropped = coDel.drops(isAlone ? 0 : delay - commitNanos, timeout, nowNanos);
     if (isLate || isDropped) {
       hasRefusedLately = true;
       refusedNanos = nowNanos;

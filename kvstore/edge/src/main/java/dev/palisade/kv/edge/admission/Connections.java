@@ -84,9 +84,14 @@ public final class Connections {
     return found;
   }
 
-  /** Closes connections that have stalled for a long time. Call it every few seconds. */
-  public void closeStalled() {
-    closeStalled(PATIENCE_NANOS, 0);
+  /**
+   * Closes connections that have stalled for a long time, in a turn of the thread that sends. The
+   * wait for that turn does not count. Call it every few seconds.
+   */
+  public void closeStalled(ClientTurns turns) {
+    long askedNanos = time.monotonicNanos();
+    turns.add(() -> closeStalled(PATIENCE_NANOS, time.monotonicNanos() - askedNanos));
+    turns.run();
   }
 
   /**

@@ -11,8 +11,14 @@ import java.util.Arrays;
 final class FastestTime {
   private static final int MEASUREMENTS = 10;
 
+  /** Ten slow steps would take too long, and a single stall shows in at most two. */
+  private static final int SLOW_MEASUREMENTS = 3;
+
+  private static final long SLOW_NANOS = 400_000_000;
+
   private final long[] recentNanos = new long[MEASUREMENTS];
   private int next;
+  private long slowInARow;
 
   /**
    * Adds a measurement, and returns the estimate; 0 if nothing was measured yet.
@@ -21,6 +27,10 @@ final class FastestTime {
    */
   long fastest(long nanos) {
     if (nanos > 0) {
+      slowInARow = nanos < SLOW_NANOS ? 0 : slowInARow + 1;
+      if (slowInARow == SLOW_MEASUREMENTS) {
+        Arrays.setAll(recentNanos, i -> recentNanos[i] < SLOW_NANOS ? 0 : recentNanos[i]);
+      }
       recentNanos[next] = nanos;
       next = (next + 1) % MEASUREMENTS;
     }

@@ -29,6 +29,7 @@ public final class Pipeline {
   private final AtomicLong begun = new AtomicLong();
   private volatile long limit = PipelineLimit.FIRST;
   private volatile boolean wasFull;
+  private volatile long commitNanos;
 
   // At the last decision; used by one thread at a time.
   private final long[] endedBefore = new long[CLASSES];
@@ -93,6 +94,11 @@ public final class Pipeline {
     return limit;
   }
 
+  /** How long a commit takes if it does not wait for others; 0 if unknown. */
+  long commitNanos() {
+    return commitNanos;
+  }
+
   /** How many operations have begun so far. */
   long begun() {
     return begun.get();
@@ -124,7 +130,10 @@ public final class Pipeline {
                 base.durableNanos(),
                 base.distanceNanos(),
                 full));
-    limit = Math.max(least, next);
+    commitNanos = base.durableNanos() + base.distanceNanos();
+    // The limit grows only once for each commit, which is too rare on a very slow disk.
+    long ofOneSync = PipelineLimit.LEAST * base.durableNanos() / INTERVAL_NANOS;
+    limit = Math.max(Math.max(least, ofOneSync), next);
     return true;
   }
 

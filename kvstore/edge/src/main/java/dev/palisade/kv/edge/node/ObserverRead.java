@@ -12,6 +12,9 @@ import dev.palisade.raft.replica.PendingRead;
 public record ObserverRead(
     long deadlineNanos, Runnable looked, Runnable missed, boolean mayOvertake)
     implements PendingRead {
+  /** For a read that a caller waits for. A refusal would save a slow applier no work. */
+  public static final long PATIENCE_NANOS = 30_000_000_000L;
+
   public ObserverRead(long deadlineNanos, Runnable looked, Runnable missed) {
     this(deadlineNanos, looked, missed, false);
   }

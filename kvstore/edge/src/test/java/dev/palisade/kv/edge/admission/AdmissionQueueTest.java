@@ -82,6 +82,19 @@ class AdmissionQueueTest {
   }
 
   @Test
+  void aSingleCallOutlastsSlowCommitsBesideAFlood() throws Exception {
+    TestClient modest = new TestClient(node);
+    modest.send(put(1, "modest", "1").setTimeoutMillis(20_000));
+
+    for (int second = 0; second < 9; second++) {
+      passWithoutWork(1_000);
+    }
+    round();
+
+    assertThat(modest.results).singleElement().matches(Result::hasPut);
+  }
+
+  @Test
   void anotherClientWaitsForItsTurnAndNotForTheBacklog() throws Exception {
     TestClient modest = new TestClient(node);
     modest.send(put(1, "modest", "1"));

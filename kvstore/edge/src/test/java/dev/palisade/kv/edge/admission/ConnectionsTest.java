@@ -35,7 +35,7 @@ class ConnectionsTest {
 
   private void lookAfter(int seconds) {
     clock.seconds += seconds;
-    connections.closeStalled();
+    connections.closeStalled(busyFor(0));
   }
 
   @Test
@@ -133,6 +133,7 @@ class ConnectionsTest {
     lackMemory(0, 0);
     lackMemory(0, 3);
     lackMemory(1, 0);
+    connections.closeStalled(busyFor(60));
 
     assertThat(watcher.closed).isEmpty();
   }
@@ -143,18 +144,20 @@ class ConnectionsTest {
   private void lackMemory(int afterSeconds, int busySeconds) {
     clock.seconds += afterSeconds;
     connections.memoryIsShort();
-    connections.tick(
-        clock.monotonicNanos(),
-        new ClientTurns() {
-          @Override
-          public void add(Runnable work) {
-            clock.seconds += busySeconds;
-            work.run();
-          }
+    connections.tick(clock.monotonicNanos(), busyFor(busySeconds));
+  }
 
-          @Override
-          public void run() {}
-        });
+  private ClientTurns busyFor(int busySeconds) {
+    return new ClientTurns() {
+      @Override
+      public void add(Runnable work) {
+        clock.seconds += busySeconds;
+        work.run();
+      }
+
+      @Override
+      public void run() {}
+    };
   }
 
   @Test

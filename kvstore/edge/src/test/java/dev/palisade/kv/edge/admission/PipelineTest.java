@@ -3,12 +3,34 @@ package dev.palisade.kv.edge.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.edge.OneNode;
+import dev.palisade.raft.DurationCounts;
+import dev.palisade.raft.replica.ReplicaFigures;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The limit of the pipeline during a stall. */
 class PipelineTest {
   private static final long MS = 1_000_000;
+
+  @Test
+  void afterThreeSlowSyncsThousandsOfWritesMayShareOne() {
+    DurationCounts syncs = new DurationCounts();
+    ReplicaFigures.Queue empty = new ReplicaFigures.Queue(0, 1);
+    Pipeline pipeline =
+        new Pipeline(() -> new ReplicaFigures(syncs, syncs, syncs, empty, empty), 0);
+    List<Long> limits = new ArrayList<>();
+
+    for (long millis : List.of(125, 3_000, 3_000, 3_000)) {
+      syncs.record(millis * MS, 1);
+      pipeline.adapt(syncs.count() * 3_000 * MS);
+      limits.add(pipeline.limit());
+    }
+
+    assertThat(limits).containsExactly(256L, 256L, 256L, 3_840L);
+    assertThat(pipeline.commitNanos()).isEqualTo(3_000 * MS);
+  }
 
   @Test
   void aShortStallKeepsTheBatchesLargeAndALongOneDoesNot() throws Exception {

@@ -70,9 +70,18 @@ class TurnsTest {
     ConnectionQueue shared = send("flood", length);
     send("flood", length);
     serve(4);
-    turns.thin(flow -> assertThat(flow.takeStale(TIMEOUT_NANOS)).isNotNull());
+    turns.thin(flow -> assertThat(flow.takeStale(TIMEOUT_NANOS, 0)).isNotNull());
     assertThat(only.isBackedUp()).isFalse();
     assertThat(shared.isBackedUp()).isTrue();
+  }
+
+  @Test
+  void aWaitForOneCommitIsNoStandingQueue() {
+    ConnectionQueue flow = send("user", 10);
+    long commitNanos = TIMEOUT_NANOS / 2;
+
+    assertThat(flow.takeStale(commitNanos / 2, commitNanos)).isNull();
+    assertThat(flow.takeStale(commitNanos, commitNanos)).isNull();
   }
 
   private ConnectionQueue send(String party, int puts) {

@@ -222,9 +222,11 @@ class WideRevisionsTest {
     watcher.pausesAtFragments = true;
     watcher.start(all(1, 5));
     run(deleteAll());
-    node.connections.closeStalled();
+    node.connections.closeStalled(node);
+    node.clientsTurn();
     node.sleep(20_000);
-    node.connections.closeStalled();
+    node.connections.closeStalled(node);
+    node.clientsTurn();
     long counted = node.edge.figures().answerBytes().used();
     watcher.stream.end();
 

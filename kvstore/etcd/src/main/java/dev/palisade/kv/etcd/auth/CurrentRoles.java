@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * the thread that serves clients.
  */
 public final class CurrentRoles {
+  /** It may wait for several slow syncs. A node without a quorum ends it long before that time. */
   private static final Operation READ =
       Operation.newBuilder()
           .setWho(WhoRequest.getDefaultInstance())
-          .setTimeoutMillis(3_000)
+          .setTimeoutMillis(30_000)
           .build();
 
   private final EtcdNode node;

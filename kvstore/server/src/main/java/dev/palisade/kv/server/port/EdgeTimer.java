@@ -30,7 +30,12 @@ public final class EdgeTimer {
   private long silentSessions;
 
   public void start(
-      Jobs jobs, Edge edge, Connections connections, Leadership leadership, ClientPort port) {
+      Jobs jobs,
+      Edge edge,
+      Connections connections,
+      Leadership leadership,
+      ClientPort port,
+      ClientLoop clients) {
     Worker timer = jobs.start(TICKS);
     Runnable tick =
         () -> {
@@ -47,7 +52,7 @@ public final class EdgeTimer {
             (work, millis) -> timer.schedule(work, millis, TimeUnit.MILLISECONDS));
     edge.whenCallBegins(ticks::wake);
     ticks.start();
-    jobs.repeat(STALLED, connections::closeStalled);
+    jobs.repeat(STALLED, () -> connections.closeStalled(clients));
   }
 
   private void tellOfSilentSessions(long now) {

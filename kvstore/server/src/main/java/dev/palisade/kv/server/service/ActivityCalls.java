@@ -20,14 +20,12 @@ import dev.palisade.raft.replica.Replica;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Answers the calls that ask what clients do. They begin on the thread that serves clients. */
 public final class ActivityCalls {
   private static final int MOST_SEARCHES = 4;
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Semaphore searches = new Semaphore(MOST_SEARCHES);
   private final Edge edge;
@@ -75,7 +73,7 @@ public final class ActivityCalls {
     Consumer<String> fail = why -> end.accept(() -> answer.refuse(why));
     replica.readForObserver(
         new ObserverRead(
-            System.nanoTime() + LOOK_NANOS,
+            System.nanoTime() + ObserverRead.PATIENCE_NANOS,
             () -> search(found -> end.accept(() -> answer.send(() -> found)), fail),
             () -> fail.accept("the node could not look at its state in time")));
   }

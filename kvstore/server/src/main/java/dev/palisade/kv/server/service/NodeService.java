@@ -55,7 +55,6 @@ import java.util.function.Function;
 
 /** The status of this node in any role, and the actions of operators. */
 public final class NodeService extends NodeGrpc.NodeImplBase {
-  private static final long LOOK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long HASH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long HASH_POLL_MILLIS = 5;
   private static final int MOST_WAITING_HASHES = 256;
@@ -330,7 +329,7 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
   private void look(Consumer<Error> refuse, boolean mayOvertake, Runnable looked) {
     replica.readForObserver(
         new ObserverRead(
-            System.nanoTime() + LOOK_TIMEOUT_NANOS,
+            System.nanoTime() + ObserverRead.PATIENCE_NANOS,
             looked,
             () ->
                 refuse.accept(

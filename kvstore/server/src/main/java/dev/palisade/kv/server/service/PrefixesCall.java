@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class PrefixesCall {
   private static final long DEFAULT_WINDOW_SECONDS = 10;
   private static final long MOST_WINDOW_SECONDS = 3_600;
-  private static final long VIEW_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final int node;
   private final Replica<?> replica;
@@ -81,7 +80,7 @@ public final class PrefixesCall {
         };
     replica.readForObserver(
         new ObserverRead(
-            System.nanoTime() + VIEW_TIMEOUT_NANOS,
+            System.nanoTime() + ObserverRead.PATIENCE_NANOS,
             () -> count(request, caller, refuse),
             () ->
                 refuse.accept(

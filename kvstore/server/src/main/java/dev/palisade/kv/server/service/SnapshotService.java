@@ -1,6 +1,7 @@
 package dev.palisade.kv.server.service;
 
 import dev.palisade.kv.edge.node.Leadership;
+import dev.palisade.kv.edge.node.ObserverRead;
 import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.port.ClientConnection;
@@ -28,7 +29,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
 /** Takes snapshots of this node's state and sends them to operators. */
 public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.snapshots");
-  private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int MOST_TAKES = 16;
   private static final int MOST_SAVES = 2;
@@ -189,7 +188,7 @@ public final class SnapshotService extends SnapshotsGrpc.SnapshotsImplBase {
   private final class Barrier implements PendingRead {
     private final Runnable start;
     private final Consumer<Error> failed;
-    private final long deadlineNanos = System.nanoTime() + READ_TIMEOUT_NANOS;
+    private final long deadlineNanos = System.nanoTime() + ObserverRead.PATIENCE_NANOS;
 
     Barrier(Runnable start, Consumer<Error> failed) {
       this.start = start;
