@@ -60,11 +60,12 @@ import picocli.CommandLine.Parameters;
       "  palisade chaos run --seconds 30",
       "  palisade chaos run --workload fenced-register,bank --nemesis partition,kill,pause",
       "  palisade chaos run --nodes 5 --workload all --nemesis all --minutes 30",
+      "  palisade chaos conditions --condition calm,round-trip-400ms",
       "  palisade chaos storm --trigger load,leader",
       "  palisade chaos detect --failure slow-disk,lossy-link",
       "  palisade chaos list",
       "",
-      "Exit codes of run, check and storm: 0 verified, 7 violation, 8 undecided."
+      "Exit codes of run, check, conditions and storm: 0 verified, 7 violation, 8 undecided."
     })
 public final class ChaosCommand extends ParentCommand {
   private static final String DIRECTORY_TEXT =
@@ -80,6 +81,7 @@ public final class ChaosCommand extends ParentCommand {
   /** The command with its subcommands. */
   public static CommandLine commandLine(GlobalOptions options) {
     CommandLine command = new CommandLine(new ChaosCommand(options));
+    command.addSubcommand(new ConditionsCommand(options));
     command.addSubcommand(new StormCommand(options));
     command.addSubcommand(new DetectCommand(options));
     command.addSubcommand(new EvacuateCommand(options));
@@ -128,18 +130,13 @@ public final class ChaosCommand extends ParentCommand {
 
   private static PalisadeSystem servers(ChaosFlags flags, List<Workload> workloads)
       throws IOException {
-    List<String> server = new ArrayList<>(ServerProgram.command());
-    server.add("--until-stdin-closes");
-    if (flags.checkGrowth()) {
-      // Otherwise resident memory rises until garbage has touched every page of the heap.
-      server.add(1, "-XX:+AlwaysPreTouch");
-    }
-    long clusterId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    // Otherwise resident memory rises until garbage has touched every page of the heap.
+    List<String> jvm = flags.checkGrowth() ? List.of("-XX:+AlwaysPreTouch") : List.of();
     Map<String, String> settings =
         workloads.stream().anyMatch(OrdinaryLifeWorkload.class::isInstance)
             ? Map.of("max-state-bytes", Long.toString(OrdinaryLifeWorkload.STATE_BYTES))
             : Map.of();
-    PalisadeSystem servers = new PalisadeSystem(server, clusterId, settings);
+    PalisadeSystem servers = servers(jvm, settings);
     if (flags.secure()) {
       servers.enableTls();
     }
@@ -147,6 +144,15 @@ public final class ChaosCommand extends ParentCommand {
       servers.enableBackup();
     }
     return servers;
+  }
+
+  static PalisadeSystem servers(List<String> jvmOptions, Map<String, String> settings)
+      throws IOException {
+    List<String> server = new ArrayList<>(ServerProgram.command());
+    server.addAll(1, jvmOptions);
+    server.add("--until-stdin-closes");
+    return new PalisadeSystem(
+        server, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), settings);
   }
 
   @Command(

@@ -2,6 +2,7 @@ package dev.palisade.cli.chaos;
 
 import dev.palisade.cli.output.Json;
 import dev.palisade.harness.etcd.EtcdSystem;
+import dev.palisade.harness.fault.Conditions;
 import dev.palisade.harness.fault.Environment;
 import dev.palisade.harness.fault.Fault;
 import dev.palisade.harness.fault.Faults;
@@ -58,6 +59,11 @@ final class ChaosList {
       }
       line(text, fault.name(), fault.explanation());
       reasons(fault).forEach(reason -> line(text, "", reason));
+    }
+    text.append("\nLasting conditions, for 'chaos conditions'\n");
+    for (Fault condition : Conditions.all()) {
+      line(text, condition.name(), condition.explanation());
+      reasons(condition).forEach(reason -> line(text, "", reason));
     }
     text.append("\nNetworks and systems\n");
     nets.forEach((kind, why) -> line(text, kind.word(), can(why)));
@@ -126,6 +132,7 @@ final class ChaosList {
     return Json.object()
         .put("workloads", workloads)
         .put("faults", faults)
+        .put("conditions", Conditions.all().stream().map(Fault::name).toList())
         .put("networks_why_not", networks)
         .put("etcd_why_not", etcd.orElse(null));
   }

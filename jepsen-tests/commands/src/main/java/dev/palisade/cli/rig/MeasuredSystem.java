@@ -1,9 +1,13 @@
 package dev.palisade.cli.rig;
 
+import dev.palisade.cli.base.CommandFailed;
+import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.bench.Workload;
 import dev.palisade.cli.load.ClientWorkload;
 import dev.palisade.harness.cluster.Cluster;
+import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.Preloaded.Disk;
+import dev.palisade.harness.fault.DelayedSyncs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +54,11 @@ public enum MeasuredSystem {
   public Runnable failDisk(Cluster cluster, int node, Disk how) throws InterruptedException {
     if (this == etcd) {
       Duration delay = how == Disk.STALLED ? Duration.ofMinutes(10) : Duration.ofMillis(100);
-      return DelayedSyncs.of(cluster.pid(node).orElseThrow(), delay);
+      try {
+        return DelayedSyncs.of(cluster, node, delay)::close;
+      } catch (ClusterException e) {
+        throw new CommandFailed(ExitCode.ERROR, String.valueOf(e.getMessage()));
+      }
     }
     cluster.preloaded(node).setDisk(how);
     return () -> cluster.preloaded(node).setDisk(Disk.FINE);

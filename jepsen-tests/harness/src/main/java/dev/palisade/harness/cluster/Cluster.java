@@ -5,6 +5,7 @@ import dev.palisade.harness.net.CutListener;
 import dev.palisade.harness.net.Net;
 import dev.palisade.harness.net.Nets;
 import dev.palisade.harness.net.RecordingNet;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -257,6 +258,17 @@ public final class Cluster implements AutoCloseable {
       throw new ClusterException("unknown node " + node);
     }
     return files;
+  }
+
+  /**
+   * Fills a node's {@linkplain SmallDisks own disk} until this much is free, as another program
+   * would.
+   *
+   * @return the file that takes the room
+   * @throws ClusterException if the node uses the machine's disk
+   */
+  public Path fillDisk(int node, long freeBytes) throws IOException {
+    return disks.fill(node, freeBytes);
   }
 
   /** A node's own view of itself; a node that is not running is not asked. */

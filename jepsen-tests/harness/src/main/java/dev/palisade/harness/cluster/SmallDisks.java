@@ -3,10 +3,13 @@ package dev.palisade.harness.cluster;
 import dev.palisade.harness.net.Commands;
 import dev.palisade.harness.net.NetException;
 import dev.palisade.harness.net.Programs;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,10 +18,11 @@ import java.util.Optional;
  */
 public final class SmallDisks implements AutoCloseable {
   private static final String MOUNT =
-      "mkdir -p \"$1\" && truncate -s \"$2\"M \"$1.img\" && \"$3\" -q -m 0 \"$1.img\""
-          + " && mount -o loop \"$1.img\" \"$1\"";
+      "mkdir -p \"$1\" && truncate -s \"$2\"M \"$1.img\" && \"$3\" -q -m 0"
+          + " -E lazy_journal_init=1 \"$1.img\" && mount -o loop,noinit_itable \"$1.img\" \"$1\"";
 
   private final Reaper reaper;
+  private final Map<Integer, Path> mounted = new HashMap<>();
   private final List<String> cleanup = new ArrayList<>();
 
   SmallDisks(Reaper reaper) {
@@ -49,14 +53,28 @@ public final class SmallDisks implements AutoCloseable {
     String mkfs = Programs.find("mkfs.ext4").map(Path::toString).orElse("mkfs.ext4");
     try {
       Commands.run(List.of("/bin/sh", "-c", MOUNT, "mount", data, Integer.toString(mib), mkfs), "");
+      mounted.put(node.number(), Path.of(data));
     } catch (NetException e) {
       throw new ClusterException(
           "could not mount a disk of %d MiB at %s: %s".formatted(mib, data, e.getMessage()), e);
     }
   }
 
+  /** Reserves blocks without writing them, so the image stays sparse. */
+  synchronized Path fill(int node, long freeBytes) throws IOException {
+    Path disk = mounted.get(node);
+    if (disk == null) {
+      throw new ClusterException("n" + node + " has no disk of its own to fill");
+    }
+    Path file = disk.resolve("other-files");
+    long bytes = Files.getFileStore(disk).getUsableSpace() - freeBytes;
+    Commands.run(List.of("fallocate", "-l", Long.toString(bytes), file.toString()), "");
+    return file;
+  }
+
   @Override
   public synchronized void close() {
+    mounted.clear();
     cleanup.forEach(remove -> Commands.run(List.of("/bin/sh", "-c", remove), ""));
     cleanup.clear();
   }

@@ -1,5 +1,6 @@
 package dev.palisade.harness.cluster;
 
+import dev.palisade.harness.net.Address;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,11 @@ public interface SystemUnderTest {
   /** Attacks through its own interfaces; empty if none are defined. */
   default Optional<Attacks> attacks() {
     return Optional.empty();
+  }
+
+  /** Where a node serves etcd's API, if the system has that API. */
+  default Address etcdAddress(NodePlan node) {
+    return node.client();
   }
 
   /** How clients connect to the cluster of this node, once that has started. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * The clients of the workloads, for any store with etcd's API.
@@ -22,17 +23,16 @@ record EtcdClients(
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   static boolean supports(String workload) {
-    return OVER_JSON.contains(workload) || GrpcClients.WORKLOADS.contains(workload);
+    return OVER_JSON.contains(workload)
+        || workload.equals("set")
+        || GrpcClients.WORKLOADS.contains(workload);
   }
 
   /** Empty if the workload is not supported. */
   Optional<ClientFactory> of(String workload) {
+    Supplier<List<Address>> members = () -> cluster.nodes().stream().map(gateways::apply).toList();
     if (GrpcClients.WORKLOADS.contains(workload)) {
-      return Optional.of(
-          grpc.of(
-              workload,
-              cluster.clientTls(),
-              () -> cluster.nodes().stream().map(gateways::apply).toList()));
+      return Optional.of(grpc.of(workload, cluster.clientTls(), members));
     }
     return switch (workload) {
       case "register" -> Optional.of(worker -> new EtcdRegister(gateway(worker)));
@@ -41,6 +41,7 @@ record EtcdClients(
       case "fenced-lock" -> Optional.of(worker -> new EtcdLock(gateway(worker), worker));
       case "watches" ->
           Optional.of(worker -> new EtcdWatches(gateway(worker), grpc::compactedRevision));
+      case "set" -> Optional.of(grpc.ofSets(cluster.clientTls(), members));
       default -> Optional.empty();
     };
   }

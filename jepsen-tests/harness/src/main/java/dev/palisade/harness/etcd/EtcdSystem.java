@@ -1,19 +1,24 @@
 package dev.palisade.harness.etcd;
 
+import dev.palisade.harness.cluster.ClientTls;
 import dev.palisade.harness.cluster.ClusterException;
 import dev.palisade.harness.cluster.NodePlan;
 import dev.palisade.harness.cluster.NodeView;
 import dev.palisade.harness.cluster.SystemUnderTest;
 import dev.palisade.harness.net.Address;
 import dev.palisade.harness.net.Programs;
+import dev.palisade.harness.palisade.RunCertificates;
+import dev.palisade.tls.TlsFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A cluster of Debian's etcd servers. Thread-safe; close it after the cluster.
@@ -32,6 +37,12 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
 
   /** Node numbers by the ids that etcd assigned. */
   private final Map<Long, Integer> members = new HashMap<>();
+
+  private volatile boolean hasTls;
+
+  void enableTls() {
+    hasTls = true;
+  }
 
   @Override
   public String name() {
@@ -58,24 +69,43 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
         all.stream()
             .map(each -> "n" + each.number() + "=" + peerUrl(each, proxied))
             .collect(Collectors.joining(","));
-    return List.of(
-        "etcd",
-        "--name=n" + node.number(),
-        "--data-dir=" + data(node),
-        "--listen-client-urls=" + url(node.client()),
-        "--advertise-client-urls=" + url(node.client()),
-        "--listen-peer-urls=" + url(node.peerBind()),
-        "--initial-advertise-peer-urls=" + peerUrl(node, proxied),
-        "--initial-cluster=" + cluster,
-        "--initial-cluster-state=new",
-        "--logger=zap",
-        "--log-outputs=stderr");
+    List<String> line =
+        List.of(
+            "etcd",
+            "--name=n" + node.number(),
+            "--data-dir=" + data(node),
+            "--listen-client-urls=" + url(node.client()),
+            "--advertise-client-urls=" + url(node.client()),
+            "--listen-peer-urls=" + url(node.peerBind()),
+            "--initial-advertise-peer-urls=" + peerUrl(node, proxied),
+            "--initial-cluster=" + cluster,
+            "--initial-cluster-state=new",
+            "--logger=zap",
+            "--log-outputs=stderr");
+    return hasTls ? Stream.concat(line.stream(), tlsFlags(node)).toList() : line;
+  }
+
+  private static Stream<String> tlsFlags(NodePlan node) {
+    Path own = new RunCertificates(node).ofNode(node, 1, peerName(node.number()));
+    return Stream.of(
+            "cert-file=" + own.resolve(TlsFolder.CERTIFICATE),
+            "key-file=" + own.resolve(TlsFolder.KEY),
+            "trusted-ca-file=" + own.resolve(TlsFolder.AUTHORITIES),
+            "client-cert-auth=true")
+        .flatMap(flag -> Stream.of("--" + flag, "--peer-" + flag));
+  }
+
+  @Override
+  public ClientTls clientTls(NodePlan any) {
+    return hasTls ? new ClientTls(new RunCertificates(any).ofClients()) : ClientTls.NONE;
   }
 
   @Override
   public Map<String, String> environment(NodePlan node) {
     String proxy = isProxied(node) ? "socks5://127.0.0.1:" + relay(node).port() : "";
-    return Map.of("HTTP_PROXY", proxy, "http_proxy", proxy, "NO_PROXY", "", "no_proxy", "");
+    String name = scheme() + "_proxy";
+    return Map.of(
+        name.toUpperCase(Locale.ROOT), proxy, name, proxy, "NO_PROXY", "", "no_proxy", "");
   }
 
   private static boolean isProxied(NodePlan node) {
@@ -83,8 +113,10 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
         .anyMatch(address -> address.host().equals("127.0.0.1"));
   }
 
-  private static String peerUrl(NodePlan node, boolean proxied) {
-    return proxied ? "http://" + peerName(node.number()) + ":" + NAMED_PORT : url(node.peerBind());
+  private String peerUrl(NodePlan node, boolean proxied) {
+    return proxied
+        ? scheme() + "://" + peerName(node.number()) + ":" + NAMED_PORT
+        : url(node.peerBind());
   }
 
   /** A name that DNS does not resolve, so that every connection goes through the relay. */
@@ -92,8 +124,12 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
     return "n" + node + ".invalid";
   }
 
-  private static String url(Address address) {
-    return "http://" + address;
+  private String url(Address address) {
+    return scheme() + "://" + address;
+  }
+
+  private String scheme() {
+    return hasTls ? "https" : "http";
   }
 
   private synchronized SocksRelay relay(NodePlan node) {
@@ -161,7 +197,8 @@ public final class EtcdSystem implements SystemUnderTest, AutoCloseable {
   }
 
   private synchronized EtcdGateway observer(NodePlan node) {
-    return observers.computeIfAbsent(node.number(), unseen -> new EtcdGateway(node.client(), LOOK));
+    return observers.computeIfAbsent(
+        node.number(), unseen -> new EtcdGateway(node::client, clientTls(node), LOOK));
   }
 
   @Override

@@ -13,6 +13,11 @@ public final class EtcdTarget implements Target {
   private final GrpcClients grpc = new GrpcClients();
   private final EtcdSystem system = new EtcdSystem();
 
+  /** Makes peers and clients use mutual TLS. Call it before the cluster starts. */
+  public void enableTls() {
+    system.enableTls();
+  }
+
   @Override
   public SystemUnderTest system() {
     return system;

@@ -29,7 +29,8 @@ final class PalisadeEtcdSystem implements SystemUnderTest, AutoCloseable {
   }
 
   /** The same in all lives of a node. */
-  synchronized Address etcdAddress(NodePlan node) {
+  @Override
+  public synchronized Address etcdAddress(NodePlan node) {
     return new Address(node.client().host(), ports.computeIfAbsent(node.number(), _ -> freePort()));
   }
 

@@ -81,6 +81,19 @@ final class FaultLog implements AutoCloseable {
     write(line);
   }
 
+  /** A condition has held from one time until now; the calls that began before another count. */
+  void condition(Condition condition, Condition.Effect effect, long from, long until, long nanos) {
+    Map<String, @Nullable Object> line = new LinkedHashMap<>(effect.figures());
+    line.put("note", "condition");
+    line.put("time", nanos);
+    line.put("description", effect.text());
+    line.put("condition", condition.name());
+    line.put("proven", effect.isProven());
+    line.put("from", from);
+    line.put("until", until);
+    write(line);
+  }
+
   /** Records anything else of interest. */
   void note(String what, String text, long nanos) {
     Map<String, @Nullable Object> line = new LinkedHashMap<>();

@@ -3,6 +3,7 @@ package dev.palisade.harness.fault;
 import dev.palisade.harness.cluster.Preload;
 import dev.palisade.harness.net.Nets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,11 @@ public record FaultPlan(List<Fault> faults, List<NotRun> notRun) {
     for (String name : names.split(",", -1)) {
       chosen.addAll(named(normal(name)));
     }
+    return available(chosen, here);
+  }
+
+  /** The plan with those of these faults that are available. */
+  public static FaultPlan available(Collection<? extends Fault> chosen, Environment here) {
     List<Fault> faults = new ArrayList<>();
     List<NotRun> notRun = new ArrayList<>();
     for (Fault fault : chosen) {
@@ -106,6 +112,11 @@ public record FaultPlan(List<Fault> faults, List<NotRun> notRun) {
     return Stream.of(
             Stream.of(ALL, NONE), families.stream(), Faults.all().stream().map(Fault::name))
         .flatMap(words -> words);
+  }
+
+  /** Its lasting conditions. */
+  public List<Condition> conditions() {
+    return faults.stream().filter(Condition.class::isInstance).map(Condition.class::cast).toList();
   }
 
   /** The libraries that nodes must be started with. */

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Injects faults into a cluster on its own thread, and records them: first each {@link Failover}
- * that its plan allows, then a schedule that the seed determines. It heals everything when its time
- * is over, when it is closed, and when the process is interrupted. Thread-safe.
+ * that its plan allows, then a schedule that the seed determines. If the plan has {@linkplain
+ * Condition conditions}, they share the time instead. It heals everything when its time is over,
+ * when it is closed, and when the process is interrupted. Thread-safe.
  */
 public final class Nemesis implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
@@ -154,12 +155,23 @@ public final class Nemesis implements AutoCloseable {
 
   private void runRounds() {
     sleepUntil(calmUntilNanos);
+    if (demands != null && !plan.conditions().isEmpty()) {
+      holdConditions(new ConditionTrial(cluster, demands.clients(), this, log));
+      return;
+    }
     if (demands != null) {
       forceFailovers(demands.clients());
     }
     endNanos = System.nanoTime() + randomNanos;
     while (!isOver()) {
       run(schedule.next());
+    }
+  }
+
+  private void holdConditions(ConditionTrial trial) {
+    for (Condition condition : plan.conditions()) {
+      trial.run(condition, Duration.ofNanos(randomNanos / plan.conditions().size()));
+      recover();
     }
   }
 

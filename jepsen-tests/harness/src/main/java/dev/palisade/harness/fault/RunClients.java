@@ -11,6 +11,11 @@ public interface RunClients {
   /** How many operations of the workloads have succeeded so far. */
   long successes();
 
+  /** Whether an operation that began before this time of the run has not ended yet. */
+  default boolean hasCallOpenSince(long nanos) {
+    return false;
+  }
+
   /** How often a node has reported its role so far. */
   long reports(int node);
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -41,6 +42,7 @@ public final class Interpreter implements AutoCloseable {
   private final TreeSet<Integer> free = new TreeSet<>();
   private final SortedSet<Integer> all;
   private final long[] counts = new long[3];
+  private final Map<Integer, Long> openSince = new ConcurrentHashMap<>();
   private int index;
   private volatile boolean stopped;
 
@@ -116,6 +118,7 @@ public final class Interpreter implements AutoCloseable {
     if (!free.remove(worker)) {
       throw new IllegalStateException("worker " + worker + " is not free");
     }
+    openSince.put(worker, now());
     record(worker, OpType.INVOKE, operation, operation.value(), Map.of());
     workers.get(worker).give(operation);
     return new Event(worker, OpType.INVOKE, operation);
@@ -132,6 +135,7 @@ public final class Interpreter implements AutoCloseable {
       record(worker, type, each.operation(), completion.value(), completion.extra());
     }
     free.add(worker);
+    openSince.remove(worker);
     synchronized (counts) {
       counts[type.ordinal() - 1]++;
     }
@@ -180,6 +184,11 @@ public final class Interpreter implements AutoCloseable {
     synchronized (counts) {
       return new Counts(counts[0], counts[1], counts[2]);
     }
+  }
+
+  /** Whether an operation that began before this time of the run has not ended yet. */
+  public boolean hasCallOpenSince(long nanos) {
+    return openSince.values().stream().anyMatch(began -> began < nanos);
   }
 
   /** Makes {@link #run} return soon, whatever is in progress. */

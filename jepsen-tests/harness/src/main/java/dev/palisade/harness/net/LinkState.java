@@ -37,6 +37,15 @@ final class LinkState {
 
   private final List<Impairment> impairments = new ArrayList<>();
   private volatile Sum sum = Sum.NONE;
+  private long timesHeldUp;
+
+  synchronized void noteHeldUp() {
+    timesHeldUp++;
+  }
+
+  synchronized long timesHeldUp() {
+    return timesHeldUp;
+  }
 
   Sum sum() {
     return sum;
@@ -64,6 +73,7 @@ final class LinkState {
   /** Blocks until the link lets data pass. */
   void awaitOpen() throws InterruptedException {
     if (sum.cut()) {
+      noteHeldUp();
       synchronized (this) {
         while (sum.cut()) {
           wait();

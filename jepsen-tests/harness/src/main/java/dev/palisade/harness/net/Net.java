@@ -45,6 +45,11 @@ public interface Net extends AutoCloseable {
   /** Impairs links until the returned hold is taken off. */
   Hold impair(Collection<Link> links, Impairment impairment);
 
+  /** How often a delay, a loss or a cut has held up data on this link; 0 if nobody counts that. */
+  default long timesHeldUp(Link link) {
+    return 0;
+  }
+
   /** Why connections can be neither reset nor left half open here; empty if they can. */
   Optional<String> resetUnavailableReason();
 

@@ -137,6 +137,11 @@ public final class ProxyNet implements Net {
   }
 
   @Override
+  public long timesHeldUp(Link link) {
+    return state(link).timesHeldUp();
+  }
+
+  @Override
   public Optional<String> resetUnavailableReason() {
     return Optional.empty();
   }

@@ -93,10 +93,11 @@ final class Pump {
           count * TimeUnit.SECONDS.toNanos(1) / Math.max(1, sum.bytesPerSecond()));
     }
     if (sum.isSlow() || unwritten.get() > 0) {
-      long due = Math.max(lastDueNanos, System.nanoTime() + lateness(sum));
-      if (lastDueNanos == Long.MIN_VALUE) {
-        due = System.nanoTime() + lateness(sum);
+      long lateNanos = lateness(sum);
+      if (lateNanos > 0) {
+        link.noteHeldUp();
       }
+      long due = Math.max(lastDueNanos, System.nanoTime() + lateNanos);
       lastDueNanos = due; // TCP delivers in order, whatever the packets' delays.
       startLateThread(out);
       unwritten.incrementAndGet();

@@ -53,6 +53,11 @@ public final class RecordingNet implements Net {
   }
 
   @Override
+  public long timesHeldUp(Link link) {
+    return net.timesHeldUp(link);
+  }
+
+  @Override
   public NetKind kind() {
     return net.kind();
   }

@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The CA of one run, in {@code certs} beside the directories of its nodes. */
-final class RunCertificates {
+public final class RunCertificates {
   private static final String CLIENT = "chaos";
   private static final Duration LIFE = Duration.ofDays(365);
 
   private final CertificateFolder folder;
 
-  RunCertificates(NodePlan any) {
+  public RunCertificates(NodePlan any) {
     folder = new CertificateFolder(any.directory().resolveSibling("certs"), LIFE);
   }
 
   /** Issues a node's certificate at its first start. The first node also creates the CA. */
-  Path ofNode(NodePlan node, long clusterId) {
+  public Path ofNode(NodePlan node, long clusterId, String... furtherHosts) {
     Path own = folder.nodeFolder(node.member());
     try {
       if (!folder.exists()) {
@@ -29,7 +29,10 @@ final class RunCertificates {
         folder.issueClient(CLIENT);
       }
       List<String> hosts =
-          Stream.of(node.client().host(), node.peerBind().host()).distinct().toList();
+          Stream.concat(
+                  Stream.of(node.client().host(), node.peerBind().host()), Stream.of(furtherHosts))
+              .distinct()
+              .toList();
       return folder.has(own) ? own : folder.issueNode(node.member(), hosts);
     } catch (IOException e) {
       throw new ClusterException("could not issue " + own + ": " + e.getMessage(), e);
@@ -37,7 +40,7 @@ final class RunCertificates {
   }
 
   /** Exists once a node has started. */
-  Path ofClients() {
+  public Path ofClients() {
     return folder.clientFolder(CLIENT);
   }
 }

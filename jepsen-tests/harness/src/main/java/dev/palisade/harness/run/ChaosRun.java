@@ -10,6 +10,7 @@ import dev.palisade.harness.cluster.Life;
 import dev.palisade.harness.cluster.NodePlan;
 import dev.palisade.harness.cluster.NodeWatch;
 import dev.palisade.harness.cluster.UsageWatch;
+import dev.palisade.harness.fault.Conditions;
 import dev.palisade.harness.fault.FaultPlan;
 import dev.palisade.harness.fault.Nemesis;
 import dev.palisade.harness.generator.Generator;
@@ -99,7 +100,13 @@ public final class ChaosRun implements AutoCloseable {
     Prerequisites.requireMachine(target, workloads, options);
     WorkerAssignment assignment = new WorkerAssignment(workloads, options.workers());
     assignment.requireClientsOf(target);
-    FaultPlan plan = Prerequisites.faults(target, workloads, options);
+    return prepare(target, assignment, options, Prerequisites.faults(target, workloads, options));
+  }
+
+  static ChaosRun prepare(
+      Target target, WorkerAssignment assignment, ChaosOptions options, FaultPlan plan)
+      throws IOException {
+    List<Workload> workloads = assignment.workloads();
     String name = workloads.stream().map(Workload::name).collect(Collectors.joining("+"));
     Instant now = Instant.now();
     RunDirectory directory = RunDirectory.create(options.store(), name, now);
@@ -177,7 +184,7 @@ public final class ChaosRun implements AutoCloseable {
             directory.path(),
             plan.preloads(),
             ports,
-            Prerequisites.diskMib(assignment.workloads()));
+            Math.max(Prerequisites.diskMib(assignment.workloads()), Conditions.diskMib(plan)));
     if (interrupted) {
       return;
     }
@@ -290,8 +297,10 @@ public final class ChaosRun implements AutoCloseable {
         Nemesis doing = Nemesis.start(cluster, plan, timing, directory.faults(), demands)) {
       nemesis = doing;
       phase = "running";
-      governor.yieldWhile(doing::isRecovering);
-      governor.start(() -> answering(watching) >= cluster.majority());
+      if (plan.conditions().isEmpty()) { // A store that struggles must not get fewer calls.
+        governor.yieldWhile(doing::isRecovering);
+        governor.start(() -> answering(watching) >= cluster.majority());
+      }
       Generator load = Generators.rate(governor::perSecond, assignment.load(options.seed()));
       // Clients keep working until everything is healed, so that operations follow each healing.
       CompletableFuture<Long> healed = new CompletableFuture<>();

@@ -21,6 +21,7 @@ final class FaultTimes {
   private final Map<String, Span> spans = new LinkedHashMap<>();
   private final List<String> notes = new ArrayList<>();
   private final List<CheckResult> failovers = new ArrayList<>();
+  private final List<JsonFields> conditions = new ArrayList<>();
 
   /** When the waits for the cluster's recovery ended, whether it had recovered or not. */
   private final TreeSet<Long> awaited = new TreeSet<>();
@@ -48,6 +49,9 @@ final class FaultTimes {
   private void accept(JsonFields line) {
     if (line.get("check") instanceof Map<?, ?> check) {
       failovers.add(checkOf(new JsonFields(check)));
+    }
+    if (line.has("condition")) {
+      conditions.add(line);
     }
     if (line.has("note")) {
       String text = line.text("note", "") + ": " + line.text("description", "");
@@ -85,6 +89,11 @@ final class FaultTimes {
   /** What the forced failovers have shown. */
   List<CheckResult> failovers() {
     return failovers;
+  }
+
+  /** The lines that end the lasting conditions. */
+  List<JsonFields> conditions() {
+    return conditions;
   }
 
   /** How often each fault was injected, by name. */

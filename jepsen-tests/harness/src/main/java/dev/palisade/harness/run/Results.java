@@ -100,6 +100,10 @@ final class Results {
       }
     }
     checks.add(recovery());
+    if (!faults.conditions().isEmpty()) {
+      checks.addAll(
+          new ConditionChecks(history, LeaderHistory.read(directory.nodes())).judge(faults, run));
+    }
     CoverageCheck.faults(run, faults).ifPresent(checks::add);
     Optional<UnderAttack> attacks = UnderAttack.of(directory, faults);
     checks.addAll(attacks.isPresent() ? attacks.get().judge() : UnderAttack.unattacked(run));

@@ -24,6 +24,11 @@ record WorkingClients(
   }
 
   @Override
+  public boolean hasCallOpenSince(long nanos) {
+    return workers.hasCallOpenSince(nanos);
+  }
+
+  @Override
   public long reports(int node) {
     return watch.answers(node);
   }

@@ -7,6 +7,7 @@ import dev.palisade.harness.net.Address;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,9 @@ import java.util.function.Supplier;
 /** The clients of one run, and the connections that they share. Thread-safe. */
 public final class GrpcClients implements AutoCloseable {
   public static final Set<String> WORKLOADS = Set.of("kubernetes", "etcd-locks", "etcd-elections");
+
+  /** The deadline of a call of {@code set}. With its defaults, etcd gives up after 7 s. */
+  public static final Duration SET_TIMEOUT = Duration.ofSeconds(10);
 
   private final Map<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final CompactionLimit compactionLimit = new CompactionLimit();
@@ -39,6 +43,14 @@ public final class GrpcClients implements AutoCloseable {
             _ ->
                 new GrpcClient(
                     new Nodes(members, connect, worker), keys, history, compactionLimit));
+  }
+
+  /** The clients of {@code set}. Each kind of call goes to all nodes in turn, also to sick ones. */
+  public ClientFactory ofSets(ClientTls tls, Supplier<List<Address>> members) {
+    Map<String, Integer> turns = new ConcurrentHashMap<>();
+    return _ ->
+        new EtcdSet(
+            f -> new Nodes(members, node -> channel(node, tls), turns.merge(f, 1, Integer::sum)));
   }
 
   /** No client has asked to compact beyond this revision. */
