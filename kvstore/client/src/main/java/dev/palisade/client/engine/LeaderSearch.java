@@ -119,7 +119,8 @@ final class LeaderSearch {
 
           private void askAgain() {
             if (!over) {
-              timers.schedule(() -> ask(endpoint, backoff), backoff.nextNanos());
+              long pauseNanos = Math.max(backoff.nextNanos(), tracker.leastPauseNanos());
+              timers.schedule(() -> ask(endpoint, backoff), pauseNanos);
             }
           }
         });

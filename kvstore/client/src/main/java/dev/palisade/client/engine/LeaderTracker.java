@@ -18,6 +18,8 @@ final class LeaderTracker {
    */
   private static final int REDIRECTS = 3;
 
+  private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
+
   private final EngineSettings settings;
   private final Timers timers;
   private final RandomGenerator random;
@@ -50,6 +52,9 @@ final class LeaderTracker {
   private boolean lost;
 
   private int redirects;
+
+  /** When the first search since the last leader began; null while a leader is known. */
+  private @Nullable Long missedSinceNanos;
 
   /** Grows until a node answers as leader. */
   private final Backoff searchBackoff;
@@ -151,6 +156,7 @@ final class LeaderTracker {
   void onLeaderAnswered(Link link) {
     if (link == current) {
       members.refresh(link.endpoint);
+      missedSinceNanos = null;
     }
     if (link != current || (link.confirmed && search == null)) {
       return;
@@ -203,7 +209,19 @@ final class LeaderTracker {
     }
   }
 
+  /**
+   * A tenth of the time without a leader, across all searches. In a long outage, the questions of
+   * many clients would otherwise take the processors from the nodes that start.
+   */
+  long leastPauseNanos() {
+    long missedNanos = missedSinceNanos == null ? 0 : timers.nanoTime() - missedSinceNanos;
+    return Math.min(missedNanos / 10, LONGEST_PAUSE_NANOS);
+  }
+
   private void search() {
+    if (missedSinceNanos == null) {
+      missedSinceNanos = timers.nanoTime();
+    }
     search = new LeaderSearch(settings.connectMillis(), timers, random, streams, this);
     Set<String> endpoints = members.endpoints();
     endpoints.add(lastKnownLeader);
@@ -220,6 +238,7 @@ final class LeaderTracker {
   /** The search found that this endpoint leads. */
   void onFound(String endpoint, long term) {
     search = null;
+    missedSinceNanos = null;
     redirects = 0;
     doubtedTerm = term;
     Link link = current;

@@ -73,6 +73,27 @@ final class ClientEngineTest {
   }
 
   @Test
+  void inALongOutageEachNodeIsAskedOnceASecondAndTheNextSearchIsQuickAgain() {
+    put("a");
+    streams.last().breakOff();
+    time.passMillis(12_000);
+    streams.statusAsked = 0;
+
+    time.passMillis(5_000);
+    assertThat(streams.statusAsked).isEqualTo(2 * 5);
+
+    streams.say(TWO, "leader", 2);
+    time.passMillis(1_000);
+    assertThat(streams.last().endpoint).isEqualTo(TWO);
+    streams.statuses.clear();
+    streams.last().breakOff();
+    time.passMillis(50);
+    streams.say(ONE, "leader", 3);
+    time.passMillis(100);
+    assertThat(streams.last().endpoint).isEqualTo(ONE);
+  }
+
+  @Test
   void aSlowAttemptToConnectContinuesDuringTheSearch() {
     streams.isConnecting = true;
     put("a");
