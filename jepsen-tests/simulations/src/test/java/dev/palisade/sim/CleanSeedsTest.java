@@ -52,7 +52,7 @@ class CleanSeedsTest {
         "FORWARDING",
         "ETCD",
         "ETCD_OPERATIONS",
-        "GRAY",
+        "GRAY", "LASTING",
         "STARVED",
         "ZONES",
         "ENDURANCE",

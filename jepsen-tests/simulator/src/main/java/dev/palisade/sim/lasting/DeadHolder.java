@@ -52,7 +52,7 @@ final class DeadHolder {
               2 * bounds.callNanos(),
               LockGrpc.getLockMethod(),
               request(first),
-              _ -> die(next),
+              _ -> { holds(first, 1); die(next); },
               _ -> isGivenUp());
     }
 
@@ -75,13 +75,18 @@ final class DeadHolder {
               LockGrpc.getLockMethod(),
               request(next),
               _ -> {
-                due.met();
+                holds(next, 2);
+due.met();
                 hasPassedOn |= !isGivenUp();
               },
               _ -> isGivenUp());
     }
 
-    private void giveUp() {
+    private void holds(long lease, int place) {
+clients.world().oracles().holders().granted("/lock" + number, true, lease, place, place);
+}
+
+private void giveUp() {
       holder.abandon();
       waiter.abandon();
       if (handover != null) {
