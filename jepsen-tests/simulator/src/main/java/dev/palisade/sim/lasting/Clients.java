@@ -37,7 +37,7 @@ public final class Clients {
     this.world = world;
     rng = Rng.of(world.seed(), "clients under lasting conditions");
     bounds = ProgressBounds.of(world, conditions, timeouts);
-    tenure = new Tenure(world, majority, bounds, conditions.loss() > 0);
+    tenure = new Tenure(world, majority, bounds, conditions);
     deadlines = new Deadlines(world.scheduler(), tenure);
     calls = new EtcdCalls(world, tenure, deadlines, rng, served);
   }

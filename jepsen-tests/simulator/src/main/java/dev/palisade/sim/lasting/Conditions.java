@@ -68,7 +68,8 @@ public record Conditions(
   enum Minority {
     AS_IT_IS,
     PARTLY_CUT_OFF,
-    DISKS_HANG
+    DISKS_HANG,
+    DISKS_FULL
   }
 
   /** Fixed timeouts are an operator's promise of near nodes with free processors. */
@@ -86,7 +87,7 @@ public record Conditions(
         rng.chance(0.1) ? 0.1 : 0,
         rng.chance(0.5)
             ? Minority.AS_IT_IS
-            : rng.pick(List.of(Minority.PARTLY_CUT_OFF, Minority.DISKS_HANG)),
+            : rng.pick(List.of(Minority.PARTLY_CUT_OFF, Minority.DISKS_HANG, Minority.DISKS_FULL)),
         diskBytes,
         rng.chance(0.15) ? Math.max(5 * GIB, diskBytes / 100 * rng.below(20)) : diskBytes,
         HeavyLoad.draw(Rng.of(seed, "heavy load"), disks.nanos() >= SECOND / 2));
@@ -114,7 +115,7 @@ public record Conditions(
           .forEach(to -> world.network().impair(from.id(), to.id(), loss, roundTripNanos / 2));
     }
     world.costs(new CostModel(30_000, 0, 0, 0, load.costs()));
-    measureDisks(world);
+    measureDisks(world, majority);
     return majority;
   }
 
@@ -131,15 +132,24 @@ public record Conditions(
     }
   }
 
-  /** As often as a server does. No run stores more than this, so every write fits. */
-  private void measureDisks(World world) {
+  boolean hasRoom(SimNode node, List<SimNode> majority) {
+    return minority != Minority.DISKS_FULL || majority.contains(node);
+  }
+
+  /** As often as a server does. No run stores more than this state. */
+  private void measureDisks(World world, List<SimNode> majority) {
     long stateBytes = 64 << 20;
-    DiskBudget disk = new DiskBudget(diskBytes, freeBytes - stateBytes, 64 << 20, stateBytes, 0);
     for (SimNode node : world.nodes()) {
+      long free = hasRoom(node, majority) ? freeBytes - stateBytes : stateBytes;
+      DiskBudget disk = new DiskBudget(diskBytes, free, 64 << 20, stateBytes, 0);
       if (node.edge() instanceof ProcessEdge edge) {
-        edge.space().observe(new Space.Measurement(disk, StateBudget.NONE));
+        node.deliver(
+            () -> {
+              edge.space().observe(new Space.Measurement(disk, StateBudget.NONE));
+              edge.compareSpace();
+            });
       }
     }
-    world.scheduler().after(SECOND / 2, () -> measureDisks(world));
+    world.scheduler().after(SECOND / 2, () -> measureDisks(world, majority));
   }
 }

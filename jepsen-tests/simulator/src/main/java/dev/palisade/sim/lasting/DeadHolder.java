@@ -52,7 +52,10 @@ final class DeadHolder {
               2 * bounds.callNanos(),
               LockGrpc.getLockMethod(),
               request(first),
-              _ -> { holds(first, 1); die(next); },
+              _ -> {
+                holds(first, 1);
+                die(next);
+              },
               _ -> isGivenUp());
     }
 
@@ -76,17 +79,17 @@ final class DeadHolder {
               request(next),
               _ -> {
                 holds(next, 2);
-due.met();
+                due.met();
                 hasPassedOn |= !isGivenUp();
               },
               _ -> isGivenUp());
     }
 
     private void holds(long lease, int place) {
-clients.world().oracles().holders().granted("/lock" + number, true, lease, place, place);
-}
+      clients.world().oracles().holders().granted("/lock" + number, true, lease, place, place);
+    }
 
-private void giveUp() {
+    private void giveUp() {
       holder.abandon();
       waiter.abandon();
       if (handover != null) {

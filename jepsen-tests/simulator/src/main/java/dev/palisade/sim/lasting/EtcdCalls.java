@@ -121,7 +121,7 @@ final class EtcdCalls {
 
   private void failed(String how) {
     world.trace().remark(() -> how);
-    if (how.contains("database space exceeded")) {
+    if (tenure.isSettled() && how.contains("database space exceeded")) {
       throw new Violation(Oracle.WRITE_FITS, how);
     }
   }

@@ -30,6 +30,9 @@ record ProgressBounds(
   /** Timeouts are random, so ballots can fail by chance. */
   private static final int BALLOTS = 10;
 
+  /** A leader measures its full disk, and waits five seconds to learn of the others' disks. */
+  private static final long GIVING_WAY_NANOS = 6 * Conditions.SECOND;
+
   static ProgressBounds of(World world, Conditions conditions, CoreConfig.Timeouts timeouts) {
     long turn =
         Conditions.MILLI
@@ -51,8 +54,9 @@ record ProgressBounds(
   }
 
   /** A ballot takes a timeout, a pre-vote and a vote, which the candidate and the voter sync. */
-  long electionNanos() {
-    return BALLOTS * (2 * timeoutNanos + 2 * tripNanos + 2 * syncNanos);
+  long electionNanos(long fullDisks) {
+    return fullDisks * GIVING_WAY_NANOS
+        + BALLOTS * (2 * timeoutNanos + 2 * tripNanos + 2 * syncNanos);
   }
 
   /** By then a new leader has committed, and all timeouts from before its election have passed. */

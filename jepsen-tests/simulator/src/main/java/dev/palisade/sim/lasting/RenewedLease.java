@@ -82,7 +82,11 @@ final class RenewedLease {
                   (now - sentNanos) / Conditions.MILLI));
     }
     if (lives) {
-clients.world().oracles().holders().renewed(id, "the holder of lease " + id, ttlNanos, sentNanos);
+      clients
+          .world()
+          .oracles()
+          .holders()
+          .renewed(id, "the holder of lease " + id, ttlNanos, sentNanos);
       renewedNanos = isOwed || now - sentNanos <= ttlNanos / 3 ? sentNanos : 0;
       clients.after(sentNanos + ttlNanos / 3 - now, this::renew);
     } else {

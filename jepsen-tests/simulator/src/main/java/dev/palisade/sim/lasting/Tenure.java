@@ -18,7 +18,8 @@ final class Tenure {
   private final World world;
   private final List<SimNode> majority;
   private final ProgressBounds bounds;
-  private final boolean losesMessages;
+  private final Conditions conditions;
+  private final long electionNanos;
   private @Nullable SimNode leader;
   private long term;
   private long electedNanos;
@@ -27,11 +28,14 @@ final class Tenure {
   private int changes;
   private int brief;
 
-  Tenure(World world, List<SimNode> majority, ProgressBounds bounds, boolean losesMessages) {
+  Tenure(World world, List<SimNode> majority, ProgressBounds bounds, Conditions conditions) {
     this.world = world;
     this.majority = majority;
     this.bounds = bounds;
-    this.losesMessages = losesMessages;
+    electionNanos =
+        bounds.electionNanos(
+            world.nodes().stream().filter(node -> !conditions.hasRoom(node, majority)).count());
+    this.conditions = conditions;
     unsettledNanos = world.scheduler().nowNanos();
   }
 
@@ -76,12 +80,11 @@ final class Tenure {
       electedNanos = now;
     }
     isSettled = next != null && now - electedNanos >= bounds.settlingNanos();
-    if ((next == null ? now : electedNanos) - unsettledNanos > bounds.electionNanos()) {
+    if ((next == null ? now : electedNanos) - unsettledNanos > electionNanos) {
       throw new Violation(
           Oracle.LEADER_STAYS,
           "no leader that stays within %d ms; %d stepped down, and the term is %d"
-              .formatted(
-                  bounds.electionNanos() / Conditions.MILLI, brief, termOf(majority.getFirst())));
+              .formatted(electionNanos / Conditions.MILLI, brief, termOf(majority.getFirst())));
     }
   }
 
@@ -91,7 +94,7 @@ final class Tenure {
       return;
     }
     unsettledNanos = nowNanos;
-    if (!losesMessages && !isWorseThanAnother(old)) {
+    if (conditions.loss() == 0 && !isWorseThanAnother(old)) {
       throw new Violation(
           Oracle.LEADER_STAYS,
           "%s no longer leads term %d, although no node can do better".formatted(old.id(), term));
@@ -124,8 +127,11 @@ final class Tenure {
     return works(one) && works(other) && world.network().connects(one.id(), other.id());
   }
 
-  private static boolean works(SimNode node) {
-    return node.isRunning() && !node.stalls().isFrozen() && node.hardware().stalledNanos() == 0;
+  private boolean works(SimNode node) {
+    return node.isRunning()
+        && !node.stalls().isFrozen()
+        && node.hardware().stalledNanos() == 0
+        && conditions.hasRoom(node, majority);
   }
 
   private static long termOf(SimNode node) {

@@ -212,6 +212,11 @@ public final class ProcessEdge {
     return edge().space();
   }
 
+  /** Compares the room with that of the other nodes, after a measurement. */
+  public void compareSpace() {
+    edge().peerSpace().look();
+  }
+
   /** What the edge holds now. */
   public EdgeFigures figures() {
     return edge().figures();
