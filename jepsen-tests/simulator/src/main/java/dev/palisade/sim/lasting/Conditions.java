@@ -72,7 +72,7 @@ public record Conditions(
     DISKS_FULL
   }
 
-  /** Fixed timeouts are an operator's promise of near nodes with free processors. */
+  /** Fixed timeouts are an operator's promise of short, sound links and of free processors. */
   public static Conditions draw(long seed, ServerSettings settings) {
     Rng rng = Rng.of(seed, "conditions");
     boolean adapts = settings.timeouts().adapt() && settings.runsDetectors();
@@ -84,7 +84,7 @@ public record Conditions(
         Slow.draw(rng, 0.15, List.of(2, 10, adapts ? 40 : 10)),
         rng.chance(0.08) && adapts,
         rng.chance(0.25) ? rng.pick(List.of(50, adapts ? 400 : 50)) * MILLI : 0,
-        rng.chance(0.1) ? 0.1 : 0,
+        rng.chance(0.1) && adapts ? 0.1 : 0,
         rng.chance(0.5)
             ? Minority.AS_IT_IS
             : rng.pick(List.of(Minority.PARTLY_CUT_OFF, Minority.DISKS_HANG, Minority.DISKS_FULL)),

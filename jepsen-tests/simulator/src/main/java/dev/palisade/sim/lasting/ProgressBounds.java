@@ -30,8 +30,11 @@ record ProgressBounds(
   /** Timeouts are random, so ballots can fail by chance. */
   private static final int BALLOTS = 10;
 
-  /** A leader measures its full disk, and waits five seconds to learn of the others' disks. */
-  private static final long GIVING_WAY_NANOS = 6 * Conditions.SECOND;
+  /**
+   * For a leader whose disk hangs or is full. If it reaches no majority that does better, it waits
+   * for five disk deadlines.
+   */
+  private static final long GIVING_WAY_NANOS = 5 * CoreConfig.Timeouts.DEFAULT.diskNanos();
 
   static ProgressBounds of(World world, Conditions conditions, CoreConfig.Timeouts timeouts) {
     long turn =
@@ -54,8 +57,8 @@ record ProgressBounds(
   }
 
   /** A ballot takes a timeout, a pre-vote and a vote, which the candidate and the voter sync. */
-  long electionNanos(long fullDisks) {
-    return fullDisks * GIVING_WAY_NANOS
+  long electionNanos(long uselessDisks) {
+    return uselessDisks * GIVING_WAY_NANOS
         + BALLOTS * (2 * timeoutNanos + 2 * tripNanos + 2 * syncNanos);
   }
 

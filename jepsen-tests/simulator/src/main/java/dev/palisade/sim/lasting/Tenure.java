@@ -34,7 +34,7 @@ final class Tenure {
     this.bounds = bounds;
     electionNanos =
         bounds.electionNanos(
-            world.nodes().stream().filter(node -> !conditions.hasRoom(node, majority)).count());
+            world.nodes().stream().filter(node -> runs(node) && !works(node)).count());
     this.conditions = conditions;
     unsettledNanos = world.scheduler().nowNanos();
   }
@@ -112,15 +112,21 @@ final class Tenure {
             other ->
                 other.hardware().syncNanos() < own.syncNanos()
                     || other.hardware().slowProcessNanos() < own.slowProcessNanos()
-                    || reachOf(other) > reachOf(node));
+                    || linksOf(other) > linksOf(node));
   }
 
   private boolean hasQuorum(SimNode node) {
-    return reachOf(node) >= majority.size();
+    return world.nodes().stream().filter(other -> talk(node, other)).count() >= majority.size();
   }
 
-  private long reachOf(SimNode node) {
-    return world.nodes().stream().filter(other -> talk(node, other)).count();
+  private long linksOf(SimNode node) {
+    return world.nodes().stream()
+        .filter(other -> runs(other) && world.network().connects(node.id(), other.id()))
+        .count();
+  }
+
+  private static boolean runs(SimNode node) {
+    return node.isRunning() && !node.stalls().isFrozen();
   }
 
   private boolean talk(SimNode one, SimNode other) {
@@ -128,10 +134,7 @@ final class Tenure {
   }
 
   private boolean works(SimNode node) {
-    return node.isRunning()
-        && !node.stalls().isFrozen()
-        && node.hardware().stalledNanos() == 0
-        && conditions.hasRoom(node, majority);
+    return runs(node) && node.hardware().stalledNanos() == 0 && conditions.hasRoom(node, majority);
   }
 
   private static long termOf(SimNode node) {
