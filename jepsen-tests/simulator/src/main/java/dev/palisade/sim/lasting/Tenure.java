@@ -32,10 +32,11 @@ final class Tenure {
     this.world = world;
     this.majority = majority;
     this.bounds = bounds;
+    this.conditions = conditions;
     electionNanos =
         bounds.electionNanos(
             world.nodes().stream().filter(node -> runs(node) && !works(node)).count());
-    this.conditions = conditions;
+
     unsettledNanos = world.scheduler().nowNanos();
   }
 
