@@ -66,6 +66,12 @@ public interface StateMachine<R> {
   }
 
   /**
+   * Sets what {@code apply} calls every few milliseconds while it waits for its disk. That does the
+   * same as {@code meanwhile}, but is no sign of progress.
+   */
+  default void whileWaiting(Runnable work) {}
+
+  /**
    * Called from {@code meanwhile} or between two batches, with committed entries that reads are
    * about to overtake; those of the running call are among them. Each entry comes once, and counts
    * until it is applied.

@@ -424,6 +424,7 @@ class ArchitectureTest {
                       not(
                           named(
                               ROCKS + ".ParallelReads",
+                              "dev.palisade.kv.rocks.AwaitedBatch",
                               "dev.palisade.kv.backup.targets.HedgedCalls",
                               "dev.palisade.kv.server.takeover.FormerPeers",
                               "dev.palisade.kv.server.bootstrap.Founder",

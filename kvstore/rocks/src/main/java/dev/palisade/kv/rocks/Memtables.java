@@ -105,6 +105,22 @@ final class Memtables {
     return dropsVersions;
   }
 
+  /** Runs this at short intervals while a {@link #write} of the batch would wait. */
+  void awaitRoom(Batch batch, Runnable meanwhile) {
+    while (tables.length > MOST_FULL && !awaitRoomBriefly(Memtable.bytesOf(batch))) {
+      meanwhile.run();
+    }
+  }
+
+  private synchronized boolean awaitRoomBriefly(long bytes) {
+    requireWorking();
+    if (tables.length <= MOST_FULL || tables[0].hasRoomFor(bytes)) {
+      return true;
+    }
+    waitUninterruptibly(TableFiles.STEP_MILLIS);
+    return false;
+  }
+
   /** Returns once everything is in files. */
   synchronized void flush() {
     if (!tables[0].isEmpty()) {

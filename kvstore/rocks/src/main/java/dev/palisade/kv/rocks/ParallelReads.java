@@ -77,7 +77,7 @@ final class ParallelReads {
   }
 
   /** Also after a failure or an interrupt: the caller may free the native memory that they read. */
-  private static void awaitAll(List<? extends CompletableFuture<?>> parts) {
+  static void awaitAll(List<? extends CompletableFuture<?>> parts) {
     try {
       CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new)).join();
     } catch (CompletionException e) {

@@ -58,6 +58,7 @@ public final class RocksStore implements Store {
   private final FileChecks checks = new FileChecks();
   private final AtomicLong drops = new AtomicLong();
   private @Nullable StagedFiles staged;
+  private @Nullable Runnable whileWaiting;
 
   /**
    * Opens the store in this directory, and creates the directory if it is missing.
@@ -260,10 +261,18 @@ public final class RocksStore implements Store {
 
   @Override
   public void write(Batch batch) {
+    if (whileWaiting != null) {
+      memtables.awaitRoom(batch, whileWaiting);
+    }
     if (memtables.write(batch)) {
       drops.incrementAndGet();
     }
     absent.written(batch);
+  }
+
+  @Override
+  public void whileWaiting(Runnable work) {
+    whileWaiting = work;
   }
 
   @Override
@@ -275,7 +284,8 @@ public final class RocksStore implements Store {
   public LargeBatch largeBatch() {
     try {
       staged = new StagedFiles(directory.resolve(StagedFiles.FOLDER), options.forDatabase());
-      return new Ingestion(staged);
+      LargeBatch batch = new Ingestion(staged);
+      return whileWaiting == null ? batch : new AwaitedBatch(batch, whileWaiting);
     } catch (IOException failure) {
       throw failed("write to", failure);
     }

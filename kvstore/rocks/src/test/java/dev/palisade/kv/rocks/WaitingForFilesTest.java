@@ -1,13 +1,17 @@
 package dev.palisade.kv.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.state.store.Batch;
 import dev.palisade.kv.state.store.LargeBatch;
+import dev.palisade.kv.state.store.StoreException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +60,52 @@ class WaitingForFilesTest {
       assertThat(rewrite.get()).isTrue();
       assertThat(store.get(KEY)).containsExactly(2);
     }
+  }
+
+  @Test
+  void aWriteAnswersRenewalsWhileAllMemtablesAreFull(@TempDir Path live) throws Exception {
+    try (RocksStore store = new RocksStore(live, 1 << 10)) {
+      Semaphore steps = new Semaphore(0);
+      store.whileWaiting(steps::release);
+      FutureTask<?> writes =
+          new FutureTask<>(
+              () -> IntStream.range(-100, 100).forEach(i -> store.write(put(i))), true);
+
+      store
+          .files()
+          .between(
+              () -> {
+                Thread.ofPlatform().daemon().start(writes);
+                steps.acquireUninterruptibly(STEPS);
+              });
+
+      writes.get();
+      assertThat(store.get(KEY)).containsExactly(99);
+    }
+  }
+
+  @Test
+  void aLargeBatchAnswersRenewalsDuringItsSyncsAndPassesOnTheirFailure() {
+    Semaphore steps = new Semaphore(0);
+    StoreException failure = new StoreException("the sync failed", null);
+    LargeBatch slow =
+        new LargeBatch() {
+          @Override
+          public void add(Batch piece) {
+            steps.acquireUninterruptibly(STEPS);
+          }
+
+          @Override
+          public void commit(Runnable meanwhile) {
+            steps.acquireUninterruptibly(STEPS);
+            throw failure;
+          }
+        };
+    LargeBatch awaited = new AwaitedBatch(slow, steps::release);
+
+    awaited.add(put(1));
+
+    assertThatThrownBy(() -> awaited.commit(() -> {})).isSameAs(failure);
   }
 
   private static Batch put(int value) {

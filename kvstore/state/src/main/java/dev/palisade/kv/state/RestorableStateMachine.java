@@ -20,6 +20,7 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
   private final StateStorage storage;
   private final StateSizes sizes;
   private volatile KvStateMachine machine;
+  private Runnable whileWaiting = () -> {};
 
   /**
    * Opens the state in the storage's store.
@@ -73,6 +74,12 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
   }
 
   @Override
+  public void whileWaiting(Runnable work) {
+    whileWaiting = work;
+    storage.store().whileWaiting(work);
+  }
+
+  @Override
   public void preview(List<Entry> entries) {
     machine.preview(entries);
   }
@@ -87,5 +94,6 @@ public final class RestorableStateMachine implements StateMachine<Outcome> {
         snapshot.index());
     restored.beforeCompaction(machine.beforeCompaction());
     machine = restored;
+    storage.store().whileWaiting(whileWaiting);
   }
 }

@@ -139,6 +139,7 @@ public final class Applier<R> {
     lastHlc = stateMachine.lastHlc();
     committedIndex = appliedIndex;
     sweptNanos = time.monotonicNanos();
+    stateMachine.whileWaiting(this::serveOvertaking);
   }
 
   /** The last applied index. */
@@ -392,6 +393,10 @@ public final class Applier<R> {
     }
     overtakenNanos = now;
     longSteps.progressed(now);
+    serveOvertaking();
+  }
+
+  private void serveOvertaking() {
     for (Iterator<PendingRead> each = localReads.iterator(); each.hasNext(); ) {
       PendingRead next = each.next();
       if (next.mayOvertake()) {

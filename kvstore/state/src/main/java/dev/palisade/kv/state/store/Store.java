@@ -70,6 +70,9 @@ public interface Store extends AutoCloseable {
   /** Applies the batch atomically, in order. */
   void write(Batch batch);
 
+  /** Sets what the writing thread runs at short intervals while a batch waits for the disk. */
+  default void whileWaiting(Runnable work) {}
+
   /** Begins a batch of any size; one at a time. */
   default LargeBatch largeBatch() {
     return LargeBatch.inHeap(this);
