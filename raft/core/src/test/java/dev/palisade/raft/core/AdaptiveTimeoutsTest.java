@@ -67,6 +67,20 @@ class AdaptiveTimeoutsTest {
     assertThat(millisAs(RoleName.FOLLOWER, 0)).isBetween(10L, 20L);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 600", "2, 900", "3, 1500", "9, 2700"})
+  void electionsWithoutAWinnerBackOffUntilALeaderIsHeard(long terms, long mostMillis) {
+    step(new Event.Started());
+    for (long term = 1; term <= terms; term++) {
+      step(new Event.Received(N2, new Message.Vote(term, EntryId.ZERO, false)));
+      step(new Event.Persisted(term));
+    }
+    assertThat(longestTimeoutMillis()).isBetween(mostMillis * 9 / 10, mostMillis);
+
+    step(new Event.Received(N2, new Message.Heartbeat(terms, 0, 1)));
+    assertThat(longestTimeoutMillis()).isBetween(540L, 600L);
+  }
+
   @Test
   void aFollowerThatStoodStillWaitsOnceMore() {
     follow(0);
@@ -113,6 +127,15 @@ class AdaptiveTimeoutsTest {
     }
 
     assertThat(effects).anyMatch(each -> each instanceof Effect.Send(_, Message.Append _));
+  }
+
+  private long longestTimeoutMillis() {
+    long longest = 0;
+    for (int attempt = 0; attempt < 100; attempt++) {
+      longest = Math.max(longest, core.nextDeadlineNanos() - now);
+      wake(0);
+    }
+    return longest / MILLI;
   }
 
   private void follow(long extraMillis) {
