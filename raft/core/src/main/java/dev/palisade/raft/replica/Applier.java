@@ -123,6 +123,12 @@ public final class Applier<R> {
   private volatile long appliedIndex;
   private volatile long lastHlc;
 
+  /**
+   * The index of the last read that only a leader serves. This log is committed up to there, but
+   * the applier gets the entries only once this disk has them too.
+   */
+  private volatile long leaderReadIndex;
+
   Applier(Wal wal, StateMachine<R> stateMachine, StateJudge judge, Told<R> told, Turns turns) {
     this.wal = wal;
     this.stateMachine = stateMachine;
@@ -188,8 +194,8 @@ public final class Applier<R> {
     long committedBefore = committedIndex;
     boolean applied = restore() || applyBatch();
     boolean worked = serveReads() || applied;
-    if (appliedIndex < committedBefore) {
-      overtakeCommitted();
+    if (appliedIndex < committedBefore || committedIndex < leaderReadIndex) {
+      worked |= overtakeCommitted();
     }
     if (worked) {
       turnEnded.run();
@@ -219,6 +225,9 @@ public final class Applier<R> {
    */
   void read(long atIndex, List<PendingRead> ready) {
     for (PendingRead read : ready) {
+      if (atIndex > leaderReadIndex && !read.acceptsFollower()) {
+        leaderReadIndex = atIndex;
+      }
       reads.add(new Waiting(atIndex, read, leaderChanges.get()));
     }
     signal.run();
@@ -408,24 +417,29 @@ public final class Applier<R> {
     turnEnded.run();
   }
 
-  private void overtakeCommitted() {
+  /** Returns whether it has previewed or served anything. */
+  private boolean overtakeCommitted() {
     if (reads.stream().noneMatch(each -> each.read().mayOvertake())) {
-      return;
+      return false;
     }
+    long previewedBefore = previewedIndex;
     preview();
+    boolean worked = previewedIndex > previewedBefore;
     for (Iterator<Waiting> each = reads.iterator(); each.hasNext(); ) {
       Waiting next = each.next();
       if (next.atIndex() <= previewedIndex && next.read().mayOvertake()) {
         each.remove();
         serve(next.read(), Asked.LEADER);
+        worked = true;
       }
     }
+    return worked;
   }
 
   /** Shows the state machine further committed entries, as far as the log can give them. */
   private void preview() {
     previewedIndex = Math.max(previewedIndex, appliedIndex);
-    long last = committedIndex;
+    long last = Math.max(committedIndex, leaderReadIndex);
     for (int i = 0; i < PREVIEWED_AT_ONCE && previewedIndex < last; i++) {
       Optional<EntryBatch> batch;
       try {

@@ -81,6 +81,22 @@ class SlowWorkTest {
   }
 
   @Test
+  void aRenewalOvertakesWhatOnlyTheFollowersHaveSyncedButNotARevoke() throws IOException {
+    call("grant_lease {lease: 7 ttl_millis: 5000}").result();
+    call("grant_lease {lease: 8 ttl_millis: 5000}").result();
+    leader.syncs = false;
+    call("revoke_lease {lease: 8}").result();
+
+    Call ofRevoked = call("renew_leases {leases: 8}");
+    Call renewal = call(RENEWAL);
+    cluster.pass(20);
+
+    assertThat(renewal.isAnswered()).isTrue();
+    leader.syncs = true;
+    assertThat(ofRevoked.result().getRenewLeases().getEndedList()).containsExactly(8L);
+  }
+
+  @Test
   void anExpiryOvertakesTheCallsThatAreNotProposed() throws IOException {
     call("grant_lease {lease: 7 ttl_millis: 200}").result();
     call("put {key: 'holder' lease: 7}").result();
