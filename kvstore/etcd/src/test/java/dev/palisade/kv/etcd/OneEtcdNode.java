@@ -8,6 +8,7 @@ import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.etcd.auth.CurrentRoles;
 import dev.palisade.kv.etcd.auth.EtcdAuth;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
@@ -88,6 +89,10 @@ public final class OneEtcdNode implements Scheduler {
   /** The usual connection. Its calls may have the headers token, hasleader and palisade-fence. */
   public Channel channel() {
     return channel;
+  }
+
+  public Space space() {
+    return node.edge.space();
   }
 
   /** Opens another connection. */

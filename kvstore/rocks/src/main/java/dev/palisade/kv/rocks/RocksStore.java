@@ -57,6 +57,10 @@ public final class RocksStore implements Store {
   private final Jobs jobs;
   private final FileChecks checks = new FileChecks();
   private final AtomicLong drops = new AtomicLong();
+
+  /** Readers that have ended after they kept dropped versions through a rewrite. */
+  private final AtomicLong releases = new AtomicLong();
+
   private @Nullable StagedFiles staged;
   private @Nullable Runnable whileWaiting;
 
@@ -387,7 +391,7 @@ public final class RocksStore implements Store {
           VersionBytes.in(db, now.fileBytes()) + memtables.versionBytes(),
           garbage.bytesWorth(BlobGarbage.Need.URGENT)
               + Math.max(0, snapshotBytes - now.fileBytes()),
-          drops.get(),
+          drops.get() + releases.get(),
           hasRoomForSnapshot());
     } catch (RocksDBException failure) {
       throw failed("measure", failure);
@@ -503,6 +507,8 @@ public final class RocksStore implements Store {
   /** The store as it was at some moment. Its reads fail once the store is being closed. */
   private final class RocksSnapshot implements Store {
     private final Moments.Moment moment;
+    private final long dropsBefore = drops.get();
+    private final long piecesBefore = reclaim.pieces();
 
     /** Whether closing the store waits for it. */
     private boolean isReading = true;
@@ -580,6 +586,9 @@ public final class RocksStore implements Store {
     @Override
     public void close() {
       moment.close();
+      if (drops.get() != dropsBefore && reclaim.pieces() != piecesBefore) {
+        releases.incrementAndGet();
+      }
       idle();
     }
   }

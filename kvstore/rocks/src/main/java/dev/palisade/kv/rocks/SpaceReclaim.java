@@ -7,10 +7,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -38,6 +41,7 @@ final class SpaceReclaim {
   private final TableFiles files;
   private final BlobGarbage garbage;
   private final AtomicBoolean isWished = new AtomicBoolean();
+  private final AtomicLong pieces = new AtomicLong();
 
   /** Whether the pass that is under way is no longer needed. */
   private volatile boolean isCancelled;
@@ -103,9 +107,7 @@ final class SpaceReclaim {
         stuck(needed, free);
         return;
       }
-      byte[] first = from.length == 0 ? null : from;
-      // RocksDB first flushes its own memtable, which must not hold a part of a batch.
-      files.between(() -> db.compactRange(first, last));
+      rewrite(all, from, last);
       next = last == null ? null : Arrays.copyOf(last, last.length + 1);
       wasStuck = false;
       isCollecting = true;
@@ -121,6 +123,38 @@ final class SpaceReclaim {
       isCollecting = hasBatch || (!hadNoBatch && garbage.isWorthIt(BlobGarbage.Need.URGENT));
       hadNoBatch = !hasBatch;
     }
+  }
+
+  private void rewrite(List<LiveFileMetaData> all, byte[] from, byte @Nullable [] last)
+      throws RocksDBException {
+    pieces.incrementAndGet();
+    int deepest = deepestLevel(all);
+    // The deepest level has deletions only where a reader has kept the deleted rows through a
+    // merge.
+    boolean wasHeld =
+        all.stream()
+            .anyMatch(
+                file ->
+                    file.level() == deepest
+                        && file.numDeletions() > 0
+                        && overlaps(file, from, last));
+    byte[] first = from.length == 0 ? null : from;
+    try (CompactRangeOptions options = new CompactRangeOptions()) {
+      if (wasHeld) {
+        options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+      }
+      // RocksDB first flushes its own memtable, which must not hold a part of a batch.
+      files.between(() -> db.compactRange(db.getDefaultColumnFamily(), first, last, options));
+    }
+  }
+
+  /** How many pieces it has begun to rewrite. */
+  long pieces() {
+    return pieces.get();
+  }
+
+  private static int deepestLevel(List<LiveFileMetaData> all) {
+    return all.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
   }
 
   /** The snapshot after this round may free enough; if it does not, the pass ends. */
@@ -141,7 +175,7 @@ final class SpaceReclaim {
 
   /** The last key of the next file in the deepest level; null for the last piece. */
   private static byte @Nullable [] endOfPiece(List<LiveFileMetaData> all, byte[] from) {
-    int deepest = all.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
+    int deepest = deepestLevel(all);
     return all.stream()
         .filter(file -> file.level() == deepest && deepest > 0)
         .map(LiveFileMetaData::largestKey)

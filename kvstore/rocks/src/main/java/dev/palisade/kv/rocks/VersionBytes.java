@@ -18,10 +18,13 @@ final class VersionBytes {
   /** Alerts divide by sizes, so an empty store has one too. */
   private static final long EMPTY_BYTES = 4_096;
 
-  /**
-   * A key is in at most four rows. Without this bound, tiny ones would compress to nearly nothing.
-   */
+  /** A key is in at most four rows. */
   private static final int MOST_FILE_BYTES_PER_BYTE = 5;
+
+  /**
+   * Tiny versions compress to nearly nothing. In etcd, each takes more than its rows count here.
+   */
+  private static final int LEAST_ROW_BYTES = 16;
 
   private VersionBytes() {}
 
@@ -33,7 +36,9 @@ final class VersionBytes {
     // Blob files also have headers and the lists of changes. Both grow with the rows in the tables,
     // so a sum would count each key several times.
     long versions = Math.max(tables, blobs - Math.min(blobs / 4, 3 * tables));
-    return EMPTY_BYTES + Math.max(versions, fileBytes / MOST_FILE_BYTES_PER_BYTE);
+    long rows = db.getLongProperty("rocksdb.estimate-num-keys");
+    long least = Math.max(rows * LEAST_ROW_BYTES, fileBytes / MOST_FILE_BYTES_PER_BYTE);
+    return EMPTY_BYTES + Math.min(fileBytes, Math.max(versions, least));
   }
 
   private static long inTables(RocksDB db) {

@@ -3,16 +3,22 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.palisade.kv.state.RestorableStateMachine;
+import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Layout;
 import dev.palisade.kv.state.store.StateDamagedException;
 import dev.palisade.kv.state.store.StateStorage;
 import dev.palisade.raft.EntryId;
 import dev.palisade.raft.Membership;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.Snapshot;
+import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.spi.SnapshotStore.Part;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,6 +27,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RocksStateTest {
   @TempDir Path temporary;
+
+  @Test
+  void theCheckOfAllRowsFindsDamageWithoutANewEntry(@TempDir Path idle) throws IOException {
+    try (RocksState kept =
+        RocksState.open(idle, StoreSizes.STANDARD, _ -> {}, Duration.ZERO, Jobs.withoutNode())) {
+      Entries.put(new RestorableStateMachine(kept), 2);
+      kept.take(Entries.INITIAL);
+      Batch loss = new Batch();
+      loss.delete(Layout.key(Layout.LATEST, "key-1".getBytes(StandardCharsets.UTF_8)));
+      kept.store().write(loss);
+
+      assertThat(kept.isCheckDue()).isTrue();
+      assertThatThrownBy(() -> kept.take(Entries.INITIAL))
+          .isInstanceOf(StateDamagedException.class);
+    }
+  }
 
   @Test
   void aSnapshotHoldsTheStateAndTheMembershipInForceThere() throws Exception {

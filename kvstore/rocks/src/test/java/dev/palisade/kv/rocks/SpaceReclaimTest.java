@@ -3,6 +3,8 @@ package dev.palisade.kv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.palisade.kv.state.store.Batch;
+import dev.palisade.kv.state.store.Layout;
+import dev.palisade.kv.state.store.Store;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +80,28 @@ class SpaceReclaimTest {
     reclaimWith(5 * partBytes);
 
     assertThat(store.figures().fileBytes()).isBetween(4 * partBytes, 5 * partBytes - 1);
+  }
+
+  @Test
+  void aReaderThatKeptDroppedVersionsThroughAPassCausesAnother() throws RocksDBException {
+    byte[] version = {Layout.HISTORY, 1};
+    Batch put = new Batch();
+    put.put(version, value(1));
+    store.write(put);
+    long drops;
+    try (Store _ = store.snapshot()) {
+      Batch drop = new Batch();
+      drop.delete(version);
+      store.write(drop);
+      store.flush();
+      reclaimWith(Long.MAX_VALUE);
+      assertThat(store.figures().fileBytes()).isGreaterThan(2 * VALUE_BYTES);
+      drops = store.size(0).drops();
+    }
+
+    assertThat(store.size(0).drops()).isNotEqualTo(drops);
+    reclaimWith(Long.MAX_VALUE);
+    assertThat(store.figures().fileBytes()).isLessThan(2 * VALUE_BYTES);
   }
 
   private void reclaimWith(long freeBytes) throws RocksDBException {

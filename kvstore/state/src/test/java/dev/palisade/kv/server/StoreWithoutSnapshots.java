@@ -8,7 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** A store without snapshots, which is never replaced. */
-public record StoreWithoutSnapshots(Store store) implements StateStorage {
+public record StoreWithoutSnapshots(Store store, boolean isCheckDue) implements StateStorage {
+  public StoreWithoutSnapshots(Store store) {
+    this(store, false);
+  }
+
   @Override
   public Store restore(Snapshot snapshot) throws IOException {
     throw new IOException("this store keeps no snapshots; none exists at " + snapshot.index());

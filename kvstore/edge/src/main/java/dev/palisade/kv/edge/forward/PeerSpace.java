@@ -8,10 +8,12 @@ import dev.palisade.raft.FeatureLevel;
 import dev.palisade.raft.NodeId;
 import dev.palisade.raft.core.Status;
 import dev.palisade.raft.replica.Replica;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +30,20 @@ public final class PeerSpace {
   /** A transfer that fails pauses all writes, and followers of older releases send no notices. */
   private static final int HAND_OVER_EVERY_LOOKS = 120;
 
+  /** A follower that lacks entries and has stored none for so long is no part of a majority. */
+  private static final int STALLED_LOOKS = 30;
+
   private record Notice(Level level, long atLook) {}
+
+  private record Progress(long matchIndex, long atLook) {}
 
   private final Replica<?> replica;
   private final Space space;
   private final Peers peers;
-  private final Map<NodeId, Notice> notices = new HashMap<>();
+  private final Map<NodeId, Notice> notices = new TreeMap<>();
   private long looks;
   private long handOverAtLook = NOTICE_LOOKS;
-  private long committedBefore;
+  private Map<NodeId, Progress> progress = Map.of();
   private Level told = Level.ENOUGH;
 
   public PeerSpace(Replica<?> replica, Space space, Peers peers) {
@@ -54,31 +61,64 @@ public final class PeerSpace {
     if (status.leader() instanceof NodeId leader && !leader.equals(replica.self())) {
       tell(leader, own);
     }
-    List<NodeId> voters = replica.membership().voters();
-    List<NodeId> keepingUp =
-        status.peers().stream()
-            .filter(peer -> voters.contains(peer.node()) && peer.matchIndex() >= committedBefore)
-            .map(Status.Peer::node)
-            .sorted(Comparator.comparing(this::levelOf))
-            .toList();
-    committedBefore = status.commitIndex();
-    Level ofMajority =
-        Stream.concat(Stream.of(own), keepingUp.stream().map(this::levelOf))
-            .sorted()
-            .skip(voters.size() / 2)
-            .findFirst()
-            .orElse(own);
+    List<NodeId> storing = storingVoters(status);
+    Level ofMajority = ofMajority(own, storing);
     space.observeMajority(ofMajority.isWorseThan(own) ? ofMajority : Level.ENOUGH);
 
-    if (!own.isFull() || !own.isWorseThan(ofMajority) || ofMajority == Level.RECLAIMING) {
+    // Another leader may reach the voters that this one does not.
+    if (storing.isEmpty()
+        || !isBetter(levelOf(storing.getFirst()), own)
+        || !isBetter(ofMajority(own, progress.keySet()), own)) {
       handOverAtLook = Math.max(handOverAtLook, looks + NOTICE_LOOKS);
     }
     if (looks < handOverAtLook) {
       return null;
     }
     handOverAtLook = looks + HAND_OVER_EVERY_LOOKS;
-    replica.transfer(keepingUp.getFirst(), (_, _) -> {});
-    return keepingUp.getFirst();
+    replica.transfer(storing.getFirst(), (_, _) -> {});
+    return storing.getFirst();
+  }
+
+  /**
+   * The other voters that store this leader's entries, however slowly; the best successor first.
+   */
+  private List<NodeId> storingVoters(Status status) {
+    Map<NodeId, Progress> before = progress;
+    progress = new TreeMap<>();
+    List<Status.Peer> storing = new ArrayList<>();
+    for (Status.Peer peer : status.peers()) {
+      if (!replica.membership().voters().contains(peer.node())) {
+        continue;
+      }
+      Progress last = before.get(peer.node());
+      if (last == null
+          || peer.matchIndex() != last.matchIndex()
+          || peer.matchIndex() >= status.commitIndex()) {
+        last = new Progress(peer.matchIndex(), looks);
+      }
+      progress.put(peer.node(), last);
+      if (looks - last.atLook() < STALLED_LOOKS) {
+        storing.add(peer);
+      }
+    }
+    return storing.stream()
+        .sorted(Comparator.comparingLong(Status.Peer::matchIndex).reversed())
+        .map(Status.Peer::node)
+        .sorted(Comparator.comparing(this::levelOf))
+        .toList();
+  }
+
+  private Level ofMajority(Level own, Collection<NodeId> others) {
+    return Stream.concat(Stream.of(own), others.stream().map(this::levelOf))
+        .sorted()
+        .skip(replica.membership().voters().size() / 2)
+        .findFirst()
+        .orElse(own);
+  }
+
+  /** A node that reclaims may turn out to be just as full. */
+  private static boolean isBetter(Level other, Level own) {
+    return own.isFull() && own.isWorseThan(other) && other != Level.RECLAIMING;
   }
 
   private Level levelOf(NodeId peer) {

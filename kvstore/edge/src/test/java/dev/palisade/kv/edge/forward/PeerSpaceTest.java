@@ -37,7 +37,9 @@ class PeerSpaceTest {
     look(2, first);
     second.isUp = false;
     assertThat(put().hasPut()).isTrue();
-    look(2, first);
+    look(10, first);
+    assertThat(put().hasPut()).as("it may be merely slow").isTrue();
+    look(21, first);
     assertThat(put().getError().getOverloaded().getDiskFull()).isTrue();
 
     cluster.copies = _ -> 0;

@@ -88,7 +88,10 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
     new EtcdCall<>(node, observer).answer(status.build());
   }
 
-  /** An alarm is a measurement here, so no call changes it. */
+  /**
+   * An alarm is a measurement here, so no call changes it. To disarm it succeeds, as it does in an
+   * etcd that is still full.
+   */
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
     EtcdCall<AlarmResponse> call = new EtcdCall<>(node, observer);
@@ -100,8 +103,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
               .setMemberID(node.memberId().getAsLong())
               .setAlarm(AlarmType.NOSPACE));
     }
-    if (request.getAction() == AlarmAction.GET
-        || (request.getAction() == AlarmAction.DEACTIVATE && !isRaised)) {
+    if (request.getAction() == AlarmAction.GET || request.getAction() == AlarmAction.DEACTIVATE) {
       call.answer(alarms.build());
     } else {
       call.fail(
@@ -115,11 +117,7 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
   /** Unlike in etcd, the node serves meanwhile. */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
-    EtcdCall<DefragmentResponse> call = new EtcdCall<>(node, observer);
-    storage
-        .reclaim()
-        .accept(
-            () -> call.answer(DefragmentResponse.newBuilder().setHeader(node.header()).build()));
+    new Defragmentation(node, storage.reclaim(), new EtcdCall<>(node, observer)).run();
   }
 
   @Override
