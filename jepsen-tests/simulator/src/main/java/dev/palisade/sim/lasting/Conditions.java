@@ -72,7 +72,7 @@ public record Conditions(
     DISKS_FULL
   }
 
-  /** Fixed timeouts are an operator's promise of short, sound links and of free processors. */
+  /** Fixed timeouts are an operator's promise of sound links and of free processors. */
   public static Conditions draw(long seed, ServerSettings settings) {
     Rng rng = Rng.of(seed, "conditions");
     boolean adapts = settings.timeouts().adapt() && settings.runsDetectors();
@@ -83,7 +83,7 @@ public record Conditions(
         disks,
         Slow.draw(rng, 0.15, List.of(2, 10, adapts ? 40 : 10)),
         rng.chance(0.08) && adapts,
-        rng.chance(0.25) ? rng.pick(List.of(50, adapts ? 400 : 50)) * MILLI : 0,
+        rng.chance(0.25) ? rng.pick(List.of(50, 400)) * MILLI : 0,
         rng.chance(0.1) && adapts ? 0.1 : 0,
         rng.chance(0.5)
             ? Minority.AS_IT_IS
