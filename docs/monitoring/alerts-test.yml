@@ -93,10 +93,8 @@ tests:
         values: '0+2000x60'
       - series: 'palisade_raft_applied_index{job="palisade-etcd",instance="n3"}'
         values: '0+500x60'
-      - series: 'palisade_disk_free_bytes{job="palisade-etcd",instance="n3"}'
-        values: '5x60'
-      - series: 'palisade_disk_size_bytes{job="palisade-etcd",instance="n3"}'
-        values: '100x60'
+      - series: 'palisade_saturation_ratio{job="palisade-etcd",instance="n3",resource="disk"}'
+        values: '0.95x60'
       - series: 'palisade_state_differences_total{job="palisade-etcd",instance="n3"}'
         values: '0x40 1x20'
     promql_expr_test:

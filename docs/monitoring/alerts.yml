@@ -70,13 +70,13 @@ groups:
           description: "Afterwards nobody can connect to this node. Replace it with palisade certs rotate, or as your CA does it; the node needs no restart."
 
       - alert: PalisadeDiskAlmostFull
-        expr: palisade_disk_free_bytes / palisade_disk_size_bytes < 0.2
+        expr: palisade_saturation_ratio{resource="disk"} >= 0.8
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "the disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
-          description: "At 15 % the leader refuses new data, and a node whose log cannot be written stops. Delete keys and compact, free some space, or replace the node with one that has a larger disk."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its room on the disk or in max-state-bytes"
+          description: "At 100 % the leader refuses new data, and a node whose log cannot be written stops. Delete keys and compact, free some space, or replace the node with one that has a larger disk."
 
       - alert: PalisadeWritesStopped
         expr: palisade_store_write_stopped == 1
