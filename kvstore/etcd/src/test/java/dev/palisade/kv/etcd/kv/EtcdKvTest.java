@@ -176,6 +176,25 @@ class EtcdKvTest {
     assertThat(refusalOf(txn(op(get("compact").setRevision(-1))))).isEqualTo(COMPACTED);
   }
 
+  @Test
+  void aPhysicalCompactionWaitsUntilTheVersionsAreDropped() {
+    long revision = 0;
+    for (int i = 0; i < 100; i++) {
+      revision = write("k".repeat(4_000), "v");
+    }
+    var compaction =
+        KVGrpc.newFutureStub(node.channel())
+            .compact(
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+
+    node.letSync(false);
+    node.pass(50_000);
+    assertThat(compaction.isDone()).isFalse();
+    node.letSync(true);
+
+    assertThat(node.resultOf(compaction).getHeader().getRevision()).isEqualTo(revision);
+  }
+
   private void compact(long revision) {
     kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
   }
