@@ -103,7 +103,7 @@ public final class TestMachine {
     return outcome;
   }
 
-  /** All in one batch, unless the machine stops early. */
+  /** All in one batch. */
   public List<Outcome> runTogether(Command... commands) {
     List<Entry> entries = new ArrayList<>();
     long index = machine.appliedIndex();
@@ -111,10 +111,7 @@ public final class TestMachine {
       index++;
       entries.add(entry(index, 1_000 * index, new Request(null, command)));
     }
-    List<Outcome> outcomes = new ArrayList<>();
-    while (outcomes.size() < entries.size()) {
-      outcomes.addAll(machine.apply(entries.subList(outcomes.size(), entries.size())));
-    }
+    List<Outcome> outcomes = machine.apply(entries);
     assertThat(machine.stateHash()).isEqualTo(machine.recomputeHash());
     return outcomes;
   }

@@ -33,9 +33,11 @@ class SlowWorkTest {
     grant.result();
     cluster.pass(1_500);
     letSync(false);
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < 1_000; i++) {
       call("revoke_lease {lease: 8}");
     }
+    cluster.settle();
+    assertThat(leader.edge.figures().waiting()).isPositive();
 
     Call renewal = call(RENEWAL);
     cluster.pass(20);

@@ -21,6 +21,8 @@ import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.Store;
 import dev.palisade.kv.state.store.TableCensus;
 import dev.palisade.raft.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -110,7 +112,11 @@ class WideDeletionsTest {
       assertThat(expected).doesNotHaveAnyElementsOfTypes(Outcome.Invalid.class);
       expected.forEach(outcome -> kinds.add(outcome.getClass()));
 
-      assertThat(inPieces.runTogether(batch))
+      List<Outcome> found = new ArrayList<>();
+      while (found.size() < batch.length) { // Long work ends a batch.
+        found.addAll(inPieces.runTogether(Arrays.copyOfRange(batch, found.size(), batch.length)));
+      }
+      assertThat(found)
           .map(Descriptions::of)
           .isEqualTo(expected.stream().map(Descriptions::of).toList());
       assertThat(inPieces.machine.stateHash()).isEqualTo(kv.machine.stateHash());
