@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +39,10 @@ public final class PeerSpace {
   private final Replica<?> replica;
   private final Space space;
   private final Peers peers;
-  private final Map<NodeId, Notice> notices = new TreeMap<>();
+  private final TreeMap<NodeId, Notice> notices = new TreeMap<>();
   private long looks;
   private long handOverAtLook = NOTICE_LOOKS;
-  private Map<NodeId, Progress> progress = Map.of();
+  private TreeMap<NodeId, Progress> progress = new TreeMap<>();
   private Level told = Level.ENOUGH;
 
   public PeerSpace(Replica<?> replica, Space space, Peers peers) {
@@ -83,7 +82,7 @@ public final class PeerSpace {
    * The other voters that store this leader's entries, however slowly; the best successor first.
    */
   private List<NodeId> storingVoters(Status status) {
-    Map<NodeId, Progress> before = progress;
+    TreeMap<NodeId, Progress> before = progress;
     progress = new TreeMap<>();
     List<Status.Peer> storing = new ArrayList<>();
     for (Status.Peer peer : status.peers()) {
