@@ -27,7 +27,8 @@ final class Voting {
    *
    * <p>A replica stays silent while it {@link ReplicaState#awaitsSyncs awaits syncs}, so that no
    * new election overtakes a slow one. If its disk hangs, it blocks nobody: it could not vote
-   * anyway.
+   * anyway. With short syncs it still refuses, because its term keeps the candidate from splitting
+   * the votes. On slow disks, that term would cost the candidate a sync before its vote.
    */
   void answer(NodeId candidate, Message.PreVote request, boolean hearsLeader) {
     Membership membership = state.membership();
@@ -43,11 +44,16 @@ final class Voting {
     if (!hearsLeader && !request.lastEntry().isAtLeastAsUpToDateAs(state.log().last())) {
       state.blocksCandidate(true);
     }
-    if (!hearsLeader && state.awaitsSyncs()) {
+    if (!hearsLeader && state.awaitsSyncs() && (granted || !hasShortSyncs())) {
       return;
     }
     long term = granted ? request.term() : state.term();
     state.send(candidate, new Message.PreVoteReply(term, granted));
+  }
+
+  private boolean hasShortSyncs() {
+    long nanos = state.durability().usualSyncNanos();
+    return nanos > 0 && nanos <= state.config().timeouts().heartbeatNanos();
   }
 
   /** Answers a vote request of the current term. Returns whether it voted just now. */

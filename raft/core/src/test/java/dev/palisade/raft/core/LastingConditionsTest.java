@@ -2,6 +2,7 @@ package dev.palisade.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.palisade.raft.EntryId;
 import dev.palisade.raft.NodeId;
 import java.util.Arrays;
 import java.util.stream.LongStream;
@@ -118,6 +119,30 @@ class LastingConditionsTest {
     cluster.until(() -> cluster.first(Effect.RoleName.PRE_CANDIDATE) >= 0);
     cluster.syncMillis[cluster.first(Effect.RoleName.PRE_CANDIDATE)] = TimedCluster.HANGS;
     assertThat(cluster.write()).isLessThan(310);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, FOLLOWER", "3000, PRE_CANDIDATE"})
+  void aCandidateThatSyncsItsVoteStopsARivalOnlyIfSyncsAreShort(long sync, Effect.RoleName role) {
+    TimedCluster cluster = new TimedCluster(1, CoreConfig.Timeouts.DEFAULT, sync, sync, sync);
+    cluster.write();
+    int leader = cluster.leader();
+    long term = cluster.status(leader).term();
+    int candidate = (leader + 1) % 3;
+    int rival = (leader + 2) % 3;
+    cluster.freeze(leader);
+    cluster.isCut = (_, _) -> true;
+    cluster.run(3 * sync + 600);
+    cluster.isCut = (from, _) -> from == rival;
+
+    NodeId rivalId = new NodeId(rival + 1);
+    cluster.step(candidate, new Event.Received(rivalId, new Message.PreVoteReply(term + 1, true)));
+    cluster.step(
+        candidate, new Event.Received(rivalId, new Message.PreVote(term + 1, EntryId.ZERO)));
+    cluster.run(2);
+
+    assertThat(cluster.status(candidate).role()).isEqualTo(Effect.RoleName.CANDIDATE);
+    assertThat(cluster.status(rival).role()).isEqualTo(role);
   }
 
   @ParameterizedTest

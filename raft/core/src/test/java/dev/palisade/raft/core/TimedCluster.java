@@ -64,6 +64,10 @@ final class TimedCluster {
     return -1;
   }
 
+  Status status(int node) {
+    return replicas.get(node).status();
+  }
+
   int leader() {
     return first(Effect.RoleName.LEADER);
   }
