@@ -12,7 +12,9 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Comparator;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 
@@ -33,11 +35,21 @@ public final class HandshakeQueue {
   /** So many connections may have sent more before the end of their handshakes. */
   static final int MOST_LARGE = 256;
 
+  /** Of all unfinished handshakes. What TLS has parsed can take thirty times as much heap. */
+  static final int MOST_PARSED_BYTES = 4 << 20;
+
   private final Executor thread;
 
   /** The next step of each connection that waits, the most urgent first. */
   private final ConcurrentSkipListMap<Long, Runnable> steps = new ConcurrentSkipListMap<>();
 
+  /** Unfinished handshakes with a computed step, the largest first. */
+  private final TreeSet<Handshake> parsed =
+      new TreeSet<>(
+          Comparator.<Handshake>comparingLong(each -> -each.parsedBytes)
+              .thenComparingLong(each -> each.number));
+
+  private long allParsedBytes;
   private long arrivals;
   private int large;
 
@@ -73,6 +85,7 @@ public final class HandshakeQueue {
     private final Executor gate;
     private long rank;
     private long receivedBytes;
+    private long parsedBytes;
     private boolean isOver;
 
     Handshake(Channel channel, Executor gate) {
@@ -97,9 +110,28 @@ public final class HandshakeQueue {
           rank,
           () -> {
             step.run();
-            channel.eventLoop().execute(() -> addTasks(-1));
+            channel.eventLoop().execute(this::computed);
           });
       thread.execute(HandshakeQueue.this::drain);
+    }
+
+    private void computed() {
+      addTasks(-1);
+      countParsed(isOver ? 0 : receivedBytes);
+      while (allParsedBytes > MOST_PARSED_BYTES) {
+        Handshake largest = parsed.first();
+        largest.countParsed(0);
+        Internals.abort(largest.channel);
+      }
+    }
+
+    private void countParsed(long bytes) {
+      parsed.remove(this);
+      allParsedBytes += bytes - parsedBytes;
+      parsedBytes = bytes;
+      if (bytes > 0) {
+        parsed.add(this);
+      }
     }
 
     private void addTasks(int change) {
@@ -143,6 +175,7 @@ public final class HandshakeQueue {
     void end() {
       isOver = true;
       steps.remove(rank);
+      countParsed(0);
       large -= isLarge() ? 1 : 0;
       if (channel.isOpen()) {
         channel.pipeline().remove(this);

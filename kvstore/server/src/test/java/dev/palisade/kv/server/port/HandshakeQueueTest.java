@@ -20,6 +20,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.FixedLengthFrameDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -38,6 +39,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLParameters;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -169,12 +171,42 @@ class HandshakeQueueTest {
         .isLessThan(HandshakeQueue.USUAL_BYTES + (64 << 10));
   }
 
-  /** Each client sends one byte after its handshake. */
+  @Test
+  void unfinishedHandshakesCannotFillTheMemoryAndTheLargestEndFirst() {
+    int fitting = HandshakeQueue.MOST_PARSED_BYTES / (120 * 256);
+    List<Channel> crowd = connect(1);
+    crowd.addAll(connect(fitting + 1, 120));
+    await(() -> tasks.size() == crowd.size());
+    crowd.forEach(each -> each.pipeline().addFirst(new FixedLengthFrameDecoder(1 << 20))); // Deaf.
+
+    computeUntilServed(0);
+    loop.submit(() -> {}).syncUninterruptibly();
+    loop.submit(() -> {}).syncUninterruptibly(); // For the tasks that those before have added.
+
+    assertThat(connections.count()).isBetween(fitting - 10, fitting + 1);
+    connect(1);
+    computeUntilServed(1);
+    assertThat(crowd.getFirst().isOpen()).isTrue();
+  }
+
   private List<Channel> connect(int count) {
+    return connect(count, 0);
+  }
+
+  /**
+   * Each client sends one byte after its handshake.
+   *
+   * @param longNames so many names of protocols add 256 bytes each to its hello
+   */
+  private List<Channel> connect(int count, int longNames) {
+    String[] protocols = ("h2" + (" " + "x".repeat(255)).repeat(longNames)).split(" ", -1);
     List<Channel> clients = new ArrayList<>();
     while (clients.size() < count) {
       SslHandler tls = ofClients.newHandler(ByteBufAllocator.DEFAULT, "127.0.0.1", 0);
       tls.setHandshakeTimeoutMillis(0);
+      SSLParameters parameters = tls.engine().getSSLParameters();
+      parameters.setApplicationProtocols(protocols);
+      tls.engine().setSSLParameters(parameters);
       Bootstrap client = new Bootstrap().group(loop).channel(NioSocketChannel.class).handler(tls);
       clients.add(client.connect(port.localAddress()).syncUninterruptibly().channel());
       clients.getLast().writeAndFlush(Unpooled.wrappedBuffer(new byte[1]));
