@@ -24,7 +24,7 @@ final class LinkAttempts {
    */
   static final long GREETING_MILLIS = 8_000;
 
-  private static final long MAX_GREETING_MILLIS = 64_000;
+  private static final long MAX_GREETING_MILLIS = 32_000;
 
   private final long firstGreetingMillis;
 

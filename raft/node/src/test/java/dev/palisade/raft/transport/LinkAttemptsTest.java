@@ -22,7 +22,7 @@ class LinkAttemptsTest {
   @Test
   void aSlowPeerGetsMoreTimeForItsGreetingWithEachAttempt() {
     LinkAttempts attempts = new LinkAttempts(LinkAttempts.GREETING_MILLIS);
-    for (long seconds : new long[] {8, 16, 32, 64, 64}) {
+    for (long seconds : new long[] {8, 16, 32, 32}) {
       assertThat(attempts.greetingMillis()).isEqualTo(1_000 * seconds);
       attempts.wasNotGreeted();
     }
