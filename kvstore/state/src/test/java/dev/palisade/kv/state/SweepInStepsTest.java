@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.palisade.kv.state.command.Bounds;
 import dev.palisade.kv.state.command.Command;
 import dev.palisade.kv.state.command.Request;
+import dev.palisade.kv.state.store.Continuation;
 import dev.palisade.kv.state.store.StateSizes;
 import dev.palisade.kv.state.store.TableCensus;
 import dev.palisade.raft.FeatureLevel;
@@ -40,6 +41,22 @@ class SweepInStepsTest {
     assertThat(TableCensus.of(older.store))
         .isEqualTo(TableCensus.of(kv.store))
         .isEqualTo(TableCensus.of(twin.store));
+  }
+
+  @Test
+  void aRestoredStateContinuesItsSweepInStepsBeforeItsClusterHasTheLevel() {
+    TestMachine kv = emptied(FeatureLevel.SWEEP_IN_STEPS, 700, 8, 70);
+    Command compact = new Command.Compact(kv.machine.revision());
+    kv.run(compact);
+
+    kv.machine.forgetMembership();
+    kv.machine.continueIn(Continuation.NEW_EPOCH);
+    kv.atLevel(FeatureLevel.OLDEST).reopen();
+    assertThat(kv.machine.isSweeping()).isTrue();
+    kv.run(compact);
+
+    assertThat(kv.machine.isSweeping()).isFalse();
+    assertThat(kv.machine.recomputeHash()).isEqualTo(kv.machine.stateHash());
   }
 
   @Test

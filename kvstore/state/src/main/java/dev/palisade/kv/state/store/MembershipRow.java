@@ -22,11 +22,9 @@ public final class MembershipRow {
     if (inherited != null) {
       RowDamage.requireLength("the inherited feature level", inherited, 1);
       // 0.2.0 may have recovered this state from a newer log, without the rules of that log.
-      boolean isNewest = StateFormat.of(store).orElse(0) == StateFormat.NEWEST;
+      boolean isNewer = StateFormat.of(store).orElse(0) >= StateFormat.ONE_HISTORY;
       inheritedLevel =
-          isNewest || inherited[0] < FeatureLevel.ONE_HISTORY
-              ? inherited[0]
-              : FeatureLevel.ANY_NODE;
+          isNewer || inherited[0] < FeatureLevel.ONE_HISTORY ? inherited[0] : FeatureLevel.ANY_NODE;
     }
     set(store.get(Layout.MEMBERSHIP_KEY));
   }
@@ -84,7 +82,11 @@ public final class MembershipRow {
   /** Older versions check the format of a backup, but not its level. */
   private void writeFormat(Batch batch) {
     if (featureLevel >= FeatureLevel.ONE_HISTORY) {
-      batch.put(Layout.FORMAT_KEY, Layout.formatRow(StateFormat.NEWEST));
+      int format =
+          featureLevel >= FeatureLevel.SWEEP_IN_STEPS
+              ? StateFormat.NEWEST
+              : StateFormat.ONE_HISTORY;
+      batch.put(Layout.FORMAT_KEY, Layout.formatRow(format));
     }
   }
 

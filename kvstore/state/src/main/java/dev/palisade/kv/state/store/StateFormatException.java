@@ -14,7 +14,7 @@ public final class StateFormatException extends IllegalStateException {
     super(
         String.format(
             Locale.ROOT,
-            "the store holds a state of format %s, but this program reads format %d or %d; %s",
+            "the store holds a state of format %s, but this program reads format %d to %d; %s",
             Integer.toUnsignedString(format),
             Layout.FORMAT_VERSION,
             StateFormat.NEWEST,

@@ -49,6 +49,8 @@ class RevisionJumpTest {
     assertThat(StateFormat.of(state.store)).hasValue(11);
 
     assertThat(StateFormat.of(state.atLevel(FeatureLevel.ONE_HISTORY).store)).hasValue(12);
+    assertThat(StateFormat.of(state.atLevel(FeatureLevel.TRAILING_SLASH).store)).hasValue(12);
+    assertThat(StateFormat.of(state.atLevel(FeatureLevel.SWEEP_IN_STEPS).store)).hasValue(13);
   }
 
   @Test
