@@ -40,7 +40,6 @@ public final class Translation {
     settings.setDefault(ConfigKey.ETCD_SNAPSHOT_FORMAT, "etcd");
     settings.setDefault(ConfigKey.ETCD_PAGES, "all");
     settings.setDefault(ConfigKey.AWAIT_FIRST_LEADER, true);
-    settings.setDefault(ConfigKey.CUT_HISTORY, false);
   }
 
   /** What the bootstrap needs to find the node's cluster. */

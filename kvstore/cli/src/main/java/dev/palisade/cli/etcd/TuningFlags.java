@@ -56,6 +56,7 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
 
   /** etcd compacts in rounds. A node always keeps what etcd has just before a round. */
   private void history(FlagValue retention) {
+    settings.setDefault(ConfigKey.CUT_HISTORY, false);
     boolean isCount = retention.text().matches("\\d{1,12}");
     if (given
         .get("auto-compaction-mode", "periodic")

@@ -46,7 +46,9 @@ class TranslationTest {
           --max-request-bytes=33554432 --max-txn-ops=1 | max-request-bytes=10485760 max-txn-ops=128
           --pre-vote --debug=F --log-level fatal --log-format=json | log-level=error log-format=json
           --heartbeat-interval=200 | election-timeout-millis=1000 heartbeat-millis=200
-          --quota-backend-bytes -1 | max-state-bytes=0 etcd-quota=false cut-history=false
+          --quota-backend-bytes -1 | max-state-bytes=0 etcd-quota=false cut-history=true
+          --auto-compaction-retention=1 | cut-history=false
+          PALISADE_CUT_HISTORY=true --auto-compaction-retention=1 | cut-history=true
           --quota-backend-bytes 9000 | max-state-bytes=9000 etcd-quota=true
           PALISADE_MAX_STATE_BYTES=9000 | max-state-bytes=9000 etcd-quota=false
           --auto-compaction-retention=0 | keep-revisions=0

@@ -7,6 +7,7 @@ import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.FenceKeys;
 import dev.palisade.kv.etcd.call.LongMessageCall;
 import dev.palisade.kv.etcd.call.PieceSink;
+import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -32,6 +33,7 @@ final class DirectCall<Q, R> extends ClientCall<Q, R> {
   private final OneEtcdNode node;
   private final Connection connection;
   private final MethodDescriptor<Q, R> method;
+  private final CallOptions options;
   private final boolean isBlocking;
   private final Served<?, ?> served;
   private final Queue<ByteString> unread = new ArrayDeque<>();
@@ -42,14 +44,15 @@ final class DirectCall<Q, R> extends ClientCall<Q, R> {
   private boolean isOver;
 
   DirectCall(
-      OneEtcdNode node, Connection connection, MethodDescriptor<Q, R> method, boolean isBlocking) {
+      OneEtcdNode node, Connection connection, MethodDescriptor<Q, R> method, CallOptions options) {
+    isBlocking = options.getExecutor() != null; // Only a blocking stub brings an executor.
     if (isBlocking && method.getType() != MethodDescriptor.MethodType.UNARY) {
       throw new IllegalArgumentException("a blocking stream would stop the node; use EtcdAnswers");
     }
     this.node = node;
     this.connection = connection;
     this.method = method;
-    this.isBlocking = isBlocking;
+    this.options = options;
     served = new Served<>(node.method(method.getFullMethodName()));
   }
 
@@ -123,7 +126,7 @@ final class DirectCall<Q, R> extends ClientCall<Q, R> {
         token == null ? Proof.NOTHING : new Proof.Token(TestUsers.digestOf(token)),
         "true".equals(header(headers, "hasleader")),
         Stream.ofNullable(header(headers, FenceKeys.HEADER)).toList(),
-        null);
+        options.getDeadline());
   }
 
   private static String header(Metadata headers, String name) {

@@ -101,9 +101,7 @@ public final class OneEtcdNode implements Scheduler {
     return new Channel() {
       @Override
       public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        // Only a blocking stub brings an executor.
-        return new DirectCall<>(
-            OneEtcdNode.this, connection, method, options.getExecutor() != null);
+        return new DirectCall<>(OneEtcdNode.this, connection, method, options);
       }
 
       @Override

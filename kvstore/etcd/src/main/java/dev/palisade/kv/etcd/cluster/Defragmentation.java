@@ -10,6 +10,7 @@ import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.proto.kv.RangeRequest;
 import dev.palisade.proto.kv.WholeRange;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -27,10 +28,26 @@ record Defragmentation(
   private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
   void run() {
+    answerInTime();
     // Only after a pass is this node up to date, and known to be full.
     dropNewestOr(
         false,
         () -> reclaim.accept(() -> dropNewestOr(EtcdMaintenance.isFull(node), this::answer)));
+  }
+
+  /** A routine call must not fail because the store is large. The pass continues without it. */
+  private void answerInTime() {
+    long millis = call.caller().timeoutMillis();
+    if (millis > 0) {
+      Runnable unlessFull =
+          () -> {
+            if (!EtcdMaintenance.isFull(node)) {
+              answer();
+            }
+          };
+      call.whenOver(
+          node.clients().schedule(unlessFull, millis * 4 / 5, TimeUnit.MILLISECONDS)::cancel);
+    }
   }
 
   private void dropNewestOr(boolean isFull, Runnable otherwise) {

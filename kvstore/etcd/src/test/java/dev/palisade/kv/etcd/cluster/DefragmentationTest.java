@@ -17,7 +17,9 @@ import dev.palisade.proto.etcd.KVGrpc;
 import dev.palisade.proto.etcd.MaintenanceGrpc;
 import dev.palisade.proto.etcd.PutRequest;
 import dev.palisade.proto.etcd.RangeRequest;
+import io.grpc.Deadline;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,5 +57,35 @@ class DefragmentationTest {
             kv.range(RangeRequest.newBuilder().setKey(copyFromUtf8("b")).setRevision(4).build())
                 .getCount())
         .isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600, true", "1000, false"})
+  void slowWorkIsAnsweredBeforeTheDeadlineUnlessTheStoreIsFull(long usedMib, boolean isAnswered) {
+    kv.put(PutRequest.newBuilder().setKey(copyFromUtf8("a")).build());
+    kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("a")).build());
+    StateBudget size = new StateBudget(usedMib << 20, 1000 << 20, true);
+    node.space().observe(new Space.Measurement(DiskBudget.UNKNOWN, size));
+    kv.compact(CompactionRequest.newBuilder().setRevision(3).build());
+    Deadline.Ticker clock =
+        new Deadline.Ticker() {
+          @Override
+          public long nanoTime() {
+            return node.nowNanos();
+          }
+        };
+    node.letSync(false);
+
+    var answer =
+        MaintenanceGrpc.newFutureStub(node.channel())
+            .withDeadline(Deadline.after(1, TimeUnit.SECONDS, clock))
+            .defragment(DefragmentRequest.getDefaultInstance());
+    node.pass(700);
+    assertThat(answer.isDone()).isFalse();
+    node.pass(200);
+
+    assertThat(answer.isDone()).isEqualTo(isAnswered);
+    node.letSync(true);
+    assertThat(node.resultOf(answer).getHeader().getRevision()).isEqualTo(3);
   }
 }
