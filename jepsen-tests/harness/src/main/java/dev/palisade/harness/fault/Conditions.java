@@ -46,7 +46,7 @@ public final class Conditions {
           SmallDisks::unavailableReason,
           Conditions::fillDisks);
 
-  /** Those of the leader lie far apart, because a store may treat a young leader differently. */
+  /** A young leader may bear a mild fault, so those lie far apart. The worst come last. */
   private static final List<Condition> ALL =
       List.of(
           new Condition(
@@ -84,8 +84,8 @@ public final class Conditions {
               "The leader reaches only one follower.",
               new Impairment.Cut(),
               Conditions::linksToAFollower),
-          syncs(3_000, true),
-          syncs(3_000, false));
+          syncs(3_000, false),
+          syncs(3_000, true));
 
   private Conditions() {}
 
