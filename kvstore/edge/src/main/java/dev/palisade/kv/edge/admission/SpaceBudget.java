@@ -17,7 +17,7 @@ public sealed interface SpaceBudget permits DiskBudget, StateBudget {
   /** A smaller change of the room is noise. */
   long stepBytes();
 
-  /** How near the end of the room is, for warnings: puts stop at 1. */
+  /** How near the end of the room is, for warnings: puts stop near 1. */
   double share();
 
   /** Whether the room is short, and a shorter history could mend that. */

@@ -5,19 +5,19 @@ package dev.palisade.kv.edge.admission;
  *
  * @param limitBytes 0 for none
  * @param isQuota whether it stands for etcd's quota, which must hold at least that much; otherwise
- *     puts take the state to at most that much
+ *     writes take the state to at most that much, and puts leave some of it to locks and leases
  */
 public record StateBudget(long usedBytes, long limitBytes, boolean isQuota) implements SpaceBudget {
   public static final StateBudget NONE = new StateBudget(0, 0, false);
 
   @Override
   public long roomBytes() {
-    return leftBytes() - (isQuota ? 0 : stepBytes());
+    return leftBytes() - (isQuota ? 0 : 4 * stepBytes());
   }
 
   @Override
   public long largestPutBytes() {
-    return leftBytes() + (isQuota ? limitBytes / 20 : 0);
+    return leftBytes() + (isQuota ? limitBytes / 20 : -3 * stepBytes());
   }
 
   private long leftBytes() {
@@ -26,7 +26,7 @@ public record StateBudget(long usedBytes, long limitBytes, boolean isQuota) impl
 
   @Override
   public boolean isExhausted() {
-    return leftBytes() + limitBytes / 10 <= 0;
+    return leftBytes() + (isQuota ? limitBytes / 10 : 0) <= 0;
   }
 
   @Override

@@ -22,6 +22,7 @@ class SpaceTest {
   private static final long MIB = 1 << 20;
   private static final long GIB = 1 << 30;
   private static final long LIMIT = 100_000;
+  private static final long FULL = 97_000;
 
   private final OneNode node = OneNode.leading();
   private final TestClient client = new TestClient(node);
@@ -80,20 +81,21 @@ class SpaceTest {
       assertThat(disk(needed + 200 * MIB, state)).isEqualTo(Level.ENOUGH);
       assertThat((double) state / space.measured().quotaBytes()).isGreaterThan(0.95);
     }
-    assertThat(state(98_000, false)).isEqualTo(Level.ENOUGH);
+    assertThat(state(95_100, false)).isEqualTo(Level.ENOUGH);
     assertThat(space.measured().quotaBytes()).isEqualTo(LIMIT);
   }
 
   @Test
   void aLimitTakesAtMostItsBytesAndAQuotaAtLeast() throws IOException {
-    state(98_000, false);
+    state(95_100, false);
     assertThat(put(3_000)).isEqualTo("full");
     assertThat(client.results.getLast().getError().getMessage())
-        .contains("98 % of the state's limit");
+        .contains("95 % of the state's limit");
     state(99_999, true);
     assertThat(put(3_000)).isEqualTo("done");
 
-    assertThat(state(99_000, false)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(state(96_000, false)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(state(LIMIT, false)).isEqualTo(Level.READ_ONLY);
     assertThat(state(100_000, true)).isEqualTo(Level.NO_NEW_DATA);
     assertThat(state(110_000, true)).isEqualTo(Level.READ_ONLY);
   }
@@ -145,10 +147,10 @@ class SpaceTest {
   @Test
   void aPutWaitsUntilDeadDataIsReclaimed() throws IOException {
     assertThat(put(1)).isEqualTo("done");
-    assertThat(files(LIMIT)).isEqualTo(Level.RECLAIMING);
+    assertThat(files(FULL)).isEqualTo(Level.RECLAIMING);
     assertThat(put(1)).isEqualTo("wait");
     assertThat(space.cutsHistory()).isFalse();
-    assertThat(passLeaves(LIMIT)).isEqualTo(Level.NO_NEW_DATA);
+    assertThat(passLeaves(FULL)).isEqualTo(Level.NO_NEW_DATA);
     assertThat(put(1)).isEqualTo("full");
     assertThat(space.cutsHistory()).isTrue();
 
@@ -157,8 +159,8 @@ class SpaceTest {
     node.settle();
     assertThat(put(1)).isEqualTo("wait");
     drops++;
-    files(LIMIT);
-    assertThat(files(LIMIT)).as("the alarm stays").isEqualTo(Level.NO_NEW_DATA);
+    files(FULL);
+    assertThat(files(FULL)).as("the alarm stays").isEqualTo(Level.NO_NEW_DATA);
     assertThat(put(1)).isEqualTo("wait");
     assertThat(passLeaves(0)).isEqualTo(Level.ENOUGH);
     assertThat(put(1)).isEqualTo("done");
@@ -179,7 +181,7 @@ class SpaceTest {
   void aStoreWithoutDeadDataIsRewrittenOnlyAFewTimes() {
     int passes = 0;
     for (long look = 0; look < 10_000; look++) {
-      files(Math.min(LIMIT, 100 * look));
+      files(Math.min(FULL, 100 * look));
       if (space.plan().begins()) {
         space.plan().ended();
         passes++;
@@ -189,7 +191,7 @@ class SpaceTest {
     assertThat(space.level()).isEqualTo(Level.NO_NEW_DATA);
 
     deadBytes = LIMIT / 2; // A reader has let go of old files.
-    files(LIMIT);
+    files(FULL);
     assertThat(space.plan().begins()).isTrue();
   }
 

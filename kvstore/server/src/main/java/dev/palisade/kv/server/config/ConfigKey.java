@@ -168,7 +168,7 @@ public enum ConfigKey {
   MAX_STATE_BYTES(
       Group.STORAGE,
       number(0, 1L << 50).byDefault(0),
-      "the size that the state may have on disk; the leader refuses puts beyond it; 0 for"
+      "the size that the state may have on disk; the leader refuses puts from 96 % on; 0 for"
           + " no limit but the disk; give all nodes the same"),
   BACKUP_TO(
       Group.BACKUP,

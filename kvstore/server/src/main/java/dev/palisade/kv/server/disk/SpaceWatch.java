@@ -21,7 +21,6 @@ import dev.palisade.raft.replica.Replica;
 import dev.palisade.raft.runtime.RaftNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +44,7 @@ public final class SpaceWatch {
   private boolean isHistoryCutShort;
   private final Supplier<KvStateMachine> machine;
   private final AtomicBoolean hasPassEnded = new AtomicBoolean();
-  private final AtomicInteger demandedPasses = new AtomicInteger();
+  private final DemandedPasses demanded = new DemandedPasses(this::beginDemanded);
 
   /** Completes after a measurement that begins later. */
   private volatile CompletableFuture<@Nullable Void> nextLook = new CompletableFuture<>();
@@ -88,10 +87,12 @@ public final class SpaceWatch {
    * @param then runs once the edge knows the new room; it must not block
    */
   public void reclaimNow(Runnable then) {
-    demandedPasses.incrementAndGet();
+    demanded.add(then);
+  }
+
+  private void beginDemanded(Runnable then) {
     Runnable ended =
         () -> {
-          demandedPasses.decrementAndGet();
           var _ = nextLook.thenRun(then);
         };
     new ReclaimPass(replica, storage, ended).begin(this::afterSweep);
@@ -112,7 +113,7 @@ public final class SpaceWatch {
       plan.ended();
     } else if (plan.begins()) {
       new ReclaimPass(replica, storage, () -> hasPassEnded.set(true)).begin(Runnable::run);
-    } else if (plan.hasFreedEnough() && demandedPasses.get() == 0) {
+    } else if (plan.hasFreedEnough() && !demanded.isRunning()) {
       storage.stopReclaiming();
     }
   }
