@@ -25,8 +25,8 @@ class LastingProgressTest {
   }
 
   @Test
-  void aRenewedLeaseLivesBesideLongWork() {
-    assertServedUnlike("renewals-wait-for-long-entries");
+  void aRenewedLeaseLivesBesideLongWorkAndSlowSyncs() {
+    assertServedUnlike("renewals-wait-for-long-entries", "renewal-waits-for-the-leaders-sync");
   }
 
   @Test
@@ -41,7 +41,7 @@ class LastingProgressTest {
 
   @Test
   void aWriteThatFitsIsAcceptedBesideOtherFiles() {
-    assertServedUnlike("space-judged-by-share");
+    assertServedUnlike("space-judged-by-share", "one-full-follower-stops-puts", "full-leader-stays");
   }
 
   @Test

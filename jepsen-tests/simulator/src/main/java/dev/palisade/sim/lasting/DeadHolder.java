@@ -74,7 +74,7 @@ final class DeadHolder {
       handover = due;
       clients
           .calls()
-          .repeat(
+          .repeat(0, 
               LockGrpc.getLockMethod(),
               request(next),
               _ -> {

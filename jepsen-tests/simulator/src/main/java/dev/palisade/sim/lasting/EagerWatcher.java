@@ -36,7 +36,7 @@ final class EagerWatcher {
         .setFragment(clients.rng().chance(0.5));
     clients
         .calls()
-        .open(WatchGrpc.getWatchMethod(), this::received, status -> ended(sinceNanos, status))
+        .open(0, WatchGrpc.getWatchMethod(), this::received, status -> ended(sinceNanos, status))
         .send(request.build());
   }
 

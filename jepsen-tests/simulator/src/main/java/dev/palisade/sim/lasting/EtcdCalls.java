@@ -39,7 +39,7 @@ final class EtcdCalls {
   }
 
   /**
-   * Requires an answer within the bound.
+   * Requires an answer within the bound, which is also the timeout.
    *
    * @param takes gets each failure, and returns true if that is an answer too
    */
@@ -53,10 +53,7 @@ final class EtcdCalls {
     Deadlines.Due due =
         deadlines.expect(
             oracle, "call " + (opened + 1) + ", " + method.getBareMethodName(), boundNanos);
-    repeat(
-        method,
-        request,
-        answer -> {
+    repeat(boundNanos, method, request, answer -> {
           due.met();
           answered.accept(answer);
         },
@@ -69,29 +66,27 @@ final class EtcdCalls {
         });
   }
 
-  /** The same without a bound. */
-  <Q, R> void repeat(
+  /** The same without a bound, but with a timeout for each attempt. */
+  <Q, R> void repeat(long timeoutNanos, 
       MethodDescriptor<Q, R> method, Q request, Consumer<R> answered, Predicate<Status> takes) {
     List<R> answers = new ArrayList<>(1);
     Rpc<Q, R> call =
-        open(
-            method,
-            answers::add,
+        open(timeoutNanos, method, answers::add,
             status -> {
               if (status.isOk()) {
                 answered.accept(answers.getFirst());
               } else if (!takes.test(status)) {
                 world
                     .scheduler()
-                    .after(RETRY_NANOS, () -> repeat(method, request, answered, takes));
+                    .after(RETRY_NANOS, () -> repeat(timeoutNanos, method, request, answered, takes));
               }
             });
     call.send(request);
     call.halfClose();
   }
 
-  /** Opens a call, whose deadline is later than any bound. */
-  <Q, R> Rpc<Q, R> open(
+  /** Opens a call; a timeout of 0 means none. */
+  <Q, R> Rpc<Q, R> open(long timeoutNanos, 
       MethodDescriptor<Q, R> method, Consumer<R> answered, Consumer<Status> ended) {
     long number = ++opened;
     SimNode node = rng.pick(tenure.servers());
@@ -102,7 +97,7 @@ final class EtcdCalls {
             world,
             node,
             method,
-            new Rpc.Headers(Proof.NOTHING, rng.chance(0.3), List.of(), 86_400 * Conditions.SECOND),
+            new Rpc.Headers(Proof.NOTHING, rng.chance(0.3), List.of(), timeoutNanos),
             answer -> {
               world.trace().note(8, number, () -> name + ", is answered");
               count("etcd " + method.getBareMethodName());

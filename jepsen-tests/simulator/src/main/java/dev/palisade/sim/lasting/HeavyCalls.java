@@ -1,5 +1,6 @@
 package dev.palisade.sim.lasting;
 
+import dev.palisade.sim.world.SimNode;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
@@ -109,24 +110,21 @@ final class HeavyCalls {
         _ -> deleteFrom(next));
   }
 
-  /** A repeated call may find that the first attempt has compacted. */
-  private void compact(long revision) {
-    clients
-        .calls()
-        .within(
-            Oracle.CALL_ANSWERED,
-            clients.bounds().longWorkNanos(),
-            KVGrpc.getCompactMethod(),
-            CompactionRequest.newBuilder()
-                .setRevision(revision)
-                .setPhysical(clients.rng().chance(0.5))
-                .build(),
-            _ -> hasCleanedUp = true,
-            status -> {
-              hasCleanedUp = status.getCode() == Status.Code.OUT_OF_RANGE;
-              return hasCleanedUp;
-            });
-  }
+  /** Only a physical compaction may keep its caller until the versions are gone. */
+private void compact(long revision) {
+  boolean isPhysical = clients.rng().chance(0.5);
+  ProgressBounds bounds = clients.bounds();
+  Deadlines.Due end = clients.deadlines().expect(Oracle.CALL_ANSWERED, "the end of the compaction", bounds.longWorkNanos());
+  clients.calls().within(Oracle.CALL_ANSWERED, isPhysical ? bounds.longWorkNanos() : 2 * bounds.callNanos(), KVGrpc.getCompactMethod(),
+    CompactionRequest.newBuilder().setRevision(revision).setPhysical(isPhysical).build(), _ -> {},
+    status -> status.getCode() == Status.Code.OUT_OF_RANGE); // An earlier attempt has compacted.
+  awaitSweep(revision, end);
+}
+
+private void awaitSweep(long revision, Deadlines.Due end) {
+  hasCleanedUp = clients.world().nodes().stream().map(SimNode::machine).anyMatch(state -> state != null && state.hasSwept(revision));
+  if (hasCleanedUp) { end.met(); } else { clients.after(EtcdCalls.RETRY_NANOS, () -> awaitSweep(revision, end)); }
+}
 
   /** The names sort as the numbers do. */
   private static String folder(String prefix, int number) {

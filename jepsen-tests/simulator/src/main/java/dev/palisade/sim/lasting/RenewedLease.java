@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
 
 /**
  * A lease that its holder renews after each third of its time. Once a settled leader has renewed it
- * in time, the holder must always be able to rely on it. Not thread-safe.
+ * in time, it must live, and every further renewal must be answered in time. Not thread-safe.
  */
 final class RenewedLease {
   private final Clients clients;
@@ -71,14 +71,14 @@ final class RenewedLease {
     }
     long now = clients.nowNanos();
     boolean isOwed = clients.tenure().isSettledSince(renewedNanos);
-    if (isOwed && (!lives || now - renewedNanos > ttlNanos)) {
+    if (isOwed && (!lives || now - sentNanos > clients.bounds().renewalNanos())) {
       throw new Violation(
           Oracle.LEASE_LIVES,
           "lease %d of %d s %s; its renewal was answered after %d ms"
               .formatted(
                   id,
                   seconds,
-                  lives ? "has run out for its holder" : "has ended",
+                  lives ? "lives" : "has ended",
                   (now - sentNanos) / Conditions.MILLI));
     }
     if (lives) {
