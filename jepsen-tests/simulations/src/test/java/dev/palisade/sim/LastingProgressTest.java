@@ -41,7 +41,8 @@ class LastingProgressTest {
 
   @Test
   void aWriteThatFitsIsAcceptedBesideOtherFiles() {
-    assertServedUnlike("space-judged-by-share", "one-full-follower-stops-puts", "full-leader-stays");
+    assertServedUnlike(
+        "space-judged-by-share", "one-full-follower-stops-puts", "full-leader-stays");
   }
 
   @Test

@@ -74,7 +74,8 @@ final class DeadHolder {
       handover = due;
       clients
           .calls()
-          .repeat(0, 
+          .repeat(
+              0,
               LockGrpc.getLockMethod(),
               request(next),
               _ -> {

@@ -53,7 +53,11 @@ final class EtcdCalls {
     Deadlines.Due due =
         deadlines.expect(
             oracle, "call " + (opened + 1) + ", " + method.getBareMethodName(), boundNanos);
-    repeat(boundNanos, method, request, answer -> {
+    repeat(
+        boundNanos,
+        method,
+        request,
+        answer -> {
           due.met();
           answered.accept(answer);
         },
@@ -67,18 +71,26 @@ final class EtcdCalls {
   }
 
   /** The same without a bound, but with a timeout for each attempt. */
-  <Q, R> void repeat(long timeoutNanos, 
-      MethodDescriptor<Q, R> method, Q request, Consumer<R> answered, Predicate<Status> takes) {
+  <Q, R> void repeat(
+      long timeoutNanos,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Consumer<R> answered,
+      Predicate<Status> takes) {
     List<R> answers = new ArrayList<>(1);
     Rpc<Q, R> call =
-        open(timeoutNanos, method, answers::add,
+        open(
+            timeoutNanos,
+            method,
+            answers::add,
             status -> {
               if (status.isOk()) {
                 answered.accept(answers.getFirst());
               } else if (!takes.test(status)) {
                 world
                     .scheduler()
-                    .after(RETRY_NANOS, () -> repeat(timeoutNanos, method, request, answered, takes));
+                    .after(
+                        RETRY_NANOS, () -> repeat(timeoutNanos, method, request, answered, takes));
               }
             });
     call.send(request);
@@ -86,8 +98,11 @@ final class EtcdCalls {
   }
 
   /** Opens a call; a timeout of 0 means none. */
-  <Q, R> Rpc<Q, R> open(long timeoutNanos, 
-      MethodDescriptor<Q, R> method, Consumer<R> answered, Consumer<Status> ended) {
+  <Q, R> Rpc<Q, R> open(
+      long timeoutNanos,
+      MethodDescriptor<Q, R> method,
+      Consumer<R> answered,
+      Consumer<Status> ended) {
     long number = ++opened;
     SimNode node = rng.pick(tenure.servers());
     String name = "call " + number + ", " + method.getBareMethodName() + " at " + node.id();

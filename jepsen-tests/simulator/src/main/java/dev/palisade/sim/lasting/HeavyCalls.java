@@ -1,6 +1,5 @@
 package dev.palisade.sim.lasting;
 
-import dev.palisade.sim.world.SimNode;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
@@ -10,6 +9,7 @@ import dev.palisade.proto.etcd.RangeRequest;
 import dev.palisade.proto.etcd.TxnRequest;
 import dev.palisade.sim.etcd.Messages;
 import dev.palisade.sim.oracle.Oracle;
+import dev.palisade.sim.world.SimNode;
 import io.grpc.Status;
 import java.util.Collections;
 
@@ -111,20 +111,37 @@ final class HeavyCalls {
   }
 
   /** Only a physical compaction may keep its caller until the versions are gone. */
-private void compact(long revision) {
-  boolean isPhysical = clients.rng().chance(0.5);
-  ProgressBounds bounds = clients.bounds();
-  Deadlines.Due end = clients.deadlines().expect(Oracle.CALL_ANSWERED, "the end of the compaction", bounds.longWorkNanos());
-  clients.calls().within(Oracle.CALL_ANSWERED, isPhysical ? bounds.longWorkNanos() : 2 * bounds.callNanos(), KVGrpc.getCompactMethod(),
-    CompactionRequest.newBuilder().setRevision(revision).setPhysical(isPhysical).build(), _ -> {},
-    status -> status.getCode() == Status.Code.OUT_OF_RANGE); // An earlier attempt has compacted.
-  awaitSweep(revision, end);
-}
+  private void compact(long revision) {
+    boolean isPhysical = clients.rng().chance(0.5);
+    ProgressBounds bounds = clients.bounds();
+    Deadlines.Due end =
+        clients
+            .deadlines()
+            .expect(Oracle.CALL_ANSWERED, "the end of the compaction", bounds.longWorkNanos());
+    clients
+        .calls()
+        .within(
+            Oracle.CALL_ANSWERED,
+            isPhysical ? bounds.longWorkNanos() : 2 * bounds.callNanos(),
+            KVGrpc.getCompactMethod(),
+            CompactionRequest.newBuilder().setRevision(revision).setPhysical(isPhysical).build(),
+            _ -> {},
+            status ->
+                status.getCode() == Status.Code.OUT_OF_RANGE); // An earlier attempt has compacted.
+    awaitSweep(revision, end);
+  }
 
-private void awaitSweep(long revision, Deadlines.Due end) {
-  hasCleanedUp = clients.world().nodes().stream().map(SimNode::machine).anyMatch(state -> state != null && state.hasSwept(revision));
-  if (hasCleanedUp) { end.met(); } else { clients.after(EtcdCalls.RETRY_NANOS, () -> awaitSweep(revision, end)); }
-}
+  private void awaitSweep(long revision, Deadlines.Due end) {
+    hasCleanedUp =
+        clients.world().nodes().stream()
+            .map(SimNode::machine)
+            .anyMatch(state -> state != null && state.hasSwept(revision));
+    if (hasCleanedUp) {
+      end.met();
+    } else {
+      clients.after(EtcdCalls.RETRY_NANOS, () -> awaitSweep(revision, end));
+    }
+  }
 
   /** The names sort as the numbers do. */
   private static String folder(String prefix, int number) {
