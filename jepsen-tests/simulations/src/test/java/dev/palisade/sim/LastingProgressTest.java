@@ -42,7 +42,7 @@ class LastingProgressTest {
   @Test
   void aWriteThatFitsIsAcceptedBesideOtherFiles() {
     assertServedUnlike(
-        "space-judged-by-share", "one-full-follower-stops-puts", "full-leader-stays");
+        "space-judged-by-share", "one-full-follower-stops-puts", "full-leader-asks-one-voter");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ public final class PeerSpace {
   private final Space space;
   private final Peers peers;
   private final TreeMap<NodeId, Notice> notices = new TreeMap<>();
+  private final TreeSet<NodeId> asked = new TreeSet<>();
   private long looks;
   private long handOverAtLook = NOTICE_LOOKS;
   private TreeMap<NodeId, Progress> progress = new TreeMap<>();
@@ -73,9 +75,21 @@ public final class PeerSpace {
     if (looks < handOverAtLook) {
       return null;
     }
-    handOverAtLook = looks + HAND_OVER_EVERY_LOOKS;
-    replica.transfer(storing.getFirst(), (_, _) -> {});
-    return storing.getFirst();
+    return handOver(storing.stream().filter(each -> isBetter(levelOf(each), own)).toList());
+  }
+
+  /** A voter may be dead, or too slow to win. So it asks each in turn, before it rests. */
+  private NodeId handOver(List<NodeId> better) {
+    NodeId next =
+        better.stream().filter(each -> !asked.contains(each)).findFirst().orElse(better.getFirst());
+    asked.add(next);
+    handOverAtLook = looks + NOTICE_LOOKS;
+    if (asked.containsAll(better)) {
+      asked.clear();
+      handOverAtLook = looks + HAND_OVER_EVERY_LOOKS;
+    }
+    replica.transfer(next, (_, _) -> {});
+    return next;
   }
 
   /**
