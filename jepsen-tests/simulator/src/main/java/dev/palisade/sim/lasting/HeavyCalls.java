@@ -128,14 +128,16 @@ final class HeavyCalls {
             _ -> {},
             status ->
                 status.getCode() == Status.Code.OUT_OF_RANGE); // An earlier attempt has compacted.
-    awaitSweep(revision, end);
+    awaitSweep(revision - 1, end); // A watch of etcd may still begin at that revision.
   }
 
   private void awaitSweep(long revision, Deadlines.Due end) {
     hasCleanedUp =
         clients.world().nodes().stream()
             .map(SimNode::machine)
-            .anyMatch(state -> state != null && state.hasSwept(revision));
+            .anyMatch(
+                state ->
+                    state != null && state.compactedRevision() >= revision && !state.isSweeping());
     if (hasCleanedUp) {
       end.met();
     } else {
