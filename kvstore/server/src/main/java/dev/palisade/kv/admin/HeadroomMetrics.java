@@ -27,7 +27,7 @@ final class HeadroomMetrics {
       into.gauge(
           "palisade_saturation_ratio",
           "How much of a resource is used, from 0 to 1. cpu: of the machine. disk: the fuller one"
-              + " of the node's room on its disk and max-state-bytes; puts stop at 1."
+              + " of the node's room on its disk and max-state-bytes; puts stop near 1."
               + " log, apply: how busy these threads are. memory:"
               + " the fuller one of the limits for operations in flight and for unread answers."
               + " quota: the fullest quota.",
