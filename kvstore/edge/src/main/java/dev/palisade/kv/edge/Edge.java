@@ -109,11 +109,10 @@ public final class Edge {
     reporter = new CallReporter(replica.self(), ports.calls(), time);
     answering =
         new AnswerDelivery(turns, memory, leadership, () -> state.get().lineage(), reporter.load());
-    longAnswers = new LongAnswers(settings.limits().longAnswers(), memory, ports.reader(), turns);
+    longAnswers = new LongAnswers(limits.longAnswers(), memory, ports.reader(), turns);
     Answers answers = new Answers(replica.self(), state, leadership, ports.audit(), reporter);
     RequestSizes sizes =
-        new RequestSizes(
-            settings.limits().requests(), () -> state.get().featureLevel(), leadership);
+        new RequestSizes(limits.requests(), () -> state.get().featureLevel(), leadership);
     calls =
         new Calls(
             admission, renewals, queue, answers, new Routing(replica, leadership), sizes, time);
@@ -134,18 +133,9 @@ public final class Edge {
     Writes writes =
         new Writes(calls, reads, mutations, state, space, sessions, forwarding.forwarder());
     watches =
-        new Watches(
-            replica,
-            state,
-            answering,
-            ports.reader(),
-            refusedReads,
-            space,
-            time,
-            settings.limits());
+        new Watches(replica, state, answering, ports.reader(), refusedReads, space, time, limits);
 
     // What clients and the clock set off.
-
     history =
         new HistoryCompaction(
             settings.keepRevisions(), settings.keepSeconds(), settings.keepsSum(), space, time);

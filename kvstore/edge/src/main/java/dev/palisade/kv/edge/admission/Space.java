@@ -100,9 +100,8 @@ public final class Space {
 
   /** A caller that waits gets this only at its deadline. */
   private static final Error NOT_YET =
-      WireErrors.overloaded(
-          "this node has no room for new data yet: it measures the latest puts, or reclaims dead data",
-          200);
+      WireErrors.noSpaceYet(
+          "this node has no room for new data yet: it measures the latest puts, or reclaims dead data");
 
   /** An older measurement says nothing about a disk. */
   private static final long VALID_NANOS = 30_000_000_000L;

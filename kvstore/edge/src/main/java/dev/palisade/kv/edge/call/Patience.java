@@ -1,5 +1,6 @@
 package dev.palisade.kv.edge.call;
 
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 
@@ -46,7 +47,7 @@ public record Patience(long sinceNanos, long roomNanos, long quorumNanos) {
       // A full disk or a full table does not drain while a call waits.
       case OVERLOADED ->
           waitsForRoom(nowNanos)
-              && !error.getOverloaded().getDiskFull()
+              && !WireErrors.isOutOfSpace(error)
               && !error.getOverloaded().getFinal();
       case NOT_LEADER -> waitsForRoom(nowNanos);
       case NO_QUORUM -> waitsForQuorum(nowNanos);

@@ -38,6 +38,8 @@ public final class WireErrors {
   /** Each retry costs an entry of the log. */
   private static final long NO_ROOM_MILLIS = 50;
 
+  private static final long SPACE_SOON_MILLIS = 200;
+
   private WireErrors() {}
 
   /** The state machine refused the operation. */
@@ -185,6 +187,17 @@ public final class WireErrors {
     Error.Builder error = overloaded(what, retryMillis).toBuilder();
     error.getOverloadedBuilder().setDiskFull(true);
     return error.build();
+  }
+
+  /** Refused for space, but there may be some in a moment. Clients do not slow down for that. */
+  public static Error noSpaceYet(String what) {
+    return diskFull(what, SPACE_SOON_MILLIS);
+  }
+
+  /** Whether it was refused for space, and waiting is of no use. */
+  public static boolean isOutOfSpace(Error error) {
+    return error.getOverloaded().getDiskFull()
+        && error.getOverloaded().getRetryAfterMillis() != SPACE_SOON_MILLIS;
   }
 
   private static Error noRoom(String what) {

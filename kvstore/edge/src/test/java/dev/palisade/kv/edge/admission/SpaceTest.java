@@ -7,6 +7,7 @@ import dev.palisade.kv.edge.OneNode;
 import dev.palisade.kv.edge.TestClient;
 import dev.palisade.kv.edge.admission.Space.Level;
 import dev.palisade.kv.edge.admission.Space.Measurement;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.state.store.StateSize;
 import dev.palisade.proto.kv.CompactRequest;
 import dev.palisade.proto.kv.DeleteRequest;
@@ -239,6 +240,9 @@ class SpaceTest {
       return "done";
     }
     assertThat(result.getError().getMessage()).contains("no room for new data");
-    return result.getError().getOverloaded().getDiskFull() ? "full" : "wait";
+    assertThat(result.getError().getOverloaded().getDiskFull())
+        .as("no reason to hold back deletions")
+        .isTrue();
+    return WireErrors.isOutOfSpace(result.getError()) ? "full" : "wait";
   }
 }

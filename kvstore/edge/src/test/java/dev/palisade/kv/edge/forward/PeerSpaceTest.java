@@ -7,6 +7,7 @@ import dev.palisade.kv.edge.admission.DiskBudget;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.edge.forward.ThreeNodes.Node;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.proto.kv.Result;
 import dev.palisade.raft.FeatureLevel;
 import java.util.List;
@@ -32,7 +33,7 @@ class PeerSpaceTest {
   @Test
   void aLeaderDoesNotFillTheDisksThatItsQuorumNeeds() {
     look(2, first, second);
-    assertThat(put().getError().getOverloaded().getDiskFull()).isTrue();
+    assertThat(WireErrors.isOutOfSpace(put().getError())).isTrue();
 
     look(2, first);
     second.isUp = false;
@@ -40,7 +41,7 @@ class PeerSpaceTest {
     look(10, first);
     assertThat(put().hasPut()).as("it may be merely slow").isTrue();
     look(21, first);
-    assertThat(put().getError().getOverloaded().getDiskFull()).isTrue();
+    assertThat(WireErrors.isOutOfSpace(put().getError())).isTrue();
 
     cluster.copies = _ -> 0;
     look(12);
@@ -52,7 +53,7 @@ class PeerSpaceTest {
     long term = leader.leadership.term();
     look(15, leader, first);
     assertThat(leader.leadership.term()).isEqualTo(term);
-    assertThat(put().getError().getOverloaded().getDiskFull()).isTrue();
+    assertThat(WireErrors.isOutOfSpace(put().getError())).isTrue();
   }
 
   private void look(int times, Node... full) {

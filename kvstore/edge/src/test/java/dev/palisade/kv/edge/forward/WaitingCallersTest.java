@@ -14,6 +14,7 @@ import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.edge.forward.ThreeNodes.Call;
 import dev.palisade.kv.edge.forward.ThreeNodes.Node;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.proto.kv.Consistency;
 import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.ErrorCode;
@@ -113,7 +114,7 @@ class WaitingCallersTest {
     cluster.settle();
 
     assertThat(call.isAnswered()).isTrue();
-    assertThat(call.result().getError().getOverloaded().getDiskFull()).isTrue();
+    assertThat(WireErrors.isOutOfSpace(call.result().getError())).isTrue();
   }
 
   /** Below this level, a deposed leader cannot look for its write in the log. */

@@ -103,7 +103,7 @@ public final class EtcdErrors {
   }
 
   private static StatusRuntimeException overloaded(Error error) {
-    if (error.getOverloaded().getDiskFull()) {
+    if (WireErrors.isOutOfSpace(error)) {
       return known(Status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
     }
     return error.getOverloaded().getFinal()

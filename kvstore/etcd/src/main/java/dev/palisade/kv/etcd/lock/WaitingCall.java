@@ -1,6 +1,7 @@
 package dev.palisade.kv.etcd.lock;
 
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.edge.wire.WireErrors;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdCaller;
 import dev.palisade.kv.etcd.call.EtcdNode;
@@ -155,7 +156,7 @@ final class WaitingCall<R> {
   static boolean isTemporary(Error error) {
     return switch (error.getCode()) {
       case NOT_LEADER, NO_QUORUM, DEADLINE, SESSION_EXPIRED -> true;
-      case OVERLOADED -> !error.getOverloaded().getDiskFull() && !error.getOverloaded().getFinal();
+      case OVERLOADED -> !WireErrors.isOutOfSpace(error) && !error.getOverloaded().getFinal();
       case NODE_FAILED -> false;
       default -> error.getOutcome() == Error.Outcome.UNKNOWN;
     };
