@@ -11,16 +11,11 @@ import dev.palisade.sim.world.World;
  * @param syncNanos of the slowest disk that works
  * @param tripNanos a round trip with the turns at both ends
  * @param waitsNanos what an exchange may wait for beside them: timers, pauses and lost messages
- * @param slowdown how many times longer work takes, because the processor is shared
  * @param timeoutNanos the longest base of the election timeout
  */
 record ProgressBounds(
-    long syncNanos,
-    long tripNanos,
-    long waitsNanos,
-    long timeoutNanos,
-    int slowdown,
-    HeavyLoad load) {
+    long syncNanos, long tripNanos, long waitsNanos, long timeoutNanos, HeavyLoad load) {
+
   /** A tick of the edge, a heartbeat, and a full link in each direction. */
   private static final long TIMERS_NANOS = 500 * Conditions.MILLI;
 
@@ -48,12 +43,7 @@ record ProgressBounds(
     long pauses = conditions.isStarved() ? conditions.nodes() * Hardship.COLLECTION_NANOS : 0;
     long repeats = conditions.loss() > 0 ? REPEATS * (trip + TIMERS_NANOS) : 0;
     return new ProgressBounds(
-        sync + turn,
-        trip,
-        TIMERS_NANOS + pauses + repeats,
-        timeout,
-        conditions.isStarved() ? 2 : 1,
-        conditions.load());
+        sync + turn, trip, TIMERS_NANOS + pauses + repeats, timeout, conditions.load());
   }
 
   /** A ballot takes a timeout, a pre-vote and a vote, which the candidate and the voter sync. */
@@ -72,12 +62,12 @@ record ProgressBounds(
    * and on a follower, it waits for a sync and for one entry of each heavy client, and is synced.
    */
   long callNanos() {
-    return 4 * tripNanos + 4 * syncNanos + 2 * slowdown * load.entriesNanos() + waitsNanos;
+    return 4 * tripNanos + 4 * syncNanos + 2 * load.entriesNanos() + waitsNanos;
   }
 
   /** A renewal waits for steps of work, but neither for whole entries nor for a sync. */
   long renewalNanos() {
-    return 4 * tripNanos + 2 * slowdown * load.stepsNanos() + waitsNanos;
+    return 4 * tripNanos + 2 * load.stepsNanos() + waitsNanos;
   }
 
   /** The shortest lease that can be renewed in time, after each third of it. */

@@ -257,11 +257,11 @@ final class SimProcess implements ReplicaListener {
    */
   void payForRows() {
     long owedNanos = leads() ? node.hardware().applierWork().take() : 0;
-    isApplierAtWork = true;
-    for (; owedNanos > 0; owedNanos = node.stalls().pausedNanos()) {
+    if (owedNanos > 0) {
+      isApplierAtWork = true;
       world.scheduler().runUntil(world.scheduler().nowNanos() + owedNanos);
+      isApplierAtWork = false;
     }
-    isApplierAtWork = false;
   }
 
   private void applierTurn() throws IOException {
