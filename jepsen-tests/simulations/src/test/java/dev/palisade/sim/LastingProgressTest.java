@@ -16,7 +16,8 @@ class LastingProgressTest {
     assertServedUnlike(
         "leader-gives-way-to-nobody",
         "election-overtakes-syncing-votes",
-        "late-votes-do-not-count");
+        "late-votes-do-not-count",
+        "stuck-leader-keeps-its-follower");
   }
 
   @Test

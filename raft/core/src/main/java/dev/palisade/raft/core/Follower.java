@@ -24,6 +24,7 @@ final class Follower implements Role {
 
   private final ReplicaState state;
   private final @Nullable NodeId leader;
+  private final StuckLeader stuck;
   private long heardNanos;
   private long deadlineNanos;
 
@@ -59,6 +60,7 @@ final class Follower implements Role {
   Follower(ReplicaState state, @Nullable NodeId leader) {
     this.state = state;
     this.leader = leader;
+    stuck = new StuckLeader(state);
     heardNanos = state.nowNanos();
     announcedNanos = state.nowNanos();
     deadlineNanos = state.drawElectionDeadlineNanos();
@@ -135,6 +137,13 @@ final class Follower implements Role {
   /** Campaigns, unless this replica may not lead. */
   Role campaign() {
     return state.mayCampaign() ? PreCandidate.begin(state) : this;
+  }
+
+  /** Another replica has asked for a pre-vote. Such requests stand in for this one's own. */
+  Role preVoteAsked(NodeId asker) {
+    return hearsLeader() && stuck.isMissedBy(asker, acknowledgedIndex) && state.mayCampaign()
+        ? Candidate.begin(state, Candidate.Cause.TIMEOUT)
+        : this;
   }
 
   /** A message of this follower's current leader. */

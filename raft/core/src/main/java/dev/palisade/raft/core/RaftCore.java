@@ -286,7 +286,7 @@ public final class RaftCore {
           candidate.remind(from);
         }
         CampaignDelay.outbid(state, role, from, request.lastEntry(), false);
-        yield role;
+        yield role instanceof Follower follower ? follower.preVoteAsked(from) : role;
       }
       case Message.Vote request -> voteRequested(from, request);
       case Message.ReadIndexRequest(var term, var id, _) -> {
