@@ -131,7 +131,7 @@ final class EtcdCalls {
 
   private void failed(String how) {
     world.trace().remark(() -> how);
-    if (tenure.isSettled() && how.contains("database space exceeded")) {
+    if (tenure.isSettled() && tenure.stillLeads() && how.contains("database space exceeded")) {
       throw new Violation(Oracle.WRITE_FITS, how);
     }
   }

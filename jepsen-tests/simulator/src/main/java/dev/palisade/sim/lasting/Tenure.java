@@ -49,6 +49,11 @@ final class Tenure {
     return isSettled;
   }
 
+  /** Whether the leader of the last check leads at this moment. */
+  boolean stillLeads() {
+    return leader != null && leader == world.leader();
+  }
+
   /** Whether today's leader had settled by then. */
   boolean isSettledSince(long nanos) {
     return isSettled && electedNanos + bounds.settlingNanos() <= nanos;
