@@ -20,8 +20,21 @@ final class Evacuation {
   /** After a transfer that failed. */
   private static final long TRY_AGAIN_NANOS = 5_000_000_000L;
 
-  /** A link that only loses some messages is never silent for this long. */
+  /** A link that worked well is cut if it is silent for this long. */
   private static final long CUT_MILLIS = 2_000;
+
+  /** A link with this many late beats probably loses packets. */
+  private static final int LOSSY_PERMILLE = 100;
+
+  /** TCP stalls for 6.2 s if it loses a packet five times. */
+  private static final long CUT_IF_LOSSY_MILLIS = 7_000;
+
+  /**
+   * A report counts only a few beats, so equal links differ by chance, but rarely by this factor.
+   */
+  private static final int SPREAD_OF_BAD_LINKS = 4;
+
+  private static final int ALL_PERMILLE = 1_000;
 
   /**
    * A leader should hand over.
@@ -59,7 +72,8 @@ final class Evacuation {
             : best(
                 health,
                 voters.stream()
-                    .filter(each -> !slowDisks.contains(each) && doesBetter(health, each, why))
+                    .filter(
+                        each -> !slowDisks.contains(each) && doesBetter(health, voters, each, why))
                     .toList());
     if (why == null || best == null) {
       return null;
@@ -86,7 +100,8 @@ final class Evacuation {
     for (Verdict verdict : health.verdicts()) {
       boolean isReason =
           switch (verdict.kind()) {
-            case NETWORK, DISK, PROCESS, APPLY, WORK, CANARY -> true;
+            case NETWORK -> voters.stream().anyMatch(each -> hasBetterLinks(health, voters, each));
+            case DISK, PROCESS, APPLY, WORK, CANARY -> true;
             case LINK -> cutsVoters(verdict, health, voters);
             case DOWN, REPLICATION -> false;
             case CLOCK -> false; // A leader decides nothing by its clock.
@@ -105,21 +120,70 @@ final class Evacuation {
             .filter(
                 report -> report.observer().equals(link.to()) && voters.contains(report.observer()))
             .flatMap(report -> report.links().stream())
-            .anyMatch(each -> each.peer().equals(link.node()) && each.silentMillis() >= CUT_MILLIS);
+            .anyMatch(each -> each.peer().equals(link.node()) && isCut(each));
+  }
+
+  private static boolean isCut(Report.Link link) {
+    return link.silentMillis()
+        >= (link.latePermille() < LOSSY_PERMILLE ? CUT_MILLIS : CUT_IF_LOSSY_MILLIS);
+  }
+
+  /**
+   * A verdict does not prove this: it outlasts its cause, and others may be just below its limit.
+   */
+  private static boolean doesBetter(Health health, List<NodeId> voters, NodeId voter, Verdict why) {
+    return switch (why.kind()) {
+      case NETWORK -> hasBetterLinks(health, voters, voter);
+      case DISK -> hasFasterDisk(health, voter) && acknowledgesSooner(health, voter);
+      default -> true;
+    };
+  }
+
+  private static boolean hasBetterLinks(Health health, List<NodeId> voters, NodeId voter) {
+    return SPREAD_OF_BAD_LINKS * missedToMajority(health, voters, voter)
+        < missedToMajority(health, voters, health.self());
+  }
+
+  /** The lost or late beats, in permille, on the worst link that a node needs for a majority. */
+  private static int missedToMajority(Health health, List<NodeId> voters, NodeId node) {
+    return voters.stream()
+        .mapToInt(
+            peer ->
+                peer.equals(node)
+                    ? 0
+                    : Math.max(missed(health, node, peer), missed(health, peer, node)))
+        .sorted()
+        .skip(voters.size() / 2)
+        .findFirst()
+        .orElse(ALL_PERMILLE);
+  }
+
+  private static int missed(Health health, NodeId from, NodeId to) {
+    return health.reports().stream()
+        .filter(report -> report.observer().equals(to))
+        .flatMap(report -> report.links().stream())
+        .filter(link -> link.peer().equals(from) && !isCut(link))
+        .mapToInt(link -> link.lostPermille() + link.latePermille())
+        .findFirst()
+        .orElse(ALL_PERMILLE);
+  }
+
+  private static boolean hasFasterDisk(Health health, NodeId voter) {
+    long ownMicros = health.own().disk().micros();
+    return health.reports().stream()
+        .filter(report -> report.observer().equals(voter))
+        .mapToLong(report -> report.vitals().disk().micros())
+        .anyMatch(micros -> ownMicros > Math.max(2 * micros, micros + Outliers.DISK_FLOOR_MICROS));
   }
 
   /** When all disks become slow, a voter's report may not say so yet; its acknowledgements do. */
-  private static boolean doesBetter(Health health, NodeId voter, Verdict why) {
+  private static boolean acknowledgesSooner(Health health, NodeId voter) {
     long ownMicros = health.own().disk().micros();
     long mostMicros =
         Math.max(Outliers.SLOW_DISK_MICROS, ownMicros / Outliers.SPREAD_OF_SLOW_DISKS);
-    return why.kind() != Verdict.Kind.DISK
-        || (ownMicros > 0
-            && health.linkFrom(voter).stream()
-                .allMatch(
-                    link ->
-                        link.requests().replication().micros() - link.roundTripMicros()
-                            <= mostMicros));
+    return health.linkFrom(voter).stream()
+        .allMatch(
+            link -> link.requests().replication().micros() - link.roundTripMicros() <= mostMicros);
   }
 
   /** The voter with the fastest disk among those that nobody suspects and that keep up. */

@@ -19,7 +19,7 @@ import java.util.function.Function;
  * accused.
  */
 final class Outliers {
-  private static final long DISK_FLOOR_MICROS = 10_000;
+  static final long DISK_FLOOR_MICROS = 10_000;
   private static final long APPLY_FLOOR_MICROS = 30_000;
 
   /** A write that takes this long is a stall, and one window is enough. */

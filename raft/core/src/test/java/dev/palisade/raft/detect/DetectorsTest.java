@@ -7,6 +7,7 @@ import dev.palisade.raft.NodeId;
 import dev.palisade.raft.detect.Verdict.Kind;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,6 +202,57 @@ class DetectorsTest {
     ring.run(70).weather = (from, to, _) -> from.equals(N3) || to.equals(N3) ? 1 : -1;
     assertThat(ring.run(3).handedOverTo).containsExactly(N3);
     assertThat(ring.run(70).handedOverTo).containsExactly(N3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {15, 20})
+  void aLeaderStaysIfAllLinksStallAlike(int percent) {
+    Random random = new Random(1);
+    ring.run(70).weather = (_, _, _) -> random.nextInt(100) < percent ? 210 : 1;
+    assertThat(ring.run(600).handedOverTo).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void aLeaderWithABadNetworkHandsOverOnlyToMuchBetterLinks(int nodes) {
+    Ring lossy = new Ring(nodes).run(70);
+    lossy.weather = (from, _, number) -> number % (from.equals(N1) ? 4 : 7) == 0 ? 210 : 1;
+    assertThat(lossy.run(20).verdicts(1))
+        .extracting(Verdict::kind, Verdict::node)
+        .containsExactly(tuple(Kind.NETWORK, N1));
+    assertThat(lossy.handedOverTo).isEmpty();
+
+    lossy.weather = (from, _, number) -> number % (from.equals(N1) ? 4 : 50) == 0 ? 210 : 1;
+    assertThat(lossy.run(12).handedOverTo).containsExactly(N2);
+  }
+
+  @Test
+  void aLinkThatOftenStallsCountsAsCutOnlyAfterALongSilence() {
+    Ring.Weather stalls = (_, _, number) -> number % 7 == 0 ? 210 : 1;
+    ring.run(70).weather = stalls;
+    ring.run(15).weather =
+        (from, to, number) ->
+            from.equals(N2) && to.equals(N1) ? -1 : stalls.delayMillis(from, to, number);
+    assertThat(ring.run(6).handedOverTo).isEmpty();
+    assertThat(ring.run(2).handedOverTo).containsExactly(N3);
+  }
+
+  @Test
+  void aLeaderStaysIfItsDiskHealsJustAfterTheOthers() {
+    ring.run(70).members.forEach(node -> ring.writeMicros.put(node, 3_000_000L));
+    ring.acknowledgeMicros.putAll(ring.writeMicros);
+    ring.run(20).writeMicros.keySet().retainAll(List.of(N1));
+    assertThat(ring.run(1).verdicts(1)).extracting(Verdict::node).containsExactly(N1);
+
+    ring.writeMicros.clear();
+    ring.acknowledgeMicros.clear();
+    assertThat(ring.run(10).handedOverTo).isEmpty();
+  }
+
+  @Test
+  void aLeaderWhoseWritesAloneTakeTwentyMillisecondsHandsOver() {
+    ring.run(70).writeMicros.put(N1, 20_000L);
+    assertThat(ring.run(3).handedOverTo).containsExactly(N2);
   }
 
   @Test
