@@ -190,15 +190,15 @@ final class LeaderTracker {
   /** Asks the other nodes if calls are waiting and the leader is silent. */
   void checkForSilence(long nowNanos) {
     Link link = current;
-    if (link != null && search == null && isSilent(link, nowNanos)) {
+    if (link != null && search == null && link.isSilent(nowNanos)) {
+      link.wasDoubted = true;
       doubtedTerm = Math.max(doubtedTerm, link.term);
       search();
     }
   }
 
-  private boolean isSilent(Link link, long nowNanos) {
-    return link.leaderCalls > 0
-        && nowNanos - link.lastProgressNanos > settings.leaderSilenceMillis() * 1_000_000;
+  long silenceNanos() {
+    return settings.leaderSilenceMillis() * 1_000_000;
   }
 
   /** No call is waiting, so there is no need for a search. */
@@ -311,7 +311,7 @@ final class LeaderTracker {
    */
   private void retire(Link link) {
     String silence = "no answer within " + settings.leaderSilenceMillis() + " ms";
-    if (isSilent(link, timers.nanoTime())) {
+    if (link.isSilent(timers.nanoTime())) {
       cut(link, silence);
       return;
     }
@@ -323,6 +323,6 @@ final class LeaderTracker {
             cut(link, silence);
           }
         },
-        settings.leaderSilenceMillis() * 1_000_000);
+        silenceNanos());
   }
 }

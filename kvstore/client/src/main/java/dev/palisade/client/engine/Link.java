@@ -9,6 +9,11 @@ import java.util.List;
 final class Link implements OperationStream.Listener {
   private static final long LATELY_NANOS = 1_000_000_000;
 
+  /** After so many late answers in a row, the node counts as slow. */
+  private static final int LATE_IF_SLOW = 2;
+
+  private static final int SILENCES_IF_SLOW = 4;
+
   final String endpoint;
 
   /** The term in which a node said that this endpoint leads; 0 for none. */
@@ -26,12 +31,16 @@ final class Link implements OperationStream.Listener {
   /** The number of calls on it that need the leader and whose answer is due. */
   int leaderCalls;
 
+  /** Whether its silence has caused a search since its last message. */
+  boolean wasDoubted;
+
   private final Timers timers;
   private final ClientEngine engine;
   private final LeaderTracker tracker;
   private final CallTable calls = new CallTable();
   private final OperationStream stream;
   private boolean abandoned;
+  private int lateAnswers;
 
   Link(
       String endpoint,
@@ -58,6 +67,12 @@ final class Link implements OperationStream.Listener {
   /** Whether its endpoint has answered as leader, and has not been silent for a second. */
   boolean isServing(long nowNanos) {
     return confirmed && nowNanos - lastProgressNanos < LATELY_NANOS;
+  }
+
+  /** A slow leader gets longer, or each call would add a question to every node to its load. */
+  boolean isSilent(long nowNanos) {
+    int silences = lateAnswers == LATE_IF_SLOW ? SILENCES_IF_SLOW : 1;
+    return leaderCalls > 0 && nowNanos - lastProgressNanos > silences * tracker.silenceNanos();
   }
 
   /** Adds a call and gives it an id; the caller then sends it in a batch. */
@@ -141,7 +156,12 @@ final class Link implements OperationStream.Listener {
     if (abandoned) {
       return;
     }
-    lastProgressNanos = timers.nanoTime();
+    long now = timers.nanoTime();
+    boolean isLate =
+        wasDoubted || (leaderCalls > 0 && now - lastProgressNanos > tracker.silenceNanos());
+    lateAnswers = isLate ? Math.min(lateAnswers + 1, LATE_IF_SLOW) : 0;
+    wasDoubted = false;
+    lastProgressNanos = now;
     for (Result result : results.getResultsList()) {
       Call call = calls.remove(result.getId());
       if (call != null) {

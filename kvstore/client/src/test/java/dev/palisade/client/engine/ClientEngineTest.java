@@ -13,6 +13,7 @@ import dev.palisade.proto.kv.PutResponse;
 import dev.palisade.proto.kv.Result;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The client without a thread or a socket: a test says what arrives, and when. */
@@ -91,6 +92,26 @@ final class ClientEngineTest {
     streams.say(ONE, "leader", 3);
     time.passMillis(100);
     assertThat(streams.last().endpoint).isEqualTo(ONE);
+  }
+
+  @Test
+  void aLeaderThatIsAlwaysSlowCausesNoSearchForEachCall() {
+    streams.say(ONE, "leader", 1);
+    put("a");
+    openSession(7);
+    streams.last().answer(streams.last().lastOperation(), done());
+
+    assertThat(Stream.of(800, 800, 800, 800, 1_200, 10, 400).map(this::searchesWhileAPutTakes))
+        .containsExactly(true, true, false, false, true, false, true);
+  }
+
+  private boolean searchesWhileAPutTakes(int millis) {
+    put("a");
+    int before = streams.statusAsked;
+    time.passMillis(millis);
+    boolean hasSearched = streams.statusAsked > before;
+    streams.last().answer(streams.last().lastOperation(), done());
+    return hasSearched;
   }
 
   @Test
