@@ -105,12 +105,12 @@ public final class Channels {
   }
 
   /**
-   * After a restart, a node computes the TLS handshakes of all its clients in turn. A client that
-   * began again would add to that work, so it waits, and its calls try other nodes meanwhile. A
-   * sole endpoint may be a load balancer, where only a new attempt can do that.
+   * After a restart, a node answers the handshakes of all its clients in turn, with or without TLS.
+   * A client that began again would add to that work, so it waits, and its calls try other nodes
+   * meanwhile. A sole endpoint may be a load balancer, where only a new attempt can do that.
    */
   long leastAttemptNanos() {
-    return areEncrypted() && connections.size() > 1 ? HANDSHAKE_NANOS : 0;
+    return connections.size() > 1 ? HANDSHAKE_NANOS : 0;
   }
 
   private ManagedChannel open(String endpoint) {

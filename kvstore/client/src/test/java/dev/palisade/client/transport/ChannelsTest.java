@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ChannelsTest {
   @Test
-  void onlyAClientWithTlsAndAnotherNodeWaitsLongForAHandshake(@TempDir Path folder)
+  void onlyAClientWithAnotherNodeWaitsLongForAHandshake(@TempDir Path folder)
       throws IOException {
     CertificateFolder certificates =
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
@@ -22,7 +22,7 @@ final class ChannelsTest {
     try (Tls tls = Tls.open(certificates.issueClient("app"))) {
       assertThat(leastAttempt(tls, "127.0.0.1:1", "127.0.0.1:2")).hasSeconds(8);
       assertThat(leastAttempt(tls, "127.0.0.1:1")).as("perhaps a load balancer").isZero();
-      assertThat(leastAttempt(null, "127.0.0.1:1", "127.0.0.1:2")).isZero();
+      assertThat(leastAttempt(null, "127.0.0.1:1", "127.0.0.1:2")).hasSeconds(8);
     }
   }
 
