@@ -298,7 +298,7 @@ public final class ChaosRun implements AutoCloseable {
       nemesis = doing;
       phase = "running";
       if (plan.conditions().isEmpty()) { // A store that struggles must not get fewer calls.
-        governor.yieldWhile(doing::isRecovering);
+        governor.yieldWhile(() -> doing.isRecovering() && LoadGovernor.isMachineStarved());
         governor.start(() -> answering(watching) >= cluster.majority());
       }
       Generator load = Generators.rate(governor::perSecond, assignment.load(options.seed()));

@@ -1,5 +1,7 @@
 package dev.palisade.harness.run;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -13,6 +15,7 @@ final class LoadGovernor implements AutoCloseable {
   private static final long NAP_MILLIS = 50;
   private static final int NAPS = 20;
   private static final double MOST_LATE_MILLIS = 5;
+  private static final double MOST_LOAD_OF_A_CORE = 4;
   private static final double DECREASE = 0.7;
   private static final double INCREASE = 1.2;
 
@@ -26,7 +29,7 @@ final class LoadGovernor implements AutoCloseable {
   private double perSecond;
   private double lowestPerSecond;
   private boolean hasMajority = true;
-  private volatile BooleanSupplier isRecovering = () -> false;
+  private volatile BooleanSupplier isRecoveryStarved = () -> false;
   private boolean closed;
 
   LoadGovernor(double mostPerSecond) {
@@ -40,9 +43,15 @@ final class LoadGovernor implements AutoCloseable {
     Thread.ofVirtual().name("load-governor").start(() -> measure(majorityAnswers));
   }
 
-  /** While this holds, the rate may fall further: clients must not starve the nodes that start. */
-  void yieldWhile(BooleanSupplier recovering) {
-    isRecovering = recovering;
+  /** While this holds, the rate falls further: clients must not starve the nodes that start. */
+  void yieldWhile(BooleanSupplier starved) {
+    isRecoveryStarved = starved;
+  }
+
+  /** Timers need not show this, because the scheduler favours a thread that has slept. */
+  static boolean isMachineStarved() {
+    OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
+    return machine.getSystemLoadAverage() > MOST_LOAD_OF_A_CORE * machine.getAvailableProcessors();
   }
 
   synchronized double perSecond() {
@@ -67,8 +76,9 @@ final class LoadGovernor implements AutoCloseable {
   /** Timers were this late on average, for about a second. */
   synchronized void adapt(double lateMillis, boolean majorityAnswers) {
     hasMajority = majorityAnswers;
-    double wanted = perSecond * (lateMillis > MOST_LATE_MILLIS ? DECREASE : INCREASE);
-    double least = isRecovering.getAsBoolean() ? PER_SECOND_WITHOUT_MAJORITY : LEAST_PER_SECOND;
+    boolean isStarved = isRecoveryStarved.getAsBoolean();
+    double wanted = perSecond * (isStarved || lateMillis > MOST_LATE_MILLIS ? DECREASE : INCREASE);
+    double least = isStarved ? PER_SECOND_WITHOUT_MAJORITY : LEAST_PER_SECOND;
     perSecond = Math.min(mostPerSecond, Math.max(least, wanted));
     lowestPerSecond = Math.min(lowestPerSecond, perSecond);
   }

@@ -26,12 +26,11 @@ class LoadGovernorTest {
   }
 
   @Test
-  void duringARecoveryTheRateFallsFurtherButOnlyOnABusyMachine() {
+  void duringAStarvedRecoveryTheRateFallsFurtherThoughTimersAreOnTime() {
     LoadGovernor governor = new LoadGovernor(300);
     governor.yieldWhile(() -> true);
 
-    assertThat(afterAMinute(governor, 1)).isEqualTo(300);
-    assertThat(afterAMinute(governor, 40)).isEqualTo(2);
+    assertThat(afterAMinute(governor, 1)).isEqualTo(2);
     governor.yieldWhile(() -> false);
     governor.adapt(40, true);
     assertThat(governor.perSecond()).isEqualTo(30);
