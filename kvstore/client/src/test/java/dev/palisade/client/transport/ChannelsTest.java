@@ -14,8 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ChannelsTest {
   @Test
-  void onlyAClientWithAnotherNodeWaitsLongForAHandshake(@TempDir Path folder)
-      throws IOException {
+  void onlyAClientWithAnotherNodeWaitsLongForAHandshake(@TempDir Path folder) throws IOException {
     CertificateFolder certificates =
         new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
     certificates.create(7);
