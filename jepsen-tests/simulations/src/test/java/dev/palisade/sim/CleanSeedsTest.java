@@ -137,6 +137,16 @@ class CleanSeedsTest {
     assertClean(Simulation.run(new Scenario(67, Profile.EVERYTHING, ServerSettings.DEFAULT), null));
   }
 
+  @Test
+  void soMayTheClockOfAMachineThatWasSuspended() {
+    assertClean(Simulation.run(Scenario.of(770_109_685, Profile.EVERYTHING, Pins.NONE), null));
+  }
+
+  @Test
+  void aVerdictCountsOnlyWhenABatchGetsAsFarAsIt() {
+    assertClean(Simulation.run(Scenario.of(770_102_376, Profile.EVERYTHING, Pins.NONE), null));
+  }
+
   /** With the faults of a short run, in place of an hour. */
   @Test
   void nothingBreaksWithManyLeases() {

@@ -96,11 +96,7 @@ final class ProcessMonitor {
   private void turn() {
     checkClients();
     silences.turn();
-    boolean wasAhead = process.isClockTooFarAhead();
-    monitor.runOnce();
-    if (!wasAhead && process.isClockTooFarAhead()) {
-      process.clockStepped(); // Back to the majority's time, behind the timestamps that it has.
-    }
+    process.mayStepClockBack(monitor::runOnce);
     if (node.world().reactions().warnsClients()) {
       process.edge().suspected(monitor.health().mayLag());
     }

@@ -173,7 +173,14 @@ final class SimProcess implements ReplicaListener {
     return index < ids.firstIndex() ? wal.base() : ids.idAt(index);
   }
 
-  boolean isClockTooFarAhead() {
+  /** Runs what may put its clock on the majority's time, behind the timestamps that it has. */
+  void mayStepClockBack(Runnable step) {
+    boolean wasAhead = isClockTooFarAhead();
+    step.run();
+    clockSuspect |= !wasAhead && isClockTooFarAhead();
+  }
+
+  private boolean isClockTooFarAhead() {
     return replica.clock().aheadMillis() > world.server().maxClockOffsetMillis();
   }
 

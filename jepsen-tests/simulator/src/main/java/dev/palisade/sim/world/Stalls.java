@@ -48,7 +48,17 @@ public final class Stalls {
     pause(nanos);
     long monotonicNanos = clock.monotonicNanos();
     // The clock continues before any process reads it.
-    world.scheduler().after(nanos - 1, () -> clock.resumeFrom(monotonicNanos));
+    world.scheduler().after(nanos - 1, () -> resumeFrom(monotonicNanos));
+  }
+
+  /** To its process, the wall clock has jumped, so it falls back to the majority's time. */
+  private void resumeFrom(long monotonicNanos) {
+    SimProcess process = world.node(id).process();
+    if (process == null) {
+      clock.resumeFrom(monotonicNanos);
+    } else {
+      process.mayStepClockBack(() -> clock.resumeFrom(monotonicNanos));
+    }
   }
 
   /** The storage engine hangs, while the rest of the process continues. */

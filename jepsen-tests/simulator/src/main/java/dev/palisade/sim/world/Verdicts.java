@@ -48,11 +48,15 @@ final class Verdicts {
     accusedAt = 0;
   }
 
-  /** The process applies these entries next. */
-  void require(List<Entry> entries, Membership membership) {
+  /** The process is about to apply more entries. */
+  void requireAcquitted() {
     if (condemned) {
       throw new Violation(Oracle.QUARANTINE, self + " continues after its state was found wrong");
     }
+  }
+
+  /** The process has applied these entries, which may be fewer than it was offered. */
+  void applied(List<Entry> entries, Membership membership) {
     for (Entry entry : entries) {
       if (entry.kind() == EntryKind.STATE_VERDICT && entry.id().index() > replayedIndex) {
         weigh(entry.payload(), membership);

@@ -102,7 +102,7 @@ final class WatchedState implements StateMachine<Outcome> {
   public List<Outcome> apply(List<Entry> entries, Runnable meanwhile) {
     Replica<Outcome> replica = process.replica();
     requireQuorum(entries.getLast().id(), replica.membership());
-    verdicts.require(entries, replica.membership());
+    verdicts.requireAcquitted();
     List<Outcome> outcomes =
         machine.apply(
             entries,
@@ -111,6 +111,7 @@ final class WatchedState implements StateMachine<Outcome> {
               meanwhile.run();
             });
     List<Entry> applied = entries.subList(0, outcomes.size());
+    verdicts.applied(applied, replica.membership());
     oracles
         .trueTime()
         .applied(
