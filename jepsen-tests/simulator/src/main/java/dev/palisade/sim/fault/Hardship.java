@@ -45,8 +45,9 @@ public final class Hardship {
         .after(wait + rng.between(MILLI, 30 * MILLI), () -> share(world, node, rng, next));
   }
 
-  /** The nodes are in three zones, and a message to another zone takes 150 ms. */
+  /** The nodes are in three zones, and a message to another zone takes 150 or 300 ms. */
   public static void spread(World world) {
-    world.network().zones(3, 150 * MILLI);
+    long millis = Rng.of(world.seed(), "distance of zones").chance(0.5) ? 150 : 300;
+    world.network().zones(3, millis * MILLI);
   }
 }

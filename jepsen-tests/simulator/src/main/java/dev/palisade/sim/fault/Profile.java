@@ -38,7 +38,7 @@ public enum Profile {
   SPARES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links and processes, on machines whose processors other programs fill. */
   STARVED(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
-  /** Links and processes, with 150 ms between three zones. */
+  /** Links and processes, with 150 or 300 ms between three zones. */
   ZONES(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
   /** Links and processes, while the cluster sends its log to an archive that fails too. */
   ARCHIVE(EnumSet.of(Family.NETWORK, Family.PROCESS, Family.OPERATION)),
