@@ -70,7 +70,7 @@ public final class CurrentRoles {
    * hears "no leader".
    */
   public StatusRuntimeException unconfirmed(boolean needsLeader) {
-    return needsLeader && !node.leadership().isKnown()
+    return needsLeader && node.lacksQuorum()
         ? EtcdErrors.noLeader()
         : EtcdErrors.own(
             Status.UNAVAILABLE,

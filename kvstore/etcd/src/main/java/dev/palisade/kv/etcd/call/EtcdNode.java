@@ -56,6 +56,15 @@ public record EtcdNode(
   }
 
   /**
+   * Whether this node has known no leader for longer than an election takes. Only then may it
+   * refuse a stream with "no leader": the clients of a leader that has stopped arrive during the
+   * election, and give up their watches and leases at that text.
+   */
+  public boolean lacksQuorum() {
+    return leadership.lacksQuorum(clients.nowNanos());
+  }
+
+  /**
    * Runs an operation that belongs to no call, such as the clean-up after a caller has gone. It
    * waits for room and for a leader like any other.
    */

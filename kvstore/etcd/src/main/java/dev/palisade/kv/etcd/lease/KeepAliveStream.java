@@ -61,7 +61,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
   private void begin() {
     client.disableAutoRequest();
-    if (call.caller().needsLeader() && !node.leadership().isKnown()) {
+    if (call.caller().needsLeader() && node.lacksQuorum()) {
       call.fail(EtcdErrors.noLeader());
       return;
     }

@@ -87,7 +87,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
     client.setOnCancelHandler(this::end);
     client.setOnCloseHandler(this::end);
     client.setOnReadyHandler(this::ready);
-    if (caller.needsLeader() && !node.leadership().isKnown()) {
+    if (caller.needsLeader() && node.lacksQuorum()) {
       fail(EtcdErrors.noLeader());
     }
     proceed();

@@ -149,6 +149,20 @@ class EtcdLeasesTest {
     leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
   }
 
+  @Test
+  void aStreamOpensDuringAnElectionButNotWithoutAQuorum() {
+
+    node.loseLeader();
+    Renewals early = new Renewals(node.channel());
+    long laterNanos = node.nowNanos() + 3_000_000_000L;
+    node.await(() -> node.nowNanos() > laterNanos);
+    assertThat(early.end).isNotDone();
+
+    Renewals late = new Renewals(node.channel());
+    node.await(late.end::isDone);
+    assertThat(late.end).isCompletedWithValue(Status.Code.UNAVAILABLE);
+  }
+
   private LeaseTimeToLiveResponse timeToLive(long id) {
     return leases.leaseTimeToLive(
         LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build());

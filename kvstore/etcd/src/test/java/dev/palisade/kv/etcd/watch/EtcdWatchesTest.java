@@ -165,12 +165,7 @@ class EtcdWatchesTest {
 
   @Test
   void aStreamThatRequiresALeaderWaitsForOneAsLongAsInEtcd() {
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    var strict =
-        open(
-            WatchGrpc.newStub(node.channel())
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
+    var strict = openRequiringALeader();
     strict.send(create(key("a")));
     strict.next();
     long lostNanos = node.nowNanos();
@@ -179,6 +174,26 @@ class EtcdWatchesTest {
 
     assertThat(strict.end().getDescription()).isEqualTo("etcdserver: no leader");
     assertThat((node.nowNanos() - lostNanos) / 1_000_000).isBetween(3_000L, 4_100L);
+    assertThat(openRequiringALeader().end().getDescription()).isEqualTo("etcdserver: no leader");
+  }
+
+  /** The clients of a leader that stops or dies arrive at the other nodes during the election. */
+  @Test
+  void aStreamThatRequiresALeaderOpensDuringAnElection() {
+    node.loseLeader();
+
+    var strict = openRequiringALeader();
+    strict.send(create(key("a")));
+
+    assertThat(show(strict.next())).isEqualTo("0 created");
+  }
+
+  private EtcdAnswers<WatchRequest, WatchResponse> openRequiringALeader() {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    return open(
+        WatchGrpc.newStub(node.channel())
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
   }
 
   @Test
