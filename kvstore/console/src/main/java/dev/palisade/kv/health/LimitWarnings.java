@@ -55,7 +55,9 @@ final class LimitWarnings {
         found,
         node,
         "disk",
-        "its room on the disk or in max-state-bytes; free some, or delete keys and compact");
+        "its room on the disk or in max-state-bytes"
+            + (Warnings.used(node, "disk") >= 1 ? ", so it takes no puts as the leader" : "")
+            + "; free some, or delete keys and compact");
     addSpace(found, node, "quota", "a quota; 'palisade quota list' shows which");
     return found;
   }

@@ -25,6 +25,14 @@ class LimitWarningsTest {
   }
 
   @Test
+  void aFullNodeSaysThatPutsStop() {
+    assertThat(LimitWarnings.of(List.of(node(1, 0, 1))))
+        .singleElement()
+        .asString()
+        .contains("100 %", "takes no puts");
+  }
+
+  @Test
   void eachLimitGetsOneWarningThatSaysWhatFreesIt() {
     assertThat(LimitWarnings.of(List.of(node(1, 70_000, 0.82), node(2, 70_001, 0.1))))
         .containsExactly(
