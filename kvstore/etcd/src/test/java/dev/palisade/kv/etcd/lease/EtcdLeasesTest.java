@@ -154,8 +154,7 @@ class EtcdLeasesTest {
 
     node.loseLeader();
     Renewals early = new Renewals(node.channel());
-    long laterNanos = node.nowNanos() + 3_000_000_000L;
-    node.await(() -> node.nowNanos() > laterNanos);
+    node.pass(3_000);
     assertThat(early.end).isNotDone();
 
     Renewals late = new Renewals(node.channel());
