@@ -116,11 +116,14 @@ final class Evacuation {
   /** A voter that is cut off from its leader serves no client, but would under another leader. */
   private static boolean cutsVoters(Verdict link, Health health, List<NodeId> voters) {
     return voters.contains(link.node())
-        && health.reports().stream()
-            .filter(
-                report -> report.observer().equals(link.to()) && voters.contains(report.observer()))
-            .flatMap(report -> report.links().stream())
-            .anyMatch(each -> each.peer().equals(link.node()) && isCut(each));
+        && voters.stream().anyMatch(to -> to.equals(link.to()) && isCut(health, link.node(), to));
+  }
+
+  private static boolean isCut(Health health, NodeId from, NodeId to) {
+    return health.reports().stream()
+        .filter(report -> report.observer().equals(to))
+        .flatMap(report -> report.links().stream())
+        .anyMatch(link -> link.peer().equals(from) && isCut(link));
   }
 
   private static boolean isCut(Report.Link link) {
@@ -135,8 +138,16 @@ final class Evacuation {
     return switch (why.kind()) {
       case NETWORK -> hasBetterLinks(health, voters, voter);
       case DISK -> hasFasterDisk(health, voter) && acknowledgesSooner(health, voter);
+      case LINK -> cutFrom(health, voters, voter) < cutFrom(health, voters, health.self());
       default -> true;
     };
+  }
+
+  /** How many voters would be cut off under this leader. */
+  private static long cutFrom(Health health, List<NodeId> voters, NodeId leader) {
+    return voters.stream()
+        .filter(each -> isCut(health, leader, each) || isCut(health, each, leader))
+        .count();
   }
 
   private static boolean hasBetterLinks(Health health, List<NodeId> voters, NodeId voter) {

@@ -204,6 +204,15 @@ class DetectorsTest {
     assertThat(ring.run(70).handedOverTo).containsExactly(N3);
   }
 
+  @Test
+  void aLeaderStaysIfEveryOtherVoterIsCutOffFromAsMany() {
+    Ring five = new Ring(5).run(10);
+    List<String> cut = List.of("n1 n2", "n2 n5", "n3 n5", "n4 n5");
+    five.weather =
+        (from, to, _) -> cut.contains(from + " " + to) || cut.contains(to + " " + from) ? -1 : 1;
+    assertThat(five.run(130).handedOverTo).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {15, 20})
   void aLeaderStaysIfAllLinksStallAlike(int percent) {
