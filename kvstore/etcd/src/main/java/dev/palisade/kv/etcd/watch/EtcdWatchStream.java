@@ -46,8 +46,17 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
    */
   private static final long LEAST_LEADER_WAIT_NANOS = 3_000_000_000L;
 
-  /** A request that the edge has not answered yet. */
-  private record Creation(WatchCreateRequest request, long idAtEdge, boolean hasCurrentRoles) {}
+  /**
+   * A request that the edge has not answered yet. The edge may already measure its first events.
+   *
+   * @param compactedRevision see {@link EtcdWatch}
+   */
+  private record Creation(
+      WatchCreateRequest request, long idAtEdge, long compactedRevision, boolean hasCurrentRoles) {
+    EtcdWatch watch(long id) {
+      return new EtcdWatch(id, idAtEdge, request, compactedRevision);
+    }
+  }
 
   private final EtcdNode node;
   private final long progressMillis;
@@ -134,7 +143,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private void create(WatchCreateRequest request) {
     String refusal = WatchStarts.refusalOf(request, ids);
     if (refusal == null) {
-      start(new Creation(request, ++lastIdAtEdge, false));
+      start(new Creation(request, ++lastIdAtEdge, node.compactedRevision(), false));
     } else {
       refuseCreation(refusal);
     }
@@ -188,7 +197,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public EventEncoding encodingOf(long idAtEdge, long revision) {
-    EtcdWatch watch = ids.atEdge(idAtEdge);
+    Creation asked = creation;
+    EtcdWatch watch =
+        asked != null && asked.idAtEdge() == idAtEdge ? asked.watch(NO_ID) : ids.atEdge(idAtEdge);
     return watch == null || watch.showsPrevious(revision)
         ? SharedEvents.WITH_PREVIOUS
         : SharedEvents.WITHOUT_PREVIOUS;
@@ -249,7 +260,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private EtcdWatch created(Creation asked, WatchResponse.Builder answer) {
     WatchCreateRequest request = asked.request();
     long id = ids.assign(request.getWatchId());
-    EtcdWatch watch = new EtcdWatch(id, asked.idAtEdge(), request, node.compactedRevision());
+    EtcdWatch watch = asked.watch(id);
     ids.add(watch);
     if (watch.wantsProgress() && periods == null && !isOver) {
       beginPeriod();
@@ -260,7 +271,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   /** A follower may not have applied a right that was just granted; after a read it has. */
   private void startWithCurrentRoles(WatchCreateRequest request) {
-    Creation again = new Creation(request, ++lastIdAtEdge, true);
+    Creation again = new Creation(request, ++lastIdAtEdge, node.compactedRevision(), true);
     creation = again;
     Operation.Builder read = Operation.newBuilder().setWho(WhoRequest.getDefaultInstance());
     // Later, because the edge is still sending.

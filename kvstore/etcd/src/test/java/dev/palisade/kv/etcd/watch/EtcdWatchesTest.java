@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.palisade.kv.edge.TestClient;
+import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.kv.etcd.EtcdAnswers;
 import dev.palisade.kv.etcd.OneEtcdNode;
 import dev.palisade.proto.etcd.Event;
@@ -145,6 +146,26 @@ class EtcdWatchesTest {
     stream.send(cancel(0));
     stream.send(create(key("old").setStartRevision(compacted).setPrevKv(true)));
     assertThat(show(3)).containsExactly("0 canceled", "1 created", "1 old=2 old=3 was 2");
+  }
+
+  /** With another watch, the node knows that the revision is wide, and measures it at once. */
+  @Test
+  void aWatchMayStartAtAWideRevisionThatIsTheCompactedOne() {
+    var tiny = new OneEtcdNode(ClientLimits.STANDARD.with(new ClientLimits.LongAnswers(64, 47)));
+    EtcdAnswers<WatchRequest, WatchResponse> watches = tiny.answers();
+    var _ = WatchGrpc.newStub(tiny.channel()).watch(watches);
+    watches.send(create(key("other")));
+    watches.next();
+    tiny.run(TestClient.put(0, "w1", "1"));
+    tiny.run(TestClient.put(0, "w2", "2"));
+    var delete = DeleteRequest.newBuilder().setKey(copyFromUtf8("w")).setRangeEnd(endOf("w"));
+    long wide = tiny.run(Operation.newBuilder().setDelete(delete)).getDelete().getRevision();
+    tiny.run(Operation.newBuilder().setCompact(CompactRequest.newBuilder().setRevision(wide - 1)));
+
+    watches.send(create(prefix("w").setStartRevision(wide)));
+
+    assertThat(show(watches.next())).isEqualTo("1 created");
+    assertThat(show(watches.next())).isEqualTo("1 -w1 -w2");
   }
 
   @Test
