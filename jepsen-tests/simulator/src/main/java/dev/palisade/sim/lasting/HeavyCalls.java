@@ -1,5 +1,6 @@
 package dev.palisade.sim.lasting;
 
+import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
@@ -101,13 +102,21 @@ final class HeavyCalls {
       return;
     }
     int next = first + load.foldersAtOnce();
-    clients.call(
-        KVGrpc.getDeleteRangeMethod(),
-        DeleteRangeRequest.newBuilder()
-            .setKey(Messages.bytes(folder(FILES, first)))
-            .setRangeEnd(Messages.bytes(folder(FILES, next)))
-            .build(),
-        _ -> deleteFrom(next));
+    // The first entry of a deletion allows only a few keys; with more, a second one follows.
+    int keys = load.foldersAtOnce() * HeavyLoad.FOLDER_KEYS;
+    int entries = keys > Limits.SHORT_RANGE_KEYS ? 2 : 1;
+    clients
+        .calls()
+        .within(
+            Oracle.CALL_ANSWERED,
+            entries * clients.bounds().callNanos(),
+            KVGrpc.getDeleteRangeMethod(),
+            DeleteRangeRequest.newBuilder()
+                .setKey(Messages.bytes(folder(FILES, first)))
+                .setRangeEnd(Messages.bytes(folder(FILES, next)))
+                .build(),
+            _ -> deleteFrom(next),
+            _ -> false);
   }
 
   /** Only a physical compaction may keep its caller until the versions are gone. */
