@@ -1,8 +1,9 @@
 package dev.palisade.compatibility.stored;
 
+import dev.palisade.cli.local.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.util.List;
+import java.util.Random;
 
 /** The ports of a node on the loopback address. */
 record Address(int node, int peerPort, int clientPort, int etcdPort) {
@@ -10,12 +11,8 @@ record Address(int node, int peerPort, int clientPort, int etcdPort) {
 
   /** Three ports that are free now. */
   static Address free(int node) throws IOException {
-    InetAddress loopback = InetAddress.ofLiteral(HOST);
-    try (ServerSocket peers = new ServerSocket(0, 1, loopback);
-        ServerSocket clients = new ServerSocket(0, 1, loopback);
-        ServerSocket etcd = new ServerSocket(0, 1, loopback)) {
-      return new Address(node, peers.getLocalPort(), clients.getLocalPort(), etcd.getLocalPort());
-    }
+    List<Integer> ports = FreePorts.choose(3, new Random());
+    return new Address(node, ports.get(0), ports.get(1), ports.get(2));
   }
 
   /** Under {@code palisade etcd}, one port serves both APIs. */
