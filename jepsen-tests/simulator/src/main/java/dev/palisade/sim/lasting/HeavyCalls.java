@@ -1,6 +1,5 @@
 package dev.palisade.sim.lasting;
 
-import dev.palisade.kv.state.command.Limits;
 import dev.palisade.proto.etcd.CompactionRequest;
 import dev.palisade.proto.etcd.Compare;
 import dev.palisade.proto.etcd.DeleteRangeRequest;
@@ -102,21 +101,13 @@ final class HeavyCalls {
       return;
     }
     int next = first + load.foldersAtOnce();
-    // The first entry of a deletion allows only a few keys; with more, a second one follows.
-    int keys = load.foldersAtOnce() * HeavyLoad.FOLDER_KEYS;
-    int entries = keys > Limits.SHORT_RANGE_KEYS ? 2 : 1;
-    clients
-        .calls()
-        .within(
-            Oracle.CALL_ANSWERED,
-            entries * clients.bounds().callNanos(),
-            KVGrpc.getDeleteRangeMethod(),
-            DeleteRangeRequest.newBuilder()
-                .setKey(Messages.bytes(folder(FILES, first)))
-                .setRangeEnd(Messages.bytes(folder(FILES, next)))
-                .build(),
-            _ -> deleteFrom(next),
-            _ -> false);
+    clients.call(
+        KVGrpc.getDeleteRangeMethod(),
+        DeleteRangeRequest.newBuilder()
+            .setKey(Messages.bytes(folder(FILES, first)))
+            .setRangeEnd(Messages.bytes(folder(FILES, next)))
+            .build(),
+        _ -> deleteFrom(next));
   }
 
   /** Only a physical compaction may keep its caller until the versions are gone. */
