@@ -22,7 +22,7 @@ class LastingProgressTest {
 
   @Test
   void aSmallCallIsAnsweredDuringALargeCompaction() {
-    assertServedUnlike("compaction-in-one-step");
+    assertServedUnlike("compaction-in-one-step", "deletion-always-begins-short");
   }
 
   @Test

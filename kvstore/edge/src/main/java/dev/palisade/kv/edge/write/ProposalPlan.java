@@ -54,6 +54,21 @@ record ProposalPlan(Request request, long countedBytes, long readBytes, boolean 
     return beginsShort || request.command() instanceof Command.Compact;
   }
 
+  /** Whether it deletes a range and returns no pairs: only its work can be long. */
+  boolean onlyDeletesRange() {
+    return beginsShort
+        && request.command() instanceof Command.Write write
+        && write.root().conditions().isEmpty()
+        && write.root().success().size() == 1
+        && write.root().success().getFirst() instanceof Step.Delete delete
+        && !delete.returnPrevious();
+  }
+
+  /** For such a deletion: one entry, and no room for an answer. */
+  ProposalPlan atOnce() {
+    return new ProposalPlan(request, countedBytes, 0, false);
+  }
+
   /** The request as it is proposed first. */
   Request first() {
     return beginsShort ? request.shortly() : request;

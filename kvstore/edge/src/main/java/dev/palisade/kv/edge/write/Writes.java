@@ -8,6 +8,7 @@ import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.call.Arrival;
 import dev.palisade.kv.edge.call.BatchOrder;
 import dev.palisade.kv.edge.call.Calls;
+import dev.palisade.kv.edge.call.InFlight;
 import dev.palisade.kv.edge.call.Reads;
 import dev.palisade.kv.edge.forward.Forwarder;
 import dev.palisade.kv.edge.node.Leadership;
@@ -29,7 +30,9 @@ import dev.palisade.proto.kv.Error;
 import dev.palisade.proto.kv.Operation;
 import dev.palisade.raft.FeatureLevel;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a mutation goes to the log: it must be within the limits, allowed, at the leader,
@@ -45,6 +48,12 @@ public final class Writes {
   private final Space space;
   private final SessionExpiry sessions;
   private final Forwarder forwarder;
+
+  /**
+   * One deletion of a range at a time skips the short proposal, which would double its time on slow
+   * disks. The others begin short, so that a flood of them cannot fill the log with long work.
+   */
+  private volatile @Nullable InFlight deletionAtOnce;
 
   public Writes(
       Calls calls,
@@ -95,7 +104,11 @@ public final class Writes {
       return;
     }
     ForwardedMutation mutation =
-        new ForwardedMutation(operation, plan, arrival, calls, forwarder, mutations);
+        inFlight(
+            plan,
+            arrival,
+            chosen ->
+                new ForwardedMutation(operation, chosen, arrival, calls, forwarder, mutations));
     mutation.admitted(operation, arrival.nowNanos());
     if (!mayAnswerLong(plan) || mutation.reserve()) {
       calls.submit(mutation, arrival);
@@ -131,7 +144,9 @@ public final class Writes {
     if (eviction != null) {
       arrival.reply().connection().announce(eviction);
     }
-    Mutation mutation = new Mutation(operation, plan, arrival, calls, mutations);
+    Mutation mutation =
+        inFlight(
+            plan, arrival, chosen -> new Mutation(operation, chosen, arrival, calls, mutations));
     mutation.admitted(operation, arrival.nowNanos());
     Request.Once once = request.once();
     if (once != null) {
@@ -160,6 +175,19 @@ public final class Writes {
       place.closeGroup();
     }
     return plan;
+  }
+
+  /** A follower has chosen for the calls that it forwards. */
+  private <T extends InFlight> T inFlight(
+      ProposalPlan plan, Arrival arrival, Function<ProposalPlan, T> create) {
+    if (!plan.onlyDeletesRange()
+        || arrival.reply().ofFollower() != null
+        || (deletionAtOnce instanceof InFlight earlier && !earlier.hasEnded())) {
+      return create.apply(plan);
+    }
+    T deletion = create.apply(plan.atOnce());
+    deletionAtOnce = deletion;
+    return deletion;
   }
 
   private Request withRoom(Request request, Arrival arrival) {
