@@ -118,7 +118,9 @@ public final class AdminPort implements AutoCloseable {
   private List<HealthCheck> ready() {
     ObservedNode now = scrapes.shown();
     return now == null
-        ? List.of(new HealthCheck("started", false, "the node is starting; its log says how far"))
+        ? List.of(
+            new HealthCheck(
+                "started", false, "the node is starting, or waits for disk space; see its log"))
         : Health.ready(now.readings());
   }
 

@@ -10,6 +10,7 @@ import dev.palisade.kv.rocks.StoredFormat;
 import dev.palisade.kv.server.bootstrap.BootstrapException;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.kv.server.disk.FullDisk;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.LogTail;
 import dev.palisade.kv.server.port.ClientCapacity;
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node from its start to its end. If its log or its state is damaged, it restarts the node
- * without the damaged part, within the same process. Thread-safe.
+ * without the damaged part, within the same process. If its disk is full, it stops the node as a
+ * crash would, and restarts it once there is room. Thread-safe.
  */
 public final class NodeSupervisor {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
@@ -51,7 +53,10 @@ public final class NodeSupervisor {
 
   private static final long WITHIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  private static final Job REPAIR = Job.queue("repair", 1, HALT).atStop(Stop.finish(0));
+  private static final Job REPAIR = Job.timer("repair", HALT).atStop(Stop.finish(0));
+
+  /** A pause doubles up to this, because the node may need more room than it has waited for. */
+  private static final long LONGEST_PAUSE_SECONDS = 16;
 
   /** How a node ended. */
   public enum End {
@@ -80,6 +85,12 @@ public final class NodeSupervisor {
 
   /** Guarded by this. */
   private boolean isStopped;
+
+  /** Null unless the node waits for room. Guarded by this, like the next two. */
+  private @Nullable FullDisk fullDisk;
+
+  private long pauseSeconds;
+  private long pausedNanos;
 
   /**
    * @param halt ends the process when the node can no longer be trusted
@@ -207,6 +218,9 @@ public final class NodeSupervisor {
     running = null;
     show(null);
     try {
+      if (fullDisk != null) {
+        fullDisk.close();
+      }
       if (current != null) {
         current.server().close();
         current.rocks().close();
@@ -236,7 +250,11 @@ public final class NodeSupervisor {
     }
     server.removed().thenRun(() -> ended.complete(End.REMOVED));
     server.refused().thenAccept(e -> ended.completeExceptionally(refusal(e)));
-    server.damaged().thenAccept(damage -> repairer.execute(() -> repair(damage)));
+    PalisadeServer started = server;
+    server.damaged().thenAccept(damage -> takeDown(started, () -> repair(started, state, damage)));
+    server
+        .full()
+        .thenAccept(reason -> takeDown(started, () -> abandonAndPause(started, state, reason)));
   }
 
   private NodeFailedException refusal(IdHasRunException e) {
@@ -248,21 +266,43 @@ public final class NodeSupervisor {
     return new NodeFailedException("cannot use %s: %s".formatted(config.data(), why), e);
   }
 
-  /** Restarts the node; a failure ends it. */
-  private synchronized void repair(Damage damage) {
-    ServedNode current = running;
-    if (current == null || isStopped) {
+  /** A step between two runs of the node. */
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  /** Only the first failure of a run counts. */
+  private void takeDown(PalisadeServer failed, Step step) {
+    after(
+        0,
+        () -> {
+          if (running != null && running.server() == failed) {
+            running = null;
+            show(null);
+            known = failed.node().replica().membership();
+            step.run();
+          }
+        });
+  }
+
+  private void after(long seconds, Step step) {
+    var _ = repairer.schedule(() -> take(step), seconds, TimeUnit.SECONDS);
+  }
+
+  /** A lack of space leads to a pause, and any other failure ends the node. */
+  private synchronized void take(Step step) {
+    if (isStopped) {
       return;
     }
-    running = null;
-    show(null);
     try {
-      known = current.server().node().replica().membership();
-      end(current, damage);
-      prepareRepair(damage);
-      start();
+      step.run();
     } catch (IOException | RuntimeException e) {
-      ended.completeExceptionally(e);
+      if (FullDisk.reasonOf(e) instanceof String reason) {
+        pause(reason);
+      } else {
+        ended.completeExceptionally(e);
+      }
     }
   }
 
@@ -270,14 +310,61 @@ public final class NodeSupervisor {
    * Flushes an intact state, so that the log need not fetch its entries from other nodes. Leaves a
    * damaged state as a crash would.
    */
-  private static void end(ServedNode current, Damage damage) throws IOException {
+  private void repair(PalisadeServer server, RocksState state, Damage damage) throws IOException {
     if (damage.isOfState()) {
-      current.server().abandon();
-      current.rocks().abandon();
+      abandon(server, state);
     } else {
-      current.server().close();
-      current.rocks().close();
+      try (state) {
+        server.close();
+      }
     }
+    prepareRepair(damage);
+    startNode();
+  }
+
+  private static void abandon(PalisadeServer server, RocksState state) throws IOException {
+    try {
+      server.abandon();
+    } finally {
+      state.abandon();
+    }
+  }
+
+  /** Its ports close, so that clients and peers turn to the other nodes at once. */
+  private void abandonAndPause(PalisadeServer server, RocksState state, String reason)
+      throws IOException {
+    abandon(server, state);
+    pause(reason);
+  }
+
+  private void pause(String reason) {
+    long now = System.nanoTime();
+    long doubled = now - pausedNanos < WITHIN_NANOS ? 2 * pauseSeconds : 0;
+    pauseSeconds = Math.clamp(doubled, 1, LONGEST_PAUSE_SECONDS);
+    pausedNanos = now;
+    try {
+      FullDisk disk = new FullDisk(config.data().resolve("log"), config.storage().segmentBytes());
+      fullDisk = disk;
+      LOG.error(
+          "the disk is full, so this node pauses; free some space, until {} has {} MiB: {}",
+          config.data(),
+          Math.ceilDiv(disk.wantedBytes(), 1 << 20),
+          reason);
+      after(pauseSeconds, () -> resumeWithRoom(disk));
+    } catch (IOException e) {
+      ended.completeExceptionally(e);
+    }
+  }
+
+  private void resumeWithRoom(FullDisk disk) throws IOException {
+    if (!disk.hasRoom()) {
+      after(1, () -> resumeWithRoom(disk));
+      return;
+    }
+    LOG.info("the disk has room again; resuming");
+    fullDisk = null;
+    disk.close();
+    startNode();
   }
 
   /**

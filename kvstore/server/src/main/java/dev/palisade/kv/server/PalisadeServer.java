@@ -23,6 +23,7 @@ import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.disk.Chores;
+import dev.palisade.kv.server.disk.FullDisk;
 import dev.palisade.kv.server.disk.SpaceWatch;
 import dev.palisade.kv.server.etcd.EtcdPort;
 import dev.palisade.kv.server.etcd.EtcdProbes;
@@ -143,6 +144,7 @@ public final class PalisadeServer implements AutoCloseable {
   private final MemberUpkeep members;
   private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
   private final CompletableFuture<Damage> damaged = new CompletableFuture<>();
+  private final CompletableFuture<String> full = new CompletableFuture<>();
   private final CompletableFuture<IdHasRunException> refused = new CompletableFuture<>();
   private volatile @Nullable Scrapes scrapes;
   private boolean closed;
@@ -380,6 +382,13 @@ public final class PalisadeServer implements AutoCloseable {
   }
 
   /**
+   * Completes with the system's words when a write has found no space; then {@link #abandon} it.
+   */
+  CompletableFuture<String> full() {
+    return full;
+  }
+
+  /**
    * Completes when this node has learned that its id has run on another folder. It then takes no
    * part in its cluster; close it.
    */
@@ -387,13 +396,19 @@ public final class PalisadeServer implements AutoCloseable {
     return refused;
   }
 
-  /** Damage and a used id end this node cleanly; every other failure ends the process. */
+  /**
+   * Damage, a full disk and a used id end this node cleanly; every other failure ends the process.
+   */
   private void halted(String actor, Throwable cause) {
     if (cause instanceof IdHasRunException hasRun) {
       refused.complete(hasRun);
       return;
     }
     Damage damage = Damage.of(cause);
+    if (damage == null && FullDisk.reasonOf(cause) instanceof String reason) {
+      full.complete(reason);
+      return;
+    }
     if (damage == null) {
       halt.halt(actor, cause);
       return;
@@ -513,9 +528,12 @@ public final class PalisadeServer implements AutoCloseable {
 
   private void end() throws IOException {
     upkeep.close();
-    node.close();
-    clients.run();
-    jobs.close();
+    try {
+      node.close();
+    } finally {
+      clients.run();
+      jobs.close();
+    }
     if (longReads.hasEnded()) {
       edge.close();
     }

@@ -151,6 +151,16 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
   }
 
+  /**
+   * Writes a file and deletes it. No log may be open on this disk.
+   *
+   * @throws IOException if the disk takes no new file
+   */
+  public void probe() throws IOException {
+    writeZeros(directory.resolve(SPARE), CHUNK_BYTES, _ -> {});
+    delete(SPARE);
+  }
+
   @Override
   public DiskFile open(String name) throws IOException {
     return new OpenFile(directory.resolve(name), syncs);
@@ -186,7 +196,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private static void sync(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
+      OpenFile.sync(channel, true);
     }
   }
 
@@ -236,8 +246,9 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private static void writeZeros(Path file, long bytes, Between between) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+    FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    try (channel) {
       long at = 0;
       while (at < bytes) {
         zeros.clear().limit((int) Math.min(PAGE_BYTES, bytes - at));
@@ -247,6 +258,9 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
       }
       channel.force(true);
+    } catch (IOException e) {
+      Files.deleteIfExists(file); // It may have taken the last free bytes.
+      throw e;
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.palisade.raft.runtime;
 import dev.palisade.raft.DurationCounts;
 import dev.palisade.raft.log.DiskFile;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
@@ -87,8 +88,19 @@ final class OpenFile implements DiskFile {
   @Override
   public void sync() throws IOException {
     long began = System.nanoTime();
-    writer.force(false);
+    sync(writer, false);
     syncs.record(System.nanoTime() - began);
+  }
+
+  /** Fails with a type of its own, because nothing may continue after that. */
+  static void sync(FileChannel channel, boolean withMetadata) throws SyncFailedException {
+    try {
+      channel.force(withMetadata);
+    } catch (IOException e) {
+      SyncFailedException failed = new SyncFailedException(e.getMessage());
+      failed.initCause(e);
+      throw failed;
+    }
   }
 
   @Override

@@ -122,8 +122,9 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     void close() throws IOException {
-      wal.close();
-      disk.close();
+      try (disk) {
+        wal.close();
+      }
     }
   }
 
@@ -368,9 +369,10 @@ public final class RaftNode<R> implements AutoCloseable {
     transport.close();
     actors.close();
     replica.stopped();
-    wal.close();
-    disk.close();
-    network.close();
+    try (network;
+        disk) {
+      wal.close();
+    }
   }
 
   private void run() throws IOException {
