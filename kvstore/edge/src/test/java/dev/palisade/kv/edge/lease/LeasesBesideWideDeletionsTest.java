@@ -34,8 +34,6 @@ class LeasesBesideWideDeletionsTest {
     node.pass(1_200);
     client.results.clear();
     send(DELETION, "delete {key: 'k' range_end: 'l'}");
-    node.decideButDoNotWrite(); // Its first proposal allows only a few keys.
-    node.commitButDoNotApply();
   }
 
   @Test
