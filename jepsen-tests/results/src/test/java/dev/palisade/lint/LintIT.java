@@ -33,9 +33,12 @@ class LintIT {
         .filter(sources -> Files.exists(sources.folder()));
   }
 
+  /**
+   * One at a time: the checkers share a static map without a lock, in which they can spin for ever.
+   */
   @ParameterizedTest
   @MethodSource("all")
-  @Execution(ExecutionMode.CONCURRENT)
+  @Execution(ExecutionMode.SAME_THREAD)
   void theSourcesHaveNoError(Sources sources) throws IOException {
     assertThat(sources.errors()).isEmpty();
   }
