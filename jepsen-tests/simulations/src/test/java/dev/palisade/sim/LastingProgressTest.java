@@ -26,6 +26,11 @@ class LastingProgressTest {
   }
 
   @Test
+  void aFollowerOfFiveReadsInTimeOverLongLinks() {
+    assertServedUnlike("reads-wait-for-a-slow-round");
+  }
+
+  @Test
   void aRenewedLeaseLivesBesideLongWorkAndSlowSyncs() {
     assertServedUnlike("renewals-wait-for-long-entries", "renewal-waits-for-the-leaders-sync");
   }

@@ -219,6 +219,7 @@ final class Leader implements Role {
     if (now >= heartbeatDueNanos) {
       heartbeatDueNanos = now + state.config().timeouts().heartbeatNanos();
       round++;
+      reads.pulsed(round);
       changes.forgetRemoved();
       peers.values().forEach(peer -> peer.pulse(round));
     }
