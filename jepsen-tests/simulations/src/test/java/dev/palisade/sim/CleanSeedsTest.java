@@ -147,6 +147,11 @@ class CleanSeedsTest {
     assertClean(Simulation.run(Scenario.of(770_102_376, Profile.EVERYTHING, Pins.NONE), null));
   }
 
+  @Test
+  void aFetchBeginsAgainIfAFileOfItsSenderEndsEarly() {
+    assertClean(Simulation.run(Scenario.of(820_102_968, Profile.EVERYTHING, Pins.NONE), null));
+  }
+
   /** With the faults of a short run, in place of an hour. */
   @Test
   void nothingBreaksWithManyLeases() {

@@ -125,6 +125,9 @@ final class SnapshotFetch {
           resize(bytes.bytes().remaining());
           into.write(bytes.bytes());
           goOn(into, nowNanos);
+        } else if (!bytes.bytes().hasRemaining()) {
+          // After a crash, the sender may have a shorter snapshot of the same name.
+          state = State.FAILED;
         }
       }
     }
