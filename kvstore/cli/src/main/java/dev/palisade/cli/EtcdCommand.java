@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandEnvironment;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.GlobalOptions;
 import dev.palisade.cli.base.Version;
+import dev.palisade.cli.etcd.DryRun;
 import dev.palisade.cli.etcd.EtcdFlag;
 import dev.palisade.cli.etcd.EtcdFlags;
 import dev.palisade.cli.etcd.GivenFlags;
@@ -12,17 +13,8 @@ import dev.palisade.kv.etcd.cluster.EtcdVersion;
 import dev.palisade.kv.server.Bootstrap;
 import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
-import dev.palisade.kv.server.config.ConfigKey;
-import dev.palisade.kv.server.config.MemberEndpoints;
-import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
-import dev.palisade.kv.server.memory.ProcessMemory;
-import dev.palisade.raft.NodeId;
-import dev.palisade.tls.Tls;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -89,7 +81,7 @@ final class EtcdCommand implements Callable<Integer> {
     GivenFlags given = GivenFlags.read(words, environment.variables(), environment.workingFolder());
     switch (given.action()) {
       case RUN -> run(translate(given));
-      case DRY_RUN -> check(translate(given));
+      case DRY_RUN -> new DryRun(translate(given)).run(environment.out(), environment.err());
       case HELP -> printHelp();
       // Installers look for the first line.
       case VERSION ->
@@ -113,8 +105,8 @@ final class EtcdCommand implements Callable<Integer> {
     NodeProcess process = new NodeProcess(environment.variables());
     Function<Map<String, String>, ServerConfig> settings =
         ids -> flags.config(ids, process.memory());
-    InitialCluster initial = flags.initialCluster();
     process.begin(Bootstrap.provisional(settings), flags.warnings());
+    InitialCluster initial = flags.initialCluster();
     LOG.info("Palisade {} starts as etcd's member '{}'", Version.text(), initial.name());
     flags.ignored().forEach(each -> LOG.info("ignoring {}", each));
     StartNotices notices = new StartNotices(process.service()::send);
@@ -151,43 +143,6 @@ final class EtcdCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /** Touches neither the data folder nor a port, so it can run beside etcd. */
-  private void check(Translation flags) throws IOException {
-    InitialCluster initial = flags.initialCluster();
-    // Certificates are checked against the member's own hosts.
-    MemberEndpoints own =
-        new MemberEndpoints(new NodeId(1), initial.ownAt(initial.advertisedPeerUrls()));
-    ServerConfig config =
-        flags.config(
-            Map.of(
-                ConfigKey.CLUSTER_ID.key(),
-                "1",
-                ConfigKey.NODE_ID.key(),
-                "1",
-                ConfigKey.MEMBERS.key(),
-                MemberEndpoints.format(List.of(own))),
-            ProcessMemory.ofThisJvm());
-    List<String> warnings = new ArrayList<>(flags.warnings());
-    for (Tls tls : NodeTls.open(config).all()) {
-      try (tls) {
-        tls.problem(Instant.now()).ifPresent(warnings::add);
-      }
-    }
-    PrintStream out = environment.out();
-    out.printf(
-        "# member '%s' at %s; with an empty folder it %s %s%n",
-        initial.name(),
-        String.join(",", initial.advertisedPeerUrls()),
-        initial.isExisting() ? "joins" : "founds",
-        initial.initialCluster());
-    flags.settings().forEach((name, value) -> out.println(name + "=" + value));
-    out.flush();
-    flags.ignored().forEach(each -> environment.err().println("ignoring " + each));
-    Stream.of(warnings, config.warnings(), config.memory().warnings())
-        .flatMap(List::stream)
-        .forEach(each -> environment.err().println("warning: " + each));
   }
 
   private void printHelp() {

@@ -8,6 +8,7 @@ import dev.palisade.cli.base.ExitCode;
 import dev.palisade.harness.net.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -47,6 +48,46 @@ class EtcdCommandTest {
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
     assertThat(run.err()).contains("absent.");
+  }
+
+  @Test
+  void oneDryRunNamesEveryProblemOnce() throws IOException {
+    Files.writeString(
+        folder.resolve("etcd.yml"),
+        """
+        nmae: a
+        proxy: readonly
+        max-txn-ops: many
+        log-level: loud
+        election-timeout: 70000
+        heartbeat-interval: 500
+        initial-cluster: other=http://localhost:2380
+        listen-client-urls: https://127.0.0.1:1
+        listen-peer-urls: https://127.0.0.1:2
+        client-transport-security: {ca-file: a}
+        peer-transport-security: {cert-file: absent.crt, key-file: absent.key}
+        """);
+
+    Run run =
+        Run.in(folder)
+            .palisade("etcd", "--dry-run", "--pasword", "secret", "--config-file=etcd.yml");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err())
+        .contains(
+            "these 11 errors",
+            "error: unknown flag --pasword",
+            "'nmae'",
+            "'proxy'",
+            "'many'",
+            "'loud'",
+            "'70000'",
+            "no member 'default'",
+            "give --cert-file",
+            "'ca-file'",
+            "absent.crt",
+            "absent.key")
+        .doesNotContain("secret");
   }
 
   @Test

@@ -38,9 +38,11 @@ final class EtcdConfigFile {
 
   private final Path file;
   private final Consumer<String> warn;
+  private final Findings findings;
   private final Map<String, FlagValue> values = new TreeMap<>();
 
-  private EtcdConfigFile(Path file, Consumer<String> warn) {
+  private EtcdConfigFile(Path file, Consumer<String> warn, Findings findings) {
+    this.findings = findings;
     this.file = file;
     this.warn = warn;
   }
@@ -48,10 +50,12 @@ final class EtcdConfigFile {
   /**
    * The values by the names of their flags.
    *
-   * @throws IllegalArgumentException if the content is invalid; the message names the line
+   * @param findings gets each invalid entry
+   * @throws IllegalArgumentException if the file as a whole is invalid; the message names the line
    */
-  static Map<String, FlagValue> read(Path file, Consumer<String> warn) throws IOException {
-    EtcdConfigFile reader = new EtcdConfigFile(file, warn);
+  static Map<String, FlagValue> read(Path file, Consumer<String> warn, Findings findings)
+      throws IOException {
+    EtcdConfigFile reader = new EtcdConfigFile(file, warn, findings);
     List<Node> documents = reader.documents();
     if (documents.size() > 1) {
       throw reader.invalid(documents.get(1), "one document; remove the --- before this line");
@@ -87,7 +91,8 @@ final class EtcdConfigFile {
   }
 
   private void readSection(String section, Node node) {
-    entriesOf(node, new HashSet<>()).forEach((key, entry) -> readEntry(section, key, entry));
+    entriesOf(node, new HashSet<>())
+        .forEach((key, entry) -> findings.check(() -> readEntry(section, key, entry)));
   }
 
   /** Follows {@code <<} here, because the library never returns from a merge that names itself. */

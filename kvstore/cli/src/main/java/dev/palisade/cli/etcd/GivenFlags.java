@@ -43,15 +43,16 @@ public final class GivenFlags {
 
   private final Map<String, FlagValue> values = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
+  private final Findings findings = new Findings();
   private Action action = Action.RUN;
 
   private GivenFlags() {}
 
   /**
-   * Reads them all.
+   * Reads them all. A flag that is unknown, malformed or also a variable becomes a finding.
    *
    * @param folder relative paths start here
-   * @throws IllegalArgumentException if a flag is unknown or malformed, or is also a variable
+   * @throws IllegalArgumentException if the words name a subcommand, or the file is not YAML
    * @throws IOException if the file cannot be read
    */
   public static GivenFlags read(List<String> words, Map<String, String> environment, Path folder)
@@ -59,6 +60,7 @@ public final class GivenFlags {
     GivenFlags given = new GivenFlags();
     given.readWords(new ArrayDeque<>(words));
     if (given.action == Action.VERSION || given.action == Action.HELP) {
+      given.findings.requireNone();
       return given;
     }
     Map<String, FlagValue> variables = given.variablesIn(environment);
@@ -74,6 +76,10 @@ public final class GivenFlags {
 
   public Action action() {
     return action;
+  }
+
+  Findings findings() {
+    return findings;
   }
 
   List<String> warnings() {
@@ -107,16 +113,18 @@ public final class GivenFlags {
         return;
       }
       Matcher parts = WORD.matcher(word);
-      if (!parts.matches()) {
-        throw new IllegalArgumentException(whyNoFlag(word));
+      if (parts.matches()) {
+        findings.check(() -> readFlag(parts.group(1), parts.group(2), words));
+      } else if (word.equals("gateway") || word.equals("grpc-proxy")) {
+        throw new IllegalArgumentException("Palisade has no %s; run that of etcd".formatted(word));
+      } else {
+        findings.add(new IllegalArgumentException(whyNoFlag(word)));
       }
-      readFlag(parts.group(1), parts.group(2), words);
     }
   }
 
   private static String whyNoFlag(String word) {
     return switch (word) {
-      case "gateway", "grpc-proxy" -> "Palisade has no %s; run that of etcd".formatted(word);
       case "true", "false" ->
           "'%s' is not a flag; write a switch as --FLAG=%s".formatted(word, word);
       default -> "'%s' is not a flag; expected --FLAG=VALUE".formatted(word);
@@ -132,7 +140,13 @@ public final class GivenFlags {
       }
       return;
     }
-    EtcdFlag flag = EtcdFlags.spelled(spelling).orElseThrow(() -> unknown(source, spelling));
+    EtcdFlag flag = EtcdFlags.spelled(spelling).orElse(null);
+    if (flag == null) {
+      if (attached == null && !words.isEmpty() && !words.element().startsWith("-")) {
+        words.remove(); // Its value, which may be a secret.
+      }
+      throw unknown(source, spelling);
+    }
     String text = attached;
     if (text == null) {
       text = flag.isSwitch() ? "true" : words.poll();
@@ -178,8 +192,10 @@ public final class GivenFlags {
   private void addVariable(String name, FlagValue variable) {
     FlagValue flag = values.putIfAbsent(name, variable);
     if (flag != null) {
-      throw new IllegalArgumentException(
-          "%s conflicts with %s; remove one of them".formatted(variable.source(), flag.source()));
+      findings.add(
+          new IllegalArgumentException(
+              "%s conflicts with %s; remove one of them"
+                  .formatted(variable.source(), flag.source())));
     }
   }
 
@@ -191,7 +207,7 @@ public final class GivenFlags {
               + values.values().stream().map(FlagValue::source).collect(Collectors.joining(", ")));
     }
     values.clear();
-    values.putAll(EtcdConfigFile.read(folder.resolve(file.text()), warnings::add));
+    values.putAll(EtcdConfigFile.read(folder.resolve(file.text()), warnings::add, findings));
     values.put(CONFIG_FILE, file);
   }
 }

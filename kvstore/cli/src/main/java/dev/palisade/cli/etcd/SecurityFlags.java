@@ -38,12 +38,12 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
   void translate(boolean hasClientTls, boolean hasPeerTls) {
     settings.setDefault(ConfigKey.INSECURE, true);
     if (hasClientTls) {
-      clients();
+      given.findings().check(this::clients);
     } else {
       skip(OF_CLIENTS, "no client URL is https");
     }
     if (hasPeerTls) {
-      peers();
+      given.findings().check(this::peers);
     } else {
       skip(OF_PEERS, "the peer URLs are not https");
     }
@@ -51,7 +51,7 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
       copy(List.of("cipher-suites", "tls-min-version", "tls-max-version"));
       settings.setDefault(ConfigKey.TLS_MIN_VERSION, "TLS1.2");
     }
-    logins();
+    given.findings().check(this::logins);
   }
 
   private void clients() {
@@ -89,7 +89,9 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
     Optional<FlagValue> ca = given.get(side + "trusted-ca-file");
     FlagValue demand = given.get(side + "client-cert-auth", "false");
     if (demand.isTrue() && ca.isEmpty()) {
-      throw demand.refused("no CA is named; give --%strusted-ca-file".formatted(side));
+      given
+          .findings()
+          .add(demand.refused("no CA is named; give --%strusted-ca-file".formatted(side)));
     }
     return ca;
   }

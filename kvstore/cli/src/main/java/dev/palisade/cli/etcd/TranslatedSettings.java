@@ -1,15 +1,18 @@
 package dev.palisade.cli.etcd;
 
 import dev.palisade.kv.server.config.ConfigKey;
+import dev.palisade.kv.server.config.InvalidSettingException;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.memory.ProcessMemory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The settings that etcd's flags stand for, beside those in {@code PALISADE_} variables. A flag
@@ -77,18 +80,44 @@ final class TranslatedSettings {
     return values;
   }
 
-  ServerConfig load(Map<String, String> ids, ProcessMemory memory) {
+  /**
+   * Notes each invalid setting and goes on without it, so the result is fit for a node only if
+   * there are no findings.
+   */
+  Optional<ServerConfig> load(Map<String, String> ids, ProcessMemory memory, Findings findings) {
     Map<String, String> all = new TreeMap<>(values);
     all.putAll(ids);
-    try {
-      return ServerConfig.load(
-          all,
-          name -> sources.getOrDefault(name, "from the member's name and URLs"),
-          environment,
-          Optional.empty(),
-          memory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Map<String, String> variables = new TreeMap<>(environment);
+    Set<ConfigKey> missing = EnumSet.noneOf(ConfigKey.class);
+    Stream.of(
+            ConfigKey.CERT_FILE,
+            ConfigKey.TRUSTED_CA_FILE,
+            ConfigKey.PEER_CERT_FILE,
+            ConfigKey.PEER_TRUSTED_CA_FILE)
+        .filter(key -> findings.mention(key.key()))
+        .forEach(missing::add);
+    while (true) {
+      try {
+        return Optional.of(
+            ServerConfig.load(
+                all,
+                name -> sources.getOrDefault(name, "from the member's name and URLs"),
+                variables,
+                Optional.empty(),
+                memory));
+      } catch (InvalidSettingException e) {
+        if (missing.stream().noneMatch(e::dependsOn)) {
+          findings.add(e);
+        }
+        if (e.key().standard() == null || !missing.add(e.key())) {
+          return Optional.empty();
+        }
+        all.remove(e.key().key());
+        variables.remove(e.key().environmentName());
+      } catch (IOException | IllegalArgumentException e) {
+        findings.add(e);
+        return Optional.empty();
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,19 +24,24 @@ public final class Translation {
   private final TranslatedSettings settings;
 
   /**
-   * Translates them.
+   * Translates them. {@link #config} reports what is invalid, or cannot be honoured.
    *
    * @param folder relative paths start here
-   * @throws IllegalArgumentException if a value is invalid, or a flag cannot be honoured
    */
   public Translation(GivenFlags given, Map<String, String> environment, Path folder) {
     this.given = given;
     this.folder = folder;
     settings = new TranslatedSettings(environment);
-    EtcdFlags.REFUSED.forEach(this::refuse);
+    for (EtcdFlags.Row row : EtcdFlags.REFUSED) {
+      row.flags().forEach(flag -> findings().check(() -> refuse(row, flag)));
+    }
     FlagValue data = given.get("data-dir", name() + ".etcd");
     settings.set(ConfigKey.DATA, folder.resolve(data.text()), data);
-    new SecurityFlags(given, settings).translate(hasTls(clientPorts()), hasTls(peerPorts()));
+    List<String> clients = findings().attempt(this::clientPorts).orElse(List.of());
+    List<String> peers = findings().attempt(this::peerPorts).orElse(List.of());
+    findings().check(this::initialCluster);
+    findings()
+        .check(() -> new SecurityFlags(given, settings).translate(hasTls(clients), hasTls(peers)));
     new TuningFlags(given, settings).translate();
     settings.setDefault(ConfigKey.ETCD_SNAPSHOT_FORMAT, "etcd");
     settings.setDefault(ConfigKey.ETCD_PAGES, "all");
@@ -67,7 +73,18 @@ public final class Translation {
 
   /** All settings, checked, with those that the bootstrap has found. */
   public ServerConfig config(Map<String, String> ids, ProcessMemory memory) {
-    return settings.load(ids, memory);
+    Optional<ServerConfig> config = validPart(ids, memory);
+    findings().requireNone();
+    return config.orElseThrow();
+  }
+
+  /** The same without the invalid settings, for further checks. */
+  Optional<ServerConfig> validPart(Map<String, String> ids, ProcessMemory memory) {
+    return settings.load(ids, memory, findings());
+  }
+
+  Findings findings() {
+    return given.findings();
   }
 
   /** The settings that come from the flags, by name. */
@@ -96,13 +113,11 @@ public final class Translation {
     return given.get("name", NAME).text();
   }
 
-  private void refuse(EtcdFlags.Row row) {
-    for (EtcdFlag flag : row.flags()) {
-      FlagValue value = given.get(flag.name(), row.harmless());
-      String text = flag.isSwitch() ? Boolean.toString(value.isTrue()) : value.text();
-      if (!text.equals(row.harmless())) {
-        throw value.refused(row.plainText());
-      }
+  private void refuse(EtcdFlags.Row row, EtcdFlag flag) {
+    FlagValue value = given.get(flag.name(), row.harmless());
+    String text = flag.isSwitch() ? Boolean.toString(value.isTrue()) : value.text();
+    if (!text.equals(row.harmless())) {
+      throw value.refused(row.plainText());
     }
   }
 

@@ -13,10 +13,14 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
   private static final long LONGEST_ROUND_SECONDS = 3_600;
 
   void translate() {
-    timeouts();
-    limits();
-    given.get("auto-compaction-retention").ifPresent(this::history);
-    logs();
+    Findings findings = given.findings();
+    findings.check(this::timeouts);
+    findings.check(this::quota);
+    findings.check(() -> limit("max-request-bytes", ConfigKey.MAX_REQUEST_BYTES));
+    findings.check(() -> limit("max-txn-ops", ConfigKey.MAX_TXN_OPS));
+    findings.check(this::watchProgress);
+    findings.check(() -> given.get("auto-compaction-retention").ifPresent(this::history));
+    findings.check(this::logs);
   }
 
   private void timeouts() {
@@ -25,19 +29,21 @@ record TuningFlags(GivenFlags given, TranslatedSettings settings) {
     }
     FlagValue election = given.get("election-timeout", "1000");
     FlagValue heartbeat = given.get("heartbeat-interval", "100");
+    given.findings().check(heartbeat::number);
     settings.set(ConfigKey.ELECTION_TIMEOUT_MILLIS, election.number(), election);
     settings.set(ConfigKey.HEARTBEAT_MILLIS, heartbeat.number(), heartbeat);
     // Operators raise etcd's timeout so that a slow disk does not cost the leader.
     settings.setDefault(ConfigKey.DISK_DEADLINE_MILLIS, 2 * Math.max(1_000, election.number()));
   }
 
-  private void limits() {
+  private void quota() {
     limit("quota-backend-bytes", ConfigKey.MAX_STATE_BYTES);
     if (given.get("quota-backend-bytes", "0").number() > 0) {
       settings.setDefault(ConfigKey.ETCD_QUOTA, true);
     }
-    limit("max-request-bytes", ConfigKey.MAX_REQUEST_BYTES);
-    limit("max-txn-ops", ConfigKey.MAX_TXN_OPS);
+  }
+
+  private void watchProgress() {
     given
         .get("watch-progress-notify-interval")
         .filter(time -> time.duration().isPositive())

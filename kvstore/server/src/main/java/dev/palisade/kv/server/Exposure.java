@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * the port is the one for operators. So a node without TLS listens only to its own machine, unless
  * an operator explicitly allows more.
  */
-final class Exposure {
+public final class Exposure {
   private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
 
   private Exposure() {}
@@ -27,7 +27,7 @@ final class Exposure {
    * @throws NodeFailedException if other machines could reach it and {@code insecure} does not
    *     permit this
    */
-  static void check(ServerConfig config) {
+  public static void check(ServerConfig config) {
     ServerConfig.Listen listen = config.listen();
     List<InetSocketAddress> plain = new ArrayList<>();
     if (!config.security().hasPeerTls()) {

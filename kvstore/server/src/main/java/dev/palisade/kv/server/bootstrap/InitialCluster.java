@@ -44,6 +44,12 @@ public record InitialCluster(
     return MemberAddress.of(new MemberProfile(name, peerUrls, clientUrls));
   }
 
+  /** Fails unless a node with an empty folder can use these flags. */
+  public void requireFitForEmptyFolder() {
+    var _ = self();
+    var _ = members();
+  }
+
   /** The members, numbered in the order of their names. */
   Membership members() {
     List<MemberEndpoints> members = new ArrayList<>();

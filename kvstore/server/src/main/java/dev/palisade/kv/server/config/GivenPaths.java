@@ -91,7 +91,7 @@ record GivenPaths(String home) {
   }
 
   private static IllegalArgumentException wrong(ConfigKey key, Given given, String why) {
-    return new IllegalArgumentException(
-        "%s '%s' (%s) %s".formatted(key.key(), given.literal(), given.source(), why));
+    return new InvalidSettingException(
+        key, why, "%s '%s' (%s) %s".formatted(key.key(), given.literal(), given.source(), why));
   }
 }

@@ -117,7 +117,9 @@ record GivenSettings(Map<ConfigKey, Given> given) {
 
   IllegalArgumentException wrong(ConfigKey key, String why) {
     Given value = get(key);
-    return new IllegalArgumentException(
+    return new InvalidSettingException(
+        key,
+        why,
         "%s '%s' (%s) %s; it is %s"
             .formatted(
                 key.key(),

@@ -38,6 +38,11 @@ public record NodeTls(@Nullable Tls clients, @Nullable Tls peers) {
     return side(config.security().clientTls(), config);
   }
 
+  /** Only those for peers. */
+  public static @Nullable Tls forPeers(ServerConfig config) throws IOException {
+    return side(config.security().peerTls(), config);
+  }
+
   /** Only those for peers, for a node that has no ids yet. */
   public static @Nullable Tls forBootstrap(SecurityConfig security) throws IOException {
     return read(security.peerTls(), security.rules(), null);
