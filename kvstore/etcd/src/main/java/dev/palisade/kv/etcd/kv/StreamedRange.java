@@ -15,7 +15,11 @@ import dev.palisade.proto.etcd.RangeStreamResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
-/** One call of RangeStream. It reads the next piece once the client has taken the one before. */
+/**
+ * One call of RangeStream. It reads the next piece once the client has taken the one before.
+ * Kubernetes fails at an empty piece that is not the last, and reads nothing after the piece that
+ * fills its page.
+ */
 final class StreamedRange {
 
   private final EtcdNode node;
@@ -68,6 +72,10 @@ final class StreamedRange {
 
   /** Each piece is a long message, so a client that stalls loses only this call. */
   private void send(RangeResponse piece) {
+    if (piece.getKvsCount() == 0 && !piece.hasHeader()) {
+      readPiece.run();
+      return;
+    }
     ByteString bytes = messageOf(piece).toByteString();
     out.send(
         new JoinedFragments(bytes, 0, () -> {}), piece.hasHeader() ? call::complete : readPiece);

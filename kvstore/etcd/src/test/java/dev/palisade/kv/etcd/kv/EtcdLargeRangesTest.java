@@ -160,6 +160,42 @@ class EtcdLargeRangesTest {
         .hasMessage("UNIMPLEMENTED: RangeStream does not support revision filters");
   }
 
+  /** Whole steps of these reads pass only keys beyond the limit, or of a later revision. */
+  @Test
+  void thePieceThatFillsAPageIsTheLastAndNoneBeforeItIsEmpty() {
+    List.of("pods/a1", "pods/a2", "pods/z1", "pods/z2").forEach(key -> kv.put(large(key)));
+    long before = kv.put(put("pods/z3", "").build()).getHeader().getRevision();
+    for (int first = 0; first < 70_000; first += 125) {
+      var puts = txn();
+      for (int i = first; i < first + 125; i++) {
+        puts.addSuccess(op(put("pods/m" + i, "")));
+      }
+      kv.txn(puts.build());
+    }
+    try {
+      assertPieces(below("pods").setLimit(500), 500, 70_005);
+      assertPieces(below("pods").setRevision(before).setLimit(2), 2, 5);
+      assertPieces(below("pods").setRevision(before), 5, 5);
+    } finally {
+      kv.deleteRange(delete("pods/").setRangeEnd(bytes("pods0")).build());
+    }
+  }
+
+  private void assertPieces(RangeRequest.Builder range, int pairs, int count) {
+    var stream = stream(range);
+    RangeResponse.Builder merged = RangeResponse.newBuilder();
+    while (merged.getKvsCount() < pairs) {
+      RangeResponse piece = stream.next().getRangeResponse();
+      assertThat(piece.getKvsCount()).isPositive();
+      merged.mergeFrom(piece);
+    }
+    assertThat(keysOf(merged.build())).hasSize(pairs).isSorted().doesNotHaveDuplicates();
+    assertThat(merged.getHeader().getRevision()).isPositive();
+    assertThat(merged.getCount()).isEqualTo(count);
+    assertThat(merged.getMore()).isEqualTo(pairs < count);
+    assertThat(stream.end()).isEqualTo(Status.OK);
+  }
+
   @Test
   void anUnreadAnswerHoldsNobodyUpAndOutlastsACompaction() {
     List<String> keys = IntStream.range(10, 16).mapToObj(i -> "gone/" + i).toList();

@@ -46,6 +46,10 @@ public final class DeferredPairs {
   private boolean hasPassedAll;
   private boolean hasMore;
   private boolean hasEnded;
+
+  /** The version that fills the limit, while the rest of the range is counted. */
+  private @Nullable Version withheld;
+
   private int pauses;
   private long stepBytes;
   private LongConsumer keysRead = _ -> {};
@@ -75,7 +79,10 @@ public final class DeferredPairs {
         });
   }
 
-  /** The next pairs: a piece, one larger pair, or none if this step has found none. */
+  /**
+   * The next pairs: a piece, one larger pair, or none if this step has found none. The pair that
+   * fills the limit comes only with the step that ends the pass.
+   */
   public List<KeyValue> read() {
     return read(pieceBytes);
   }
@@ -89,6 +96,14 @@ public final class DeferredPairs {
           stepBytes += AnswerBudget.bytesOf(version, answeredBytes(version));
           return (piece.isEmpty() || stepBytes <= mostBytes) && piece.add(cursor.shaped(version));
         });
+    if (hasEnded && withheld != null) {
+      piece.add(withheld);
+      withheld = null;
+    } else if (!hasEnded
+        && !piece.isEmpty()
+        && (sort == null ? selected : merged) == query.limit()) {
+      withheld = piece.removeLast();
+    }
     return source.keyspace().storedPairsOf(piece);
   }
 
