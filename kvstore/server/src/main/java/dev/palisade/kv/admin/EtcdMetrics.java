@@ -1,5 +1,6 @@
 package dev.palisade.kv.admin;
 
+import dev.palisade.kv.etcd.cluster.EtcdVersion;
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.proto.kv.ErrorCode;
 import dev.palisade.raft.core.Effect.RoleName;
@@ -37,9 +38,38 @@ final class EtcdMetrics {
     if (rocks != null) {
       size(rocks, state.disk(), into);
     }
+    if (state.counts() instanceof StateReadings.Counts counts) {
+      keys(counts, into);
+    }
+  }
+
+  private static void keys(StateReadings.Counts counts, Exposition into) {
+    into.counter("etcd_mvcc_put_total", "Puts that this node has applied.", counts.puts());
+    into.counter(
+        "etcd_mvcc_delete_total",
+        "Keys that this node has deleted; each key of a range counts.",
+        counts.deletions());
+    if (counts.keys().isPresent()) {
+      into.gauge(
+          "etcd_debugging_mvcc_keys_total",
+          "Keys that exist. The first scrape has them counted, and may lack this.",
+          counts.keys().getAsLong());
+    }
   }
 
   private static void server(NodeReadings node, Exposition into) {
+    into.gauge(
+        "etcd_server_version",
+        "1, with the release of etcd that this node claims to be.",
+        1,
+        "server_version",
+        EtcdVersion.OF_NODE);
+    into.gauge(
+        "etcd_cluster_version",
+        "1, with the release of etcd that the cluster claims to be.",
+        1,
+        "cluster_version",
+        EtcdVersion.MINOR);
     into.gauge(
         "etcd_server_has_leader",
         "1 while this node knows the leader, otherwise 0.",

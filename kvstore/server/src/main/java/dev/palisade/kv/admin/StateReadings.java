@@ -2,6 +2,7 @@ package dev.palisade.kv.admin;
 
 import dev.palisade.kv.rocks.RocksFigures;
 import dev.palisade.raft.DurationCounts;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public record StateReadings(
    *
    * @param lockHolders clients that hold a lock, counted once for each lock
    * @param lockWaiters clients that wait for one
+   * @param keys empty while they are being counted
    */
   public record Counts(
       long revision,
@@ -27,7 +29,10 @@ public record StateReadings(
       long fences,
       long leases,
       long lockHolders,
-      long lockWaiters) {}
+      long lockWaiters,
+      long puts,
+      long deletions,
+      OptionalLong keys) {}
 
   /**
    * The size of a file system, and how much of it this process can still use.

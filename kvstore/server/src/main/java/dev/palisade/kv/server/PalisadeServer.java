@@ -36,6 +36,7 @@ import dev.palisade.kv.server.observe.Canary;
 import dev.palisade.kv.server.observe.CertificateWatch;
 import dev.palisade.kv.server.observe.Diagnostics;
 import dev.palisade.kv.server.observe.HeadroomWatch;
+import dev.palisade.kv.server.observe.KeyTotal;
 import dev.palisade.kv.server.observe.NodeEvents;
 import dev.palisade.kv.server.observe.RecentEvents;
 import dev.palisade.kv.server.observe.ServerFigures;
@@ -201,6 +202,7 @@ public final class PalisadeServer implements AutoCloseable {
         new ServerFigures(
             node,
             state,
+            new KeyTotal(longReads::inspect),
             edge,
             events,
             List.of(new LoopProbe("clients", clientThread), new LoopProbe(EdgeTimer.THREAD, timer)),

@@ -112,9 +112,11 @@ class MetricsTest {
   }
 
   @Test
-  void promtoolHasNothingToSayAboutTheMetrics() throws Exception {
+  void promtoolObjectsOnlyToANameThatEtcdHasChosen() throws Exception {
     Promtool.assumeInstalled();
-    assertThat(Promtool.run(repository(), text(), "check", "metrics")).isEmpty();
+    assertThat(Promtool.run(repository(), text(), "check", "metrics").lines())
+        .containsExactly(
+            "etcd_debugging_mvcc_keys_total non-counter metrics should not have \"_total\" suffix");
   }
 
   private String text() throws IOException {

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +165,7 @@ public final class SampleNode implements ObservedNode {
       throw new IllegalStateException("the state cannot be measured");
     }
     return new StateReadings(
-        new StateReadings.Counts(800_000, 700_000, 5, 6, 4, 2, 1),
+        new StateReadings.Counts(800_000, 700_000, 5, 6, 4, 2, 1, 90, 10, OptionalLong.of(20)),
         new RocksFigures(1 << 30, 1 << 29, 1 << 20, 1 << 21, 0, 1, false),
         times,
         new StateReadings.Disk(1L << 40, 1L << 39, (1 << 30) + (1 << 20), 1L << 39));

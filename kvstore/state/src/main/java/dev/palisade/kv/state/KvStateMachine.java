@@ -20,6 +20,7 @@ import dev.palisade.kv.state.fence.LiveTokens;
 import dev.palisade.kv.state.fence.Protections;
 import dev.palisade.kv.state.keys.AnswerBudget;
 import dev.palisade.kv.state.keys.Deferral;
+import dev.palisade.kv.state.keys.KeyChanges;
 import dev.palisade.kv.state.keys.KeyReader;
 import dev.palisade.kv.state.keys.Keyspace;
 import dev.palisade.kv.state.keys.KnownCounts;
@@ -250,6 +251,11 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   /** How many changes of keys this machine has applied since it was opened. */
   public long changesMade() {
     return keyspace.changesMade();
+  }
+
+  /** The same by their kind. */
+  public KeyChanges keyChanges() {
+    return keyspace.keyChanges();
   }
 
   /** The compacted revision with which this state came from etcd, or 0. Thread-safe. */

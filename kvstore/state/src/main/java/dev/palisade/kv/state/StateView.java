@@ -176,6 +176,21 @@ public final class StateView implements AutoCloseable {
     return new PrefixReader(snapshot, position);
   }
 
+  /** How many keys exist. Slow. */
+  public long countKeys() {
+    long keys = 0;
+    try (Store.Cursor rows =
+        snapshot.skim(
+            new byte[] {Layout.LATEST},
+            new byte[] {Layout.LATEST + 1},
+            Store.Direction.ASCENDING)) {
+      for (; rows.valid(); rows.next()) {
+        keys++;
+      }
+    }
+    return keys;
+  }
+
   /** The hash of the state recomputed from every row, as 16 bytes. Slow. */
   public byte[] recomputeHash() {
     return HexFormat.of().parseHex(StateSummary.recomputedHash(snapshot));

@@ -1,5 +1,6 @@
 package dev.palisade.kv.etcd.cluster;
 
+import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.edge.admission.StateBudget;
 import dev.palisade.kv.etcd.call.EtcdCall;
 import dev.palisade.kv.etcd.call.EtcdErrors;
@@ -11,6 +12,7 @@ import dev.palisade.proto.etcd.AlarmResponse;
 import dev.palisade.proto.etcd.AlarmType;
 import dev.palisade.proto.etcd.DefragmentRequest;
 import dev.palisade.proto.etcd.DefragmentResponse;
+import dev.palisade.proto.etcd.DowngradeInfo;
 import dev.palisade.proto.etcd.DowngradeRequest;
 import dev.palisade.proto.etcd.DowngradeResponse;
 import dev.palisade.proto.etcd.HashKVRequest;
@@ -73,7 +75,8 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
             .setStorageVersion(EtcdVersion.OF_CLUSTER)
             .setDbSize(size.usedBytes())
             .setDbSizeInUse(size.usedBytes())
-            .setDbSizeQuota(size.limitBytes())
+            .setDbSizeQuota(quotaBytes())
+            .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setLeader(leader == null ? 0 : MemberIds.of(node.clusterId(), leader, members))
             .setRaftIndex(Math.max(raft.commitIndex(), applied))
             .setRaftTerm(raft.term())
@@ -86,6 +89,14 @@ public final class EtcdMaintenance extends MaintenanceGrpc.MaintenanceImplBase {
       status.addErrors("memberID:%d alarm:NOSPACE ".formatted(node.memberId().getAsLong()));
     }
     new EtcdCall<>(node, observer).answer(status.build());
+  }
+
+  /** Scripts divide by it. So without a limit, it is what the disk has room for. */
+  private long quotaBytes() {
+    Space.Measurement space = node.edge().space().measured();
+    return space.state().limitBytes() > 0
+        ? space.state().limitBytes()
+        : Math.max(1, space.quotaBytes());
   }
 
   /**

@@ -6,8 +6,9 @@ package dev.palisade.kv.etcd.cluster;
  * login, as it does here. Some clients accept only digits and dots.
  */
 public final class EtcdVersion {
-  public static final String OF_NODE = "3.6.9";
-  public static final String OF_CLUSTER = "3.6.0";
+  public static final String MINOR = "3.6";
+  public static final String OF_NODE = MINOR + ".9";
+  public static final String OF_CLUSTER = MINOR + ".0";
 
   private EtcdVersion() {}
 }

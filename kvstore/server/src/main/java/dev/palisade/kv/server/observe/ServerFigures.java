@@ -37,6 +37,7 @@ public final class ServerFigures {
 
   private final RaftNode<Outcome> node;
   private final RestorableStateMachine state;
+  private final KeyTotal keys;
   private final Edge edge;
   private final EventCounts events;
   private final List<LoopProbe> loops;
@@ -51,6 +52,7 @@ public final class ServerFigures {
   public ServerFigures(
       RaftNode<Outcome> node,
       RestorableStateMachine state,
+      KeyTotal keys,
       Edge edge,
       EventCounts events,
       List<LoopProbe> loops,
@@ -58,6 +60,7 @@ public final class ServerFigures {
       Supplier<ClientTraffic> traffic) {
     this.node = node;
     this.state = state;
+    this.keys = keys;
     this.edge = edge;
     this.events = events;
     this.loops = loops;
@@ -156,7 +159,7 @@ public final class ServerFigures {
         .readForObserver(new ObserverRead(deadline, () -> looked.accept(state.machine()), missed));
   }
 
-  private static StateReadings.Counts countsOf(KvStateMachine machine) {
+  private StateReadings.Counts countsOf(KvStateMachine machine) {
     return new StateReadings.Counts(
         machine.revision(),
         machine.compactedRevision(),
@@ -164,6 +167,9 @@ public final class ServerFigures {
         machine.ownership().fenceCount(),
         machine.ownership().leaseCount(),
         machine.ownership().heldLocks(),
-        machine.ownership().waitingForLocks());
+        machine.ownership().waitingForLocks(),
+        machine.keyChanges().puts(),
+        machine.keyChanges().deletions(),
+        keys.of(machine));
   }
 }

@@ -90,7 +90,7 @@ public final class LongReads implements RangeReader {
   }
 
   /** Runs a search for an operator. The caller limits their number and their work. */
-  void inspect(StateView view, LongRead search) {
+  public void inspect(StateView view, LongRead search) {
     runOn(inspector, view, search);
   }
 

@@ -142,6 +142,13 @@ class EtcdPortTest {
     assertThat(post("/v3/maintenance/status", "")).contains(" 200 ");
   }
 
+  @Test
+  void theStatusHasAQuotaAlsoWithoutALimit() throws Exception {
+    assertThat(post("/v3/maintenance/status", "{}"))
+        .containsPattern("\"dbSizeQuota\":\"[1-9][0-9]{6,}\"")
+        .contains("\"downgradeInfo\":{}");
+  }
+
   /** Its bytes are given as an unknown field, because protobuf would overflow the stack here. */
   private static TxnRequest nested(int depth) throws IOException {
     int[] lengths = new int[2 * depth + 1];

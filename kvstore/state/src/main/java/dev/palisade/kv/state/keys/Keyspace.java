@@ -62,6 +62,8 @@ public final class Keyspace {
   private final TreeMap<byte[], Quotas.Growth> freed = new TreeMap<>(Arrays::compareUnsigned);
 
   private long changesMade;
+  private long puts;
+  private long creations;
   private int nextSub;
   private long revision;
   private long hlc;
@@ -309,6 +311,10 @@ public final class Keyspace {
     return changesMade;
   }
 
+  public KeyChanges keyChanges() {
+    return new KeyChanges(puts, creations, changesMade - puts);
+  }
+
   /** Whether the current command changed anything. */
   public boolean hasChanges() {
     return nextSub > 0;
@@ -347,6 +353,8 @@ public final class Keyspace {
   private void write(VersionWriter writer, int from, int toExclusive) {
     for (int i = from; i < toExclusive; i++) {
       Version version = changes.get(i);
+      puts += version.isTombstone() ? 0 : 1;
+      creations += superseded.get(i) == null ? 1 : 0;
       Version head = writer.write(i, superseded.get(i));
       // A later change of the same command may have replaced it.
       pending.replace(version.key(), version, head.withValue(version.value()));
