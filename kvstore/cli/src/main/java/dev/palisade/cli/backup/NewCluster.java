@@ -95,6 +95,12 @@ final class NewCluster {
     return new NewNode(clusterId, self, membership, continuation);
   }
 
+  /** How a member that replaced etcd starts on this folder, as a line for the user. */
+  static String startAsEtcd(Path folder) {
+    return "a member of 'palisade etcd' keeps its command, flags and certificates, and only needs --data-dir %s%n"
+        .formatted(UndoCommand.quoted(folder.toString()));
+  }
+
   /** The command that starts the node. */
   String startLine(Path folder) {
     return "palisade server --node-id %d --cluster-id %d --data %s --members '%s' --expect-log true"

@@ -24,6 +24,8 @@ import picocli.CommandLine.Option;
           + " folder for a new cluster of one node. Then add others, with empty folders, with"
           + " 'palisade member add'.",
       "",
+      "A member of 'palisade etcd' can do the same within its own folder: stop all members, and start it once with --force-new-cluster. Then add others with 'etcdctl member add'.",
+      "",
       "WARNING. Acknowledged writes that never reached this node are lost without a trace, so keys"
           + " may return to older values. Writes that reached this node but were never acknowledged"
           + " take effect. Never start a node of the old cluster again. The new cluster refuses"
@@ -73,7 +75,8 @@ public final class RecoverCommand implements Callable<Integer> {
       names = "--members",
       required = true,
       paramLabel = "MEMBER",
-      description = "The new node alone: ID=PEER_HOST:PORT,CLIENT_HOST:PORT.")
+      description =
+          "The new node alone: ID=PEER_HOST:PORT,CLIENT_HOST:PORT, or for 'palisade etcd' ID=NAME,PEER_URL,CLIENT_URL.")
   private String members = "";
 
   @Mixin private KeepRevisions revisions = new KeepRevisions();
@@ -128,7 +131,9 @@ public final class RecoverCommand implements Callable<Integer> {
                         recovered.source(),
                         recovered.replayed())
                 + fate
-                + "%nnever start a node of the old cluster again; start the new one with:%n  "
+                + "\n"
+                + NewCluster.startAsEtcd(to)
+                + "never start a node of the old cluster again; start the new one with:%n  "
                     .formatted()
                 + cluster.startLine(to)
                 + "\n");

@@ -381,7 +381,9 @@ public final class SnapshotCommand extends ParentCommand {
             "restored revision %d (content hash %s) into %s%n"
                     .formatted(state.revision(), state.contentHash(), folder)
                 + fate
-                + "%nwhen all nodes are restored, start it with:%n  ".formatted()
+                + "\n"
+                + NewCluster.startAsEtcd(folder)
+                + "when all nodes are restored, start it with:%n  ".formatted()
                 + cluster.startLine(folder)
                 + "\n");
   }

@@ -1,7 +1,9 @@
 package dev.palisade.cli.etcd;
 
 import dev.palisade.cli.base.Reasons;
+import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.server.Exposure;
+import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ConfigKey;
 import dev.palisade.kv.server.config.MemberEndpoints;
@@ -76,6 +78,10 @@ public final class DryRun {
   }
 
   private void checkFolder(ServerConfig config, InitialCluster initial) {
+    if (initial.forcesNew()) {
+      EtcdFolder folder = new EtcdFolder(config.data(), flags.walFolder());
+      findings.attempt(new ForcedCluster(initial, folder)::preview).ifPresent(warnings::add);
+    }
     if (Stream.of("member", "log", "bootstrap/identity")
         .map(config.data()::resolve)
         .allMatch(Files::notExists)) {

@@ -55,6 +55,9 @@ public final class EtcdFlags {
               flag("initial-cluster-state"),
               flag("initial-cluster-token")),
           row(
+              "Makes this member a new cluster of one, as `palisade recover` does. Stop all other members first. It acts again only after a start without it.",
+              toggle("force-new-cluster")),
+          row(
               "The settings of the same names, for the https URLs of clients. With a CA, every client needs a certificate; without one, TLS only encrypts.",
               flag("cert-file"),
               flag("key-file"),
@@ -243,10 +246,6 @@ public final class EtcdFlags {
               flag("experimental-enable-v2v3")),
           row("there is no proxy; give clients the URLs of the members", flag("proxy"))
               .unless("off"),
-          row(
-                  "a member never drops the others by itself; restore a snapshot into a new cluster",
-                  toggle("force-new-cluster"))
-              .unless("false"),
           row(
                   "tokens are not JWTs; remove the flag, since every member accepts the tokens of the others",
                   flag("auth-token"))

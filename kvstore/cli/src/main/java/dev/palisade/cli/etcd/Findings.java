@@ -4,6 +4,7 @@ import dev.palisade.cli.base.CommandFailed;
 import dev.palisade.cli.base.ExitCode;
 import dev.palisade.cli.base.Reasons;
 import dev.palisade.kv.server.NodeFailedException;
+import dev.palisade.kv.server.bootstrap.BootstrapException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.LinkedHashSet;
@@ -39,7 +40,7 @@ final class Findings {
   <T> Optional<T> attempt(Attempt<T> step) {
     try {
       return Optional.of(step.run());
-    } catch (IllegalArgumentException | IOException | NodeFailedException e) {
+    } catch (IllegalArgumentException | IOException | NodeFailedException | BootstrapException e) {
       add(e);
       return Optional.empty();
     }

@@ -63,7 +63,8 @@ public final class Translation {
         given.get("initial-cluster-state", "new").oneOf("new", "existing").equals("existing"),
         given.get("initial-cluster-token", "etcd-cluster").text(),
         own,
-        given.get("advertise-client-urls", CLIENT_URL).urls());
+        given.get("advertise-client-urls", CLIENT_URL).urls(),
+        given.get("force-new-cluster", "false").isTrue());
   }
 
   /** Where etcd kept its log; null for its data folder. */

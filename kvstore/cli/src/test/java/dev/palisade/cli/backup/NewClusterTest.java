@@ -15,5 +15,6 @@ class NewClusterTest {
     assertThat(cluster.startLine(Path.of("/srv/data"))).contains(" --data /srv/data --members");
     assertThat(cluster.startLine(Path.of("/srv/it's new")))
         .contains(" --data '/srv/it'\\''s new' --members");
+    assertThat(NewCluster.startAsEtcd(Path.of("/srv/a b"))).contains("--data-dir '/srv/a b'");
   }
 }

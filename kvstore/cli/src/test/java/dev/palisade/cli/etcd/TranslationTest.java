@@ -107,7 +107,6 @@ class TranslationTest {
           --auth-token-ttl=60 | a login lasts 300 s
           --host-whitelist=a | cannot honour flag --host-whitelist
           --enable-grpc-gateway=0 | cannot honour flag --enable-grpc-gateway
-          --force-new-cluster | restore a snapshot
           --discovery-srv=example.com | list the members in initial-cluster
           ETCD_ENABLE_V2=True | no v2 API
           """)
@@ -115,6 +114,12 @@ class TranslationTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> settingsOf(line))
         .withMessageContaining(reason);
+  }
+
+  @Test
+  void onlyATrueFlagForcesANewCluster() throws IOException {
+    assertThat(translate("--force-new-cluster").initialCluster().forcesNew()).isTrue();
+    assertThat(translate("ETCD_FORCE_NEW_CLUSTER=false").initialCluster().forcesNew()).isFalse();
   }
 
   @Test

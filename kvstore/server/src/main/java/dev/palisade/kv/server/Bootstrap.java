@@ -3,6 +3,7 @@ package dev.palisade.kv.server;
 import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.migration.folder.TakeoverException;
 import dev.palisade.kv.server.bootstrap.BootstrapException;
+import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.bootstrap.NodeFolder;
@@ -54,8 +55,15 @@ public final class Bootstrap {
       throws IOException, InterruptedException {
     ServerConfig config = provisional(settings);
     try (NodeFolder folder = new NodeFolder(config.data())) {
-      folder.tidy();
       EtcdFolder etcd = new EtcdFolder(config.data(), walDir);
+      ForcedCluster forced = new ForcedCluster(initial, etcd);
+      forced.resume();
+      folder.tidy();
+      if (initial.forcesNew()) {
+        try (var _ = MetricsPort.open(config)) {
+          forced.run(folder, config);
+        }
+      }
       if (!folder.hasNode() && etcd.hasData()) {
         takeOver(etcd, folder, initial, config, onSilence);
       } else if (!folder.hasNode()) {

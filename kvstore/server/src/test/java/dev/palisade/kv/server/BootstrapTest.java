@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.palisade.kv.backup.recovery.NewNode;
 import dev.palisade.kv.etcd.EtcdRequests;
+import dev.palisade.kv.migration.folder.EtcdFolder;
 import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
+import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.Founder;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.bootstrap.NodeFolder;
@@ -153,6 +155,46 @@ class BootstrapTest {
     }
   }
 
+  @Test
+  void aFlagThatAllMembersShareForcesOneClusterOnce() throws Exception {
+    Future<ServerConfig> first = a.start(false, a, b);
+    long old = b.start(false, a, b).get().clusterId();
+    first.get();
+    a.put();
+    long written = a.get().getKvs(0).getModRevision();
+    a.stop();
+    a.forces = true;
+    assertThatThrownBy(a.start(false, a, b)::get).hasMessageContaining("answers at " + b.peer);
+    assertThatThrownBy(a::preview).hasMessageContaining("answers at " + b.peer);
+
+    b.stop();
+    assertThat(a.preview()).contains("a new cluster of one");
+    long forced = a.start(false, a, b).get().clusterId();
+    assertThat(forced).isNotEqualTo(old);
+    assertThat(a.get().getKvs(0).getModRevision()).isEqualTo(written);
+    assertThat(a.get().getHeader().getRevision()).isGreaterThan(1L << 40);
+    try (NodeFolder kept = new NodeFolder(a.data().resolve("before-recovery-1"))) {
+      assertThat(kept.identity().clusterId()).isEqualTo(old);
+    }
+
+    b.forces = true;
+    assertThatThrownBy(b.start(false, a, b)::get).hasMessageContaining("has begun another cluster");
+    a.stop();
+    assertThatThrownBy(b.start(false, a, b)::get).hasMessageContaining("has begun another cluster");
+    assertThat(a.bootstrap().clusterId()).isEqualTo(forced);
+    a.forces = false;
+    assertThat(a.bootstrap().clusterId()).isEqualTo(forced);
+    assertThat(a.preview()).contains("before-recovery-2");
+  }
+
+  @Test
+  void aMemberThatBeganEmptyWithTheFlagIgnoresItLater() throws Exception {
+    a.forces = true;
+    long founded = a.start(false, a).get().clusterId();
+    a.stop();
+    assertThat(a.bootstrap().clusterId()).isEqualTo(founded);
+  }
+
   private static void assertHasRun(Future<ServerConfig> start) {
     assertThatThrownBy(start::get).hasMessageContainingAll("has run before", "etcdctl member add");
   }
@@ -169,6 +211,7 @@ class BootstrapTest {
     final String name;
     final String peer = "127.0.0.1:" + LoopbackPorts.next();
     final String client = "127.0.0.1:" + LoopbackPorts.next();
+    volatile boolean forces;
     private volatile @Nullable NodeSupervisor node;
 
     Host(String name) throws IOException {
@@ -210,6 +253,14 @@ class BootstrapTest {
             }
             return run(flags(false, this));
           });
+    }
+
+    ServerConfig bootstrap() throws IOException, InterruptedException {
+      return Bootstrap.run(flags(false, this), null, this::settings, () -> {});
+    }
+
+    String preview() throws IOException {
+      return new ForcedCluster(flags(false, this), new EtcdFolder(data(), null)).preview();
     }
 
     void stop() {
@@ -261,7 +312,8 @@ class BootstrapTest {
           isExisting,
           "token",
           List.of("http://" + peer),
-          List.of("http://" + client));
+          List.of("http://" + client),
+          forces);
     }
 
     private ServerConfig settings(Map<String, String> ids) {

@@ -226,7 +226,7 @@ public final class Founder implements AutoCloseable {
     }
   }
 
-  private PeerState ask(String peer, boolean mayBeEtcd) {
+  PeerState ask(String peer, boolean mayBeEtcd) {
     try {
       return port.ask(peer);
     } catch (IOException e) {

@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * @param isExisting whether an empty node joins a cluster instead of founding one
  * @param advertisedPeerUrls of this member
  * @param clientUrls that this member advertises
+ * @param forcesNew whether the member asks for a {@link ForcedCluster}
  */
 public record InitialCluster(
     String name,
@@ -28,7 +29,8 @@ public record InitialCluster(
     boolean isExisting,
     String token,
     List<String> advertisedPeerUrls,
-    List<String> clientUrls) {
+    List<String> clientUrls,
+    boolean forcesNew) {
   /** How a member returns that has lost its data, or was removed. */
   public static final String STEPS_TO_RETURN =
       "To bring it back as a new member: if 'etcdctl member list' shows it, run 'etcdctl member remove ID'; run 'etcdctl member add NAME --peer-urls=URL'; then start it on an empty data folder with the initial-cluster that this prints, and with --initial-cluster-state=existing";
@@ -38,6 +40,17 @@ public record InitialCluster(
       "If its data still exists, correct data-dir or mount the volume. "
           + STEPS_TO_RETURN
           + ". To found another cluster instead, stop all old members first";
+
+  /** Without {@code force-new-cluster}. */
+  public InitialCluster(
+      String name,
+      String initialCluster,
+      boolean isExisting,
+      String token,
+      List<String> advertisedPeerUrls,
+      List<String> clientUrls) {
+    this(name, initialCluster, isExisting, token, advertisedPeerUrls, clientUrls, false);
+  }
 
   /** This member with these peer URLs. */
   public MemberAddress ownAt(List<String> peerUrls) {

@@ -14,6 +14,7 @@ import dev.palisade.kv.rocks.DurableFiles;
 import dev.palisade.kv.rocks.StateBuilder;
 import dev.palisade.kv.rocks.StoreSizes;
 import dev.palisade.kv.server.Bootstrap;
+import dev.palisade.kv.server.bootstrap.ForcedCluster;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.proto.etcd.takeover.FormerMember;
@@ -254,6 +255,13 @@ class TakeoverTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("broken.pem");
     assertThat(folder.isBarred()).isFalse();
+  }
+
+  @Test
+  void forceNewClusterLeavesTheOtherMembersToEtcd() {
+    InitialCluster flags = new InitialCluster("a", "", false, "", List.of(), List.of(), true);
+    assertThatThrownBy(new ForcedCluster(flags, folder("killed/a"))::preview)
+        .hasMessageContaining("start etcd itself once with the flag");
   }
 
   @Test

@@ -14,6 +14,11 @@ public record Charter(Membership members, String token, String fingerprint) {
     return !fingerprint.isEmpty();
   }
 
+  boolean differsOnlyInToken(Charter other) {
+    return !token.equals(other.token)
+        && equals(new Charter(other.members, token, other.fingerprint));
+  }
+
   /** How a peer's charter differs from this one, as the words that follow its address. */
   String differenceOf(Charter other) {
     if (!fingerprint.equals(other.fingerprint)) {

@@ -116,7 +116,7 @@ public final class Newcomer {
       return; // Keeps N2: what it said stays true.
     }
     answers.put(peer, state);
-    if (state instanceof Running running && concerns(running)) {
+    if (state instanceof Running running && (concerns(running) || replaces(running))) {
       running.members().addresses().values().forEach(this::expect);
     }
   }
@@ -199,7 +199,16 @@ public final class Newcomer {
 
   /** Whether this node must enter that peer's cluster or stop. Other data makes another cluster. */
   private boolean concerns(Running peer) {
-    return agreement == null || isOwn(peer.charter()) || (!hasData() && idIn(peer) > 0);
+    return agreement == null
+        || isOwn(peer.charter())
+        || (!hasData() && idIn(peer) > 0 && !replaces(peer));
+  }
+
+  /** A new token for the same members asks for a new cluster, once that peer's has stopped. */
+  private boolean replaces(Running peer) {
+    return agreement != null
+        && peer.charter() instanceof Charter other
+        && agreement.vote().charter().differsOnlyInToken(other);
   }
 
   private Decision enter(List<Running> running, long nowNanos) {
@@ -296,7 +305,7 @@ public final class Newcomer {
       case Foreign _ -> true;
       case Preparing(var hasData) -> hasData;
       case Founding founding -> founding.charter().hasData();
-      case Running _ -> listed.contains(peer);
+      case Running running -> listed.contains(peer) || replaces(running);
     };
   }
 

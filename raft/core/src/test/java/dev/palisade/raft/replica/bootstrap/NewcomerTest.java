@@ -89,6 +89,23 @@ class NewcomerTest {
   }
 
   @Test
+  void foundersWithANewTokenWaitUntilTheOldClusterHasStopped() {
+    Charter next = new Charter(THREE, "next", "");
+    Running old = new Running(7, EMPTY, members(1, 2, 3, 4), List.of(N1, N2));
+    Newcomer node = founder(next);
+    node.answered("m3:2380", old);
+    assertThat(node.peers()).contains("m4:2380");
+    node.answered("m4:2380", old);
+    assertThat(decide(node, old, old)).isEqualTo(WAIT);
+    assertThat(decide(node, new Founding(next, N2), DOWN)).isEqualTo(WAIT);
+    assertThat(node.state()).isEqualTo(new Founding(next, N1));
+
+    node.answered("m4:2380", DOWN);
+    decide(node, new Founding(next, N2), DOWN);
+    assertThat(node.state()).isNotEqualTo(new Founding(next, N1));
+  }
+
+  @Test
   void aFounderAcceptsNothingBelowItsPromise() {
     Newcomer node = Newcomer.founding(new Founding(EMPTY, N1, 130, 0, 0), false, 1, _ -> {});
     assertThat(decide(node, new Founding(EMPTY, N2, 65, 65, 7), DOWN)).isEqualTo(WAIT);

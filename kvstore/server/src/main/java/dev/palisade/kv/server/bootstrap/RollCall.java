@@ -1,0 +1,65 @@
+package dev.palisade.kv.server.bootstrap;
+
+import dev.palisade.raft.Endpoint;
+import dev.palisade.raft.Membership;
+import dev.palisade.raft.replica.bootstrap.PeerState;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.Collection;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Finds the former peers that still run, from its creation on. One thread asks. */
+final class RollCall {
+  private static final int CONNECT_MILLIS = 2_000;
+
+  private final Founder founder;
+  private final PeerState own;
+  private final Collection<String> peers;
+
+  /** A member that lagged does not know all of its peers. */
+  private final Set<String> callers = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param own what this node answers, and no other
+   */
+  RollCall(Founder founder, PeerState own, Collection<String> peers) {
+    this.founder = founder;
+    this.own = own;
+    this.peers = peers;
+    founder.port().describeAs(own);
+    founder
+        .port()
+        .onCall(
+            caller -> {
+              if (callers.size() < Membership.MOST_MEMBERS) {
+                callers.add(caller);
+              }
+            });
+  }
+
+  /** Those that have called or accept a connection, by address, even if they then say nothing. */
+  SortedMap<String, PeerState> present() {
+    Set<String> found = new TreeSet<>(peers.stream().filter(RollCall::listens).toList());
+    found.addAll(callers);
+    SortedMap<String, PeerState> answers = new TreeMap<>();
+    found.forEach(peer -> answers.put(peer, founder.ask(peer, true)));
+    answers.values().removeIf(own::equals); // This node has taken the address of a lost one.
+    return answers;
+  }
+
+  static boolean listens(String peer) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      Endpoint endpoint = Endpoint.parse(peer);
+      socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
+      return true;
+    } catch (IOException | IllegalArgumentException unreachable) {
+      return false;
+    }
+  }
+}
