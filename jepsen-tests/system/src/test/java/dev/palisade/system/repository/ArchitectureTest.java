@@ -34,6 +34,7 @@ class ArchitectureTest {
   static final String CLOCK = "dev.palisade.raft.clock";
   static final String DETECT = "dev.palisade.raft.detect";
   static final String REPLICA = "dev.palisade.raft.replica..";
+  private static final String SOCKETS = "dev.palisade.raft.sockets";
   private static final String TRANSPORT = "dev.palisade.raft.transport";
   private static final String JOBS = "dev.palisade.raft.jobs";
   private static final String RUNTIME = "dev.palisade.raft.runtime";
@@ -106,11 +107,13 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule transportImportsTheReplica =
-      room(TRANSPORT, JOBS, RAFT, CORE, LOG, DETECT, REPLICA, TLS, PROTO_RAFT);
+      room(TRANSPORT, SOCKETS, JOBS, RAFT, CORE, LOG, DETECT, REPLICA, TLS, PROTO_RAFT);
 
   @ArchTest
   static final ArchRule runtimeImportsTheTransport =
       room(RUNTIME, RAFT, JOBS, CORE, LOG, CLOCK, DETECT, REPLICA, TRANSPORT);
+
+  @ArchTest static final ArchRule socketsImportNothing = room(SOCKETS);
 
   @ArchTest static final ArchRule accessImportsNothing = room(ACCESS);
 

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 record FlagValue(String text, String source) {
   private static final Pattern PART_OF_DURATION =
       Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|[uµμ]s|ms|s|m|h)");
-  private static final Pattern URL = Pattern.compile("https?://(\\[[^]]+]|[^\\s/:@]+):\\d+");
+  private static final Pattern URL =
+      Pattern.compile("https?://(\\[[^]]+]|[^\\s/:@]+):\\d+|unixs?://\\S+");
 
   boolean isTrue() {
     return switch (text) {
@@ -65,7 +66,8 @@ record FlagValue(String text, String source) {
 
   List<String> urls() {
     if (!items().stream().allMatch(URL.asMatchPredicate())) {
-      throw invalid("http://HOST:PORT or https://HOST:PORT, separated by commas");
+      throw invalid(
+          "http://HOST:PORT, https://HOST:PORT, unix://PATH or unixs://PATH, separated by commas");
     }
     return items();
   }

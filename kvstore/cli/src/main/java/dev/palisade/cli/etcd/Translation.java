@@ -164,6 +164,6 @@ public final class Translation {
   }
 
   private static boolean hasTls(List<String> urls) {
-    return urls.stream().anyMatch(url -> url.startsWith("https:"));
+    return urls.stream().anyMatch(url -> url.startsWith("https:") || url.startsWith("unixs:"));
   }
 }

@@ -96,7 +96,7 @@ class TranslationTest {
           --auto-compaction-retention=1d | expected a time
           --auto-compaction-mode=revision --auto-compaction-retention=1d | expected a time
           --listen-client-urls=http://127.0.0.1:1 | needs advertise-client-urls
-          --listen-client-urls=unix://a:0 | expected http://HOST:PORT
+          --listen-client-urls=tcp://a:0 | expected http://HOST:PORT
           --listen-metrics-urls=https://127.0.0.1:1 | give --cert-file
           --initial-advertise-peer-urls=https://a:1 | mix http and https
           --listen-peer-urls=http://a:1,https://a:2 | mix http and https

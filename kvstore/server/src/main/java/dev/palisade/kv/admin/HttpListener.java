@@ -13,6 +13,8 @@ import dev.palisade.raft.jobs.Job;
 import dev.palisade.raft.jobs.Job.Stop;
 import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.jobs.Worker;
+import dev.palisade.raft.sockets.BindAddress;
+import dev.palisade.raft.sockets.UnixPort;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -27,6 +29,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -78,7 +81,7 @@ public final class HttpListener implements AutoCloseable {
    * @param tls null for none
    * @throws IOException if the address cannot be used
    */
-  public HttpListener(InetSocketAddress listen, @Nullable SslContext tls, Jobs ofNode)
+  public HttpListener(SocketAddress listen, @Nullable SslContext tls, Jobs ofNode)
       throws IOException {
     jobs = ofNode.group();
     answers = jobs.start(ANSWERS);
@@ -86,7 +89,8 @@ public final class HttpListener implements AutoCloseable {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(network.loop())
-            .channel(NioServerSocketChannel.class)
+            .channel(
+                listen instanceof InetSocketAddress ? NioServerSocketChannel.class : UnixPort.class)
             .option(ChannelOption.AUTO_READ, false) // Accepts nobody yet.
             .childHandler(
                 new ChannelInitializer<>() {
@@ -95,14 +99,18 @@ public final class HttpListener implements AutoCloseable {
                     open(accepted, tls);
                   }
                 })
-            .bind(new InetSocketAddress(listen.getHostString(), listen.getPort()))
+            .bind(BindAddress.of(listen))
             .awaitUninterruptibly();
     listening = bound.channel();
     if (!bound.isSuccess()) {
       jobs.close();
       throw new IOException(
-          "cannot listen on %s:%d for metrics and health checks: %s"
-              .formatted(listen.getHostString(), listen.getPort(), bound.cause()),
+          "cannot listen on %s for metrics and health checks: %s"
+              .formatted(
+                  listen instanceof InetSocketAddress tcp
+                      ? tcp.getHostString() + ":" + tcp.getPort()
+                      : listen,
+                  bound.cause()),
           bound.cause());
     }
   }

@@ -25,9 +25,13 @@ final class OpenConnections {
 
   /** Counts a connection until it closes or is removed. */
   void add(Channel added) {
-    if (added.remoteAddress() instanceof InetSocketAddress remote) { // Otherwise it has ended.
+    if (added.remoteAddress() != null) { // Otherwise it has ended.
       synchronized (this) {
-        open.put(added, remote.getAddress());
+        open.put(
+            added,
+            added.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress()
+                : InetAddress.getLoopbackAddress());
         if (open.size() > most) {
           Channel oldest = oldestOfGreediest();
           open.remove(oldest);

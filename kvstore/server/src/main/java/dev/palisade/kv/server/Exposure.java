@@ -37,7 +37,7 @@ public final class Exposure {
       Stream.of(listen.clients(), listen.admin()).flatMap(Stream::ofNullable).forEach(plain::add);
     }
     listen.etcdUrls().stream()
-        .filter(url -> !url.hasTls())
+        .filter(url -> !url.hasTls() && !url.isUnix())
         .map(PortUrl::address)
         .forEach(plain::add);
     plain.stream()

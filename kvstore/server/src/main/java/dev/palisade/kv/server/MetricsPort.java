@@ -43,7 +43,7 @@ public final class MetricsPort implements AutoCloseable {
       for (PortUrl url : urls) {
         listeners.add(
             new HttpListener(
-                url.address(),
+                url.socket(),
                 tls != null && url.hasTls() ? tls.acceptingVisitors(config.clusterId()) : null,
                 jobs));
       }

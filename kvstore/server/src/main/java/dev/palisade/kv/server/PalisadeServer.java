@@ -83,6 +83,7 @@ import dev.palisade.tls.Tls;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -266,14 +267,12 @@ public final class PalisadeServer implements AutoCloseable {
   private EtcdPort etcdPort(
       ServerConfig.Etcd settings, AccessGuard access, ClientConnections ofNativeApi) {
     return new EtcdPort(
-        settings.listen().stream()
+        settings.bySocket().stream()
             .map(
-                url ->
+                urls ->
                     new EtcdPort.Listener(
-                        url.address(),
-                        url.hasTls()
-                            ? ClientSecurity.of(tls.clients(), config, handshakes)
-                            : ClientSecurity.NONE))
+                        urls.getFirst().socket(),
+                        ClientSecurity.of(urls, tls.clients(), config, handshakes)))
             .toList(),
         port,
         config.listen().clients() == null
@@ -560,6 +559,11 @@ public final class PalisadeServer implements AutoCloseable {
         node.announcements().announce(EtcdServices.urlOf(config));
       }
       LOG.info("serves etcd's API at {}", EtcdServices.urlOf(config));
+      if (config.listen().etcdUrls().stream().anyMatch(PortUrl::hasAnyPort)) {
+        LOG.info(
+            "listens for etcd's clients on {}",
+            etcd.addresses().stream().map(PortUrl::show).toList());
+      }
     }
     startJobs(diagnostics);
     LOG.atInfo()
@@ -573,7 +577,7 @@ public final class PalisadeServer implements AutoCloseable {
                 config.own().clients(),
                 config.listen().clients() instanceof InetSocketAddress own
                     ? List.of(own)
-                    : config.listen().etcdUrls().stream().map(PortUrl::address).toList()),
+                    : config.listen().etcdUrls().stream().map(PortUrl::socket).distinct().toList()),
             reachedAt(config.own().peers(), config.listen().peers()));
   }
 
@@ -610,13 +614,13 @@ public final class PalisadeServer implements AutoCloseable {
     }
   }
 
-  private static String reachedAt(InetSocketAddress told, List<InetSocketAddress> listen) {
+  private static String reachedAt(InetSocketAddress told, List<? extends SocketAddress> listen) {
     return listen.equals(List.of(told))
         ? MemberEndpoints.show(told)
         : "%s (listening on %s)"
             .formatted(
                 MemberEndpoints.show(told),
-                listen.stream().map(MemberEndpoints::show).collect(Collectors.joining(", ")));
+                listen.stream().map(PortUrl::show).collect(Collectors.joining(", ")));
   }
 
   private void drain() throws InterruptedException {

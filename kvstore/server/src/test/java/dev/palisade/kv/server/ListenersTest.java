@@ -1,5 +1,6 @@
 package dev.palisade.kv.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,18 +12,26 @@ import dev.palisade.proto.etcd.MemberListRequest;
 import dev.palisade.proto.kv.NodeGrpc;
 import dev.palisade.proto.kv.StatusRequest;
 import dev.palisade.raft.runtime.LoopbackPorts;
+import dev.palisade.raft.sockets.BindAddress;
 import dev.palisade.tls.Tls;
 import dev.palisade.tls.TlsFiles;
 import dev.palisade.tls.issue.CertificateFolder;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,6 +160,76 @@ class ListenersTest {
   }
 
   @Test
+  void aPortTakesExactlyTheSchemesThatItIsListedWith() throws Exception {
+    CertificateFolder certificates =
+        new CertificateFolder(folder.resolve("certs"), Duration.ofDays(1));
+    certificates.create(7);
+    Path own = certificates.issueNode(1, List.of("127.0.0.1"));
+    String both = address();
+    String secure = address();
+    Path socket = folder.resolve("s");
+    start(
+        config(
+            1,
+            "tls",
+            own.toString(),
+            "listen-etcd",
+            "http://%1$s,https://%2$s,https://%1$s,unixs://%3$s".formatted(both, secure, socket)));
+
+    try (HttpClient known = https(TlsFiles.ofFolder(certificates.issueClient("known")));
+        HttpClient stranger = https(TlsFiles.of(own.resolve("ca.crt"), null, null))) {
+      assertThat(get(known, "https://" + both + "/version")).startsWith("200");
+      assertThat(get("http://" + both + "/version")).startsWith("200");
+      assertThatIOException().isThrownBy(() -> get(stranger, "https://" + both + "/version"));
+      assertThatIOException().isThrownBy(() -> get("http://" + secure + "/version"));
+      assertThat(get(socket, "/version")).doesNotContain("HTTP");
+    }
+  }
+
+  @Test
+  void aNodeServesOnUnixSocketsAndReplacesOnlyAnAbandonedOne() throws Exception {
+    Path socket = folder.resolve("s");
+    Path probes = folder.resolve("m");
+    members = "1=a,http://" + peer + ",unix://" + socket;
+    ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+        .bind(UnixDomainSocketAddress.of(socket))
+        .close();
+    ServerConfig config =
+        config(
+            1,
+            "listen-etcd",
+            "http://127.0.0.1:0,unix://" + socket,
+            "listen-peers",
+            "127.0.0.1:0",
+            "listen-metrics",
+            "unix://" + probes);
+    start(config);
+
+    assertThatIOException()
+        .isThrownBy(() -> MetricsPort.open(config))
+        .withMessageContaining("in use");
+    assertThat(get(probes, "/livez")).startsWith("HTTP/1.1 200");
+    assertThat(get(socket, "/version")).contains("etcdserver");
+    assertThat(get(socket, "/v2/keys/a")).contains(" 404 ", "there is no v2 API");
+
+    nodes.removeLast().stop();
+    assertThat(socket).doesNotExist();
+    Files.writeString(probes, "kept");
+    assertThatIOException()
+        .isThrownBy(() -> MetricsPort.open(config))
+        .withMessageContaining("is not a socket");
+    assertThat(probes).hasContent("kept");
+  }
+
+  @Test
+  void theWildcardOfIpv6IsBoundInAFormThatNeedsNoIpv6() {
+    assertThat(BindAddress.of(InetSocketAddress.createUnresolved("[::]", 1)))
+        .isEqualTo(new InetSocketAddress("0.0.0.0", 1));
+    assertThat(BindAddress.of(InetSocketAddress.createUnresolved("[::1]", 1)))
+        .isEqualTo(new InetSocketAddress("::1", 1));
+  }
+
+  @Test
   void aHandshakeWaitsForTheFirstLeader() throws Exception {
     members += ";2=" + address() + "," + address();
     CertificateFolder certificates =
@@ -227,7 +306,9 @@ class ListenersTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "listen-etcd | unix://a:1 | expected http or https",
+        "listen-etcd | tcp://a:1 | expected http, https, unix or unixs",
+        "listen-etcd | unix:// | needs a path",
+        "listen-etcd | unixs://a | needs a certificate",
         "listen-etcd | http://a:1, | expected HOST:PORT",
         "listen-etcd | https://a:1 | needs a certificate",
         "listen-metrics | https://a:1 | needs a certificate",
@@ -277,6 +358,13 @@ class ListenersTest {
     HttpResponse<String> page =
         http.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString());
     return page.statusCode() + " " + page.body();
+  }
+
+  private static String get(Path socket, String page) throws IOException {
+    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      channel.write(UTF_8.encode("GET " + page + " HTTP/1.1\r\nConnection: close\r\n\r\n"));
+      return new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+    }
   }
 
   private static HttpClient https(TlsFiles files) throws IOException {

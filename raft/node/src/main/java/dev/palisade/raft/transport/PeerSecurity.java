@@ -1,11 +1,13 @@
 package dev.palisade.raft.transport;
 
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.sockets.BindAddress;
 import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -62,11 +64,7 @@ public final class PeerSecurity {
 
   /** The port for peers on all these addresses; it runs the listener for each new connection. */
   public NettyServerBuilder listeningOn(List<InetSocketAddress> addresses, Runnable onAccept) {
-    List<InetSocketAddress> resolved =
-        addresses.stream()
-            .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
-            .distinct()
-            .toList();
+    List<SocketAddress> resolved = addresses.stream().map(BindAddress::of).distinct().toList();
     NettyServerBuilder builder = NettyServerBuilder.forAddress(resolved.getFirst());
     resolved.stream().skip(1).forEach(builder::addListenAddress);
     listening(builder, onAccept);

@@ -35,6 +35,9 @@ public final class Gateway {
       Status.NOT_FOUND.withDescription(
           "palisade: no such path; this port serves /v3/, /version, /health, /livez and"
               + " /readyz, and with etcd-pages=all also /metrics");
+  private static final Status NO_V2 =
+      Status.NOT_FOUND.withDescription(
+          "palisade: there is no v2 API, not even with enable-v2; switch this client to the v3 API");
   private static final String VERSION =
       "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
           .formatted(EtcdVersion.OF_NODE, EtcdVersion.OF_CLUSTER);
@@ -42,7 +45,10 @@ public final class Gateway {
   /** By the full name of the method. */
   private final Map<String, Route> routes = new HashMap<>();
 
-  private final Routes pages = new Routes(_ -> JsonAnswers.errorPage(NOT_FOUND));
+  private final Routes pages =
+      new Routes(
+          request ->
+              JsonAnswers.errorPage((request.path() + "/").startsWith("/v2/") ? NO_V2 : NOT_FOUND));
   private final int mostBodyBytes;
 
   /**

@@ -74,8 +74,8 @@ public enum ConfigKey {
   LISTEN_ETCD(
       Group.ETCD,
       TEXT.orEmpty(),
-      "where to serve etcd's API, as gRPC and as JSON: HOST:PORT, or a URL with http or https;"
-          + " several with commas; empty for none"),
+      "where to serve etcd's API, as gRPC and as JSON: HOST:PORT, or a URL with http, https,"
+          + " unix or unixs; several with commas; empty for none"),
   ADVERTISE_ETCD(
       Group.ETCD,
       TEXT.orEmpty(),

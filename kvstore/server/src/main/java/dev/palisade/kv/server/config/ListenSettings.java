@@ -4,6 +4,7 @@ import dev.palisade.kv.server.config.ServerConfig.Etcd;
 import dev.palisade.kv.server.config.ServerConfig.Listen;
 import dev.palisade.raft.transport.Announcements;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +22,7 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   private static final int MOST_ADDRESSES = 16;
 
   Listen read() {
-    List<InetSocketAddress> peers = list(ConfigKey.LISTEN_PEERS, MemberEndpoints::endpoint);
+    List<InetSocketAddress> peers = list(ConfigKey.LISTEN_PEERS, PortUrl::withAnyPort);
     Listen listen =
         new Listen(
             peers.isEmpty() ? List.of(own.peers()) : peers,
@@ -34,7 +35,7 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   }
 
   private void requireApart(Listen listen) {
-    Set<InetSocketAddress> taken = new HashSet<>(listen.peers());
+    Set<SocketAddress> taken = new HashSet<>(listen.peers());
     InetSocketAddress clients = listen.clients();
     if (clients != null && !taken.add(clients)) {
       throw new IllegalArgumentException(
@@ -43,13 +44,15 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
               + " members, listen-peers or listen-clients");
     }
     Stream.ofNullable(listen.admin()).forEach(taken::add);
-    take(ConfigKey.LISTEN_ETCD, listen.etcdUrls(), taken);
+    if (listen.etcd() instanceof Etcd etcd) {
+      take(ConfigKey.LISTEN_ETCD, etcd.bySocket().stream().map(List::getFirst).toList(), taken);
+    }
     take(ConfigKey.LISTEN_METRICS, listen.metrics(), taken);
   }
 
-  private void take(ConfigKey key, List<PortUrl> urls, Set<InetSocketAddress> taken) {
+  private void take(ConfigKey key, List<PortUrl> urls, Set<SocketAddress> taken) {
     for (PortUrl url : urls) {
-      if (!taken.add(url.address())) {
+      if (!url.hasAnyPort() && !taken.add(url.socket())) {
         throw given.wrong(
             key,
             "names %s, which is another port of this node; give it one of its own".formatted(url));
@@ -74,15 +77,7 @@ record ListenSettings(GivenSettings given, MemberEndpoints own, boolean hasTls) 
   private @Nullable InetSocketAddress admin() {
     return given.text(ConfigKey.ADMIN_LISTEN).isEmpty()
         ? null
-        : given.parsed(ConfigKey.ADMIN_LISTEN, ListenSettings::withAnyPort);
-  }
-
-  /** Other endpoints have no port 0, so this checks the host with another port. */
-  private static InetSocketAddress withAnyPort(String text) {
-    InetSocketAddress checked = MemberEndpoints.endpoint(text.replaceFirst(":0$", ":1"));
-    return text.endsWith(":0")
-        ? InetSocketAddress.createUnresolved(checked.getHostString(), 0)
-        : checked;
+        : given.parsed(ConfigKey.ADMIN_LISTEN, PortUrl::withAnyPort);
   }
 
   private @Nullable Etcd etcd() {

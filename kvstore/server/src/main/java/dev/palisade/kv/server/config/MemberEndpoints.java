@@ -102,11 +102,17 @@ public record MemberEndpoints(NodeId id, MemberAddress address) {
   }
 
   /**
-   * Where clients reach it.
+   * Where clients reach it. The port is 0 if its client URLs have only that port, or Unix sockets.
    *
    * @throws IllegalArgumentException for a named member without a client URL
    */
   public InetSocketAddress clients() {
+    if (address.client().isEmpty()
+        && address.profile() instanceof MemberProfile profile
+        && profile.clientUrls().stream()
+            .anyMatch(url -> url.matches("unixs?://.+|https?://.+:0"))) {
+      return InetSocketAddress.createUnresolved(peers().getHostString(), 0);
+    }
     if (address.client().isEmpty()) {
       throw new IllegalArgumentException(
           id

@@ -16,12 +16,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +86,14 @@ public record ServerConfig(
       List<PortUrl> listen,
       List<PortUrl> advertised,
       boolean hasAllPages,
-      boolean awaitsFirstLeader) {}
+      boolean awaitsFirstLeader) {
+    /** The URLs of each socket: one, or one for each scheme. */
+    public Collection<List<PortUrl>> bySocket() {
+      return listen.stream()
+          .collect(Collectors.groupingBy(PortUrl::socket, LinkedHashMap::new, Collectors.toList()))
+          .values();
+    }
+  }
 
   /**
    * What the audit log records.
@@ -242,7 +252,7 @@ public record ServerConfig(
     InetSocketAddress own = own().clients();
     List<PortUrl> urls = port == null || listen.clients() != null ? List.of() : port.advertised();
     return urls.stream()
-        .filter(url -> url.address().getPort() == own.getPort())
+        .filter(url -> !url.isUnix() && url.address().getPort() == own.getPort())
         .min(Comparator.comparing(url -> !url.address().equals(own)))
         .map(PortUrl::hasTls)
         .orElse(security.clientTls().isPresent());

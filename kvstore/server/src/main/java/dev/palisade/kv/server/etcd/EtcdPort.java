@@ -22,7 +22,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +50,7 @@ public final class EtcdPort {
       List<BindableService> services, ServerInterceptor access, Scheduler thread) {}
 
   /** One address of the port. */
-  public record Listener(InetSocketAddress address, ClientSecurity security) {}
+  public record Listener(SocketAddress address, ClientSecurity security) {}
 
   /**
    * @param beside shares its thread, its health checks and its budget for partial messages
@@ -99,6 +99,13 @@ public final class EtcdPort {
     for (Server server : servers) {
       server.start();
     }
+  }
+
+  /** Where it listens after its start, with the ports that the system has chosen for 0. */
+  public List<SocketAddress> addresses() {
+    return servers.stream()
+        .<SocketAddress>flatMap(server -> server.getListenSockets().stream())
+        .toList();
   }
 
   /** The open calls, and the bytes of their requests. */

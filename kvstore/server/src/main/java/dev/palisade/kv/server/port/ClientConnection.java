@@ -5,6 +5,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.etcd.gateway.Http2Output;
 import dev.palisade.kv.internals.Internals;
 import dev.palisade.raft.LogLimiter;
+import dev.palisade.raft.sockets.UnixConnection;
 import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Probation;
 import io.grpc.Context;
@@ -132,6 +133,9 @@ public final class ClientConnection extends Connection {
    */
   @Override
   public String network() {
+    if (channel instanceof UnixConnection) {
+      return "unix";
+    }
     if (channel == null || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
       return "";
     }
@@ -210,7 +214,11 @@ public final class ClientConnection extends Connection {
 
   @Override
   public boolean waitsForNode() {
-    return channel instanceof ClientConnections.Accepted socket && socket.waitsForTurn();
+    return channel instanceof ClientConnections.Accepted socket
+        ? socket.waitsForTurn()
+        : channel instanceof UnixConnection
+            && channel.isRegistered()
+            && WriteHelper.hasBacklog(channel.eventLoop());
   }
 
   boolean isKeptOpen() {

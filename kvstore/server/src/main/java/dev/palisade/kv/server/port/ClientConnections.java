@@ -2,20 +2,25 @@ package dev.palisade.kv.server.port;
 
 import dev.palisade.kv.edge.admission.Connections;
 import dev.palisade.raft.LogLimiter;
+import dev.palisade.raft.sockets.UnixConnection;
+import dev.palisade.raft.sockets.UnixPort;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +57,21 @@ public final class ClientConnections {
   /** Prepares a port that uses these connections. */
   NioServerSocketChannel listen(ClientSecurity security, WriteHelper helper) {
     return new Listening(security, helper);
+  }
+
+  /** The same for a Unix socket. */
+  UnixPort listenOnUnixSocket(ClientSecurity security) {
+    return new UnixPort() {
+      @Override
+      protected int doReadMessages(List<Object> accepted) throws IOException {
+        return accept(
+            this,
+            javaChannel(),
+            security,
+            (socket, room) -> new AcceptedLocally(this, socket, security, room),
+            accepted);
+      }
+    };
   }
 
   /** The connection with these attributes; one without a channel if there is none. */
@@ -91,6 +111,75 @@ public final class ClientConnections {
     return reserve.makeRoom(nowNanos) ? reserve : null;
   }
 
+  /** Adds the next connection to the list if it has room; returns how many it has added. */
+  private int accept(
+      Channel port,
+      ServerSocketChannel listening,
+      ClientSecurity security,
+      BiFunction<SocketChannel, ConnectionSlots, Channel> channels,
+      List<Object> accepted)
+      throws IOException {
+    long now = System.nanoTime();
+    // Strangers may fill free slots, but only a few of them may replace other connections.
+    if (capacity.slots.used() >= capacity.slots.most() && !security.hasRoom(now)) {
+      port.config().setAutoRead(false);
+      port.eventLoop()
+          .schedule(() -> port.config().setAutoRead(true), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      return 0;
+    }
+    SocketChannel socket = listening.accept();
+    if (socket == null) {
+      return 0;
+    }
+    ConnectionSlots room = makeRoom(now);
+    if (room == null) {
+      socket.close();
+      return 0;
+    }
+    Channel connection = channels.apply(socket, room);
+    security.accepted(connection, now);
+    accepted.add(connection);
+    return 1;
+  }
+
+  private ClientConnection enter(Channel channel, ClientSecurity security, ConnectionSlots room) {
+    // Connections take turns after 64 KiB at most, so that a flood does not delay the others.
+    channel
+        .config()
+        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+        .maxMessagesPerRead(1);
+    ClientConnection connection = new ClientConnection(channel, security, System.nanoTime());
+    SocketAddress remote = channel.remoteAddress();
+    if (remote != null) {
+      Ends ends = new Ends(channel.localAddress(), remote);
+      byAddress.put(ends, connection);
+      open.opened(connection);
+      connection.enter(room, capacity.slots, System.nanoTime());
+      channel
+          .closeFuture()
+          .addListener(
+              _ -> {
+                byAddress.remove(ends, connection);
+                open.ended(connection);
+                connection.leave();
+              });
+    }
+    return connection;
+  }
+
+  private int received(ClientConnection connection, int bytes) {
+    connection.active(System.nanoTime());
+    capacity.receivedBytes.add(Math.max(0, bytes));
+    return bytes;
+  }
+
+  private void sent(ClientConnection connection, long bytes) {
+    long written = Math.max(0, bytes);
+    capacity.sentBytes.add(written);
+    connection.wrote(written);
+    connection.active(System.nanoTime());
+  }
+
   private final class Listening extends NioServerSocketChannel {
     private final ClientSecurity security;
     private final WriteHelper helper;
@@ -102,26 +191,35 @@ public final class ClientConnections {
 
     @Override
     protected int doReadMessages(List<Object> accepted) throws IOException {
-      long now = System.nanoTime();
-      // Strangers may fill free slots, but only a few of them may replace other connections.
-      if (capacity.slots.used() >= capacity.slots.most() && !security.hasRoom(now)) {
-        config().setAutoRead(false);
-        eventLoop().schedule(() -> config().setAutoRead(true), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        return 0;
-      }
-      SocketChannel socket = javaChannel().accept();
-      if (socket == null) {
-        return 0;
-      }
-      ConnectionSlots room = makeRoom(now);
-      if (room == null) {
-        socket.close();
-        return 0;
-      }
-      Accepted connection = new Accepted(this, socket, room);
-      security.accepted(connection, now);
-      accepted.add(connection);
-      return 1;
+      return accept(
+          this,
+          javaChannel(),
+          security,
+          (socket, room) -> new Accepted(this, socket, room),
+          accepted);
+    }
+  }
+
+  /** Measures a client of a Unix socket. */
+  private final class AcceptedLocally extends UnixConnection {
+    private final ClientConnection connection;
+
+    AcceptedLocally(
+        UnixPort port, SocketChannel socket, ClientSecurity security, ConnectionSlots room) {
+      super(port, socket);
+      connection = enter(this, security, room);
+    }
+
+    @Override
+    protected int doReadBytes(ByteBuf into) throws IOException {
+      return received(connection, super.doReadBytes(into));
+    }
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer out) throws Exception {
+      long before = out.totalPendingWriteBytes();
+      super.doWrite(out);
+      sent(connection, before - out.totalPendingWriteBytes());
     }
   }
 
@@ -134,31 +232,12 @@ public final class ClientConnections {
     private Accepted(Listening parent, SocketChannel socket, ConnectionSlots room) {
       super(parent, socket);
       helper = parent.helper;
-      // Connections take turns after 64 KiB at most, so that a flood does not delay the others.
-      config().<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator().maxMessagesPerRead(1);
-      connection = new ClientConnection(this, parent.security, System.nanoTime());
-      SocketAddress remote = remoteAddress();
-      if (remote != null) {
-        Ends ends = new Ends(localAddress(), remote);
-        byAddress.put(ends, connection);
-        open.opened(connection);
-        connection.enter(room, capacity.slots, System.nanoTime());
-        closeFuture()
-            .addListener(
-                _ -> {
-                  byAddress.remove(ends, connection);
-                  open.ended(connection);
-                  connection.leave();
-                });
-      }
+      connection = enter(this, parent.security, room);
     }
 
     @Override
     protected int doReadBytes(ByteBuf into) throws Exception {
-      connection.active(System.nanoTime());
-      int bytes = super.doReadBytes(into);
-      capacity.receivedBytes.add(Math.max(0, bytes));
-      return bytes;
+      return received(connection, super.doReadBytes(into));
     }
 
     boolean waitsForTurn() {
@@ -186,10 +265,7 @@ public final class ClientConnections {
         out.removeBytes(earlier.takeBack());
       }
       super.doWrite(out);
-      long written = Math.max(0, before - out.totalPendingWriteBytes());
-      capacity.sentBytes.add(written);
-      connection.wrote(written);
-      connection.active(System.nanoTime());
+      sent(connection, before - out.totalPendingWriteBytes());
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.palisade.kv.admin.NodeReadings;
 import dev.palisade.kv.edge.admission.ClientLimits;
 import dev.palisade.proto.kv.WatchesGrpc;
 import dev.palisade.raft.jobs.Jobs;
+import dev.palisade.raft.sockets.BindAddress;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -17,6 +18,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -99,16 +101,19 @@ public final class ClientPort {
 
   /** The thread and the limits that every port for clients has. */
   public NettyServerBuilder builder(
-      InetSocketAddress listen,
+      SocketAddress listen,
       ClientSecurity security,
       ClientConnections connections,
       PartialMessages partial) {
     WriteHelper helper = new WriteHelper(jobs.start(WriteHelper.JOB));
-    return NettyServerBuilder.forAddress(
-            new InetSocketAddress(listen.getHostString(), listen.getPort()))
+    return NettyServerBuilder.forAddress(BindAddress.of(listen))
         .bossEventLoopGroup(eventLoops)
         .workerEventLoopGroup(eventLoops)
-        .channelFactory(() -> connections.listen(security, helper))
+        .channelFactory(
+            () ->
+                listen instanceof InetSocketAddress
+                    ? connections.listen(security, helper)
+                    : connections.listenOnUnixSocket(security))
         .directExecutor()
         .permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)

@@ -3,8 +3,10 @@ package dev.palisade.kv.server.port;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.internals.Internals;
 import dev.palisade.kv.internals.Negotiation;
+import dev.palisade.kv.server.config.PortUrl;
 import dev.palisade.kv.server.config.SecurityConfig;
 import dev.palisade.kv.server.config.ServerConfig;
+import dev.palisade.raft.sockets.OptionalTls;
 import dev.palisade.tls.Handshakes;
 import dev.palisade.tls.Tls;
 import io.grpc.Attributes;
@@ -16,6 +18,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +28,19 @@ public final class ClientSecurity {
   /** Everybody may connect. */
   public static final ClientSecurity NONE =
       new ClientSecurity(
-          null, 0, SecurityConfig.Clients.CERTIFICATE, false, new HandshakeQueue(Runnable::run));
+          null,
+          0,
+          SecurityConfig.Clients.CERTIFICATE,
+          false,
+          false,
+          new HandshakeQueue(Runnable::run));
 
   private final @Nullable SslContext context;
   private final @Nullable Handshakes handshakes;
   private final HandshakeQueue queue;
   private final boolean demandsIdentity;
   private final boolean isCommonNameUser;
+  private final boolean isTlsOptional;
 
   /**
    * @param tls the identity of this node; null for none
@@ -41,7 +50,9 @@ public final class ClientSecurity {
       long clusterId,
       SecurityConfig.Clients clients,
       boolean isCommonNameUser,
+      boolean isTlsOptional,
       HandshakeQueue queue) {
+    this.isTlsOptional = isTlsOptional;
     this.queue = queue;
     this.isCommonNameUser = isCommonNameUser;
     demandsIdentity = clients != SecurityConfig.Clients.NOTHING;
@@ -56,11 +67,24 @@ public final class ClientSecurity {
   }
 
   public static ClientSecurity of(@Nullable Tls tls, ServerConfig config, HandshakeQueue queue) {
+    return of(tls, config, false, queue);
+  }
+
+  /** For one address, which takes exactly the schemes of these URLs. */
+  public static ClientSecurity of(
+      List<PortUrl> urls, @Nullable Tls tls, ServerConfig config, HandshakeQueue queue) {
+    boolean hasPlainUrl = !urls.stream().allMatch(PortUrl::hasTls);
+    return urls.stream().anyMatch(PortUrl::hasTls) ? of(tls, config, hasPlainUrl, queue) : NONE;
+  }
+
+  private static ClientSecurity of(
+      @Nullable Tls tls, ServerConfig config, boolean isTlsOptional, HandshakeQueue queue) {
     return new ClientSecurity(
         tls,
         config.clusterId(),
         config.security().clients(),
         config.security().isCommonNameUser(),
+        isTlsOptional,
         queue);
   }
 
@@ -88,7 +112,19 @@ public final class ClientSecurity {
    * @param gate may hold the handshake back
    */
   public void shakeHands(Channel channel, Executor gate) {
-    if (context != null) {
+    if (context == null || handshakes == null) {
+      return;
+    }
+    if (isTlsOptional) {
+      channel
+          .pipeline()
+          .addFirst(
+              new OptionalTls(
+                  () -> {
+                    handshakes.began(channel, System.nanoTime());
+                    queue.begin(channel, context, gate);
+                  }));
+    } else {
       queue.begin(channel, context, gate);
     }
   }
@@ -119,7 +155,7 @@ public final class ClientSecurity {
   }
 
   void accepted(Channel channel, long nowNanos) {
-    if (handshakes != null) {
+    if (handshakes != null && !isTlsOptional) {
       handshakes.began(channel, nowNanos);
     }
   }
