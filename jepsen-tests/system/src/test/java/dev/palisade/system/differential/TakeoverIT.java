@@ -89,6 +89,10 @@ class TakeoverIT {
     assertThat(lagging.failure()).containsIgnoringCase("invalid datadir");
     for (Member each : members) {
       Files.delete(each.data().resolve("proxy"));
+      each.startEtcd();
+      assertThat(each.failure()).contains("member/snap");
+      DurableFiles.delete(each.data().resolve("member"));
+      Files.move(each.data().resolve("outdated-etcd"), each.data().resolve("member"));
     }
     startEtcds();
     List<Answer> expected = history(lagging, acknowledged);
@@ -144,6 +148,11 @@ class TakeoverIT {
     DurableFiles.delete(only.data().resolve("member"));
     only.startEtcd(wal);
     assertThat(only.failure()).contains("proxy");
+    DurableFiles.delete(only.data());
+    only.startPalisade(wal);
+    assertThat(only.failure()).contains("would serve an empty store");
+    only.startEtcd(wal);
+    assertThat(only.failure()).contains("wal: ");
   }
 
   @Test

@@ -67,6 +67,7 @@ public final class Bootstrap {
       if (!folder.hasNode() && etcd.hasData()) {
         takeOver(etcd, folder, initial, config, onSilence);
       } else if (!folder.hasNode()) {
+        requireNoLostNode(etcd, folder, initial);
         try (var _ = MetricsPort.open(config);
             Founder founder = new Founder(folder, initial, config, false)) {
           founder.port().onSilence(onSilence);
@@ -83,6 +84,18 @@ public final class Bootstrap {
     } catch (BootstrapException | TakeoverException e) {
       throw new NodeFailedException(
           "cannot use %s: %s".formatted(config.data(), e.getMessage()), e);
+    }
+  }
+
+  /** A node that joins needs no such check, because its peers know whether it has run. */
+  private static void requireNoLostNode(
+      EtcdFolder etcd, NodeFolder folder, InitialCluster initial) {
+    if (!initial.isExisting() && (folder.hasIdentity() || etcd.wasReserved())) {
+      throw new BootstrapException(
+          "a member has run here, but its 'log' and 'state' are missing, so it would serve an empty store. %s, and empty the whole data folder%s"
+              .formatted(
+                  InitialCluster.AFTER_REFUSAL,
+                  etcd.walDir() == null ? "" : " and " + etcd.walDir()));
     }
   }
 

@@ -106,7 +106,7 @@ class BootstrapTest {
     a.stop();
     DurableFiles.delete(a.data().resolve("log"));
     assertThatThrownBy(a.start(false, a)::get).hasMessageContaining("its log is missing");
-    DurableFiles.delete(a.data().resolve("state"));
+    a.wipe();
     assertThat(a.start(false, a).get().clusterId()).isNotEqualTo(before);
   }
 
@@ -126,6 +126,18 @@ class BootstrapTest {
     c.wipe();
     assertHasRun(c.convert());
     assertHasRun(c.start(true, a, b, c));
+  }
+
+  @Test
+  void whatIsLeftOfAMemberFoundsNoCluster() throws Exception {
+    for (String left : List.of("proxy", "bootstrap/identity", "outdated-etcd")) {
+      Files.createDirectories(a.data().resolve("bootstrap"));
+      Files.createFile(a.data().resolve(left));
+      assertThatThrownBy(a.start(false, a)::get)
+          .as(left)
+          .hasMessageContainingAll("would serve an empty store", "etcdctl member add");
+      a.wipe();
+    }
   }
 
   @Test

@@ -73,6 +73,20 @@ public final class RosterFile {
     return new RosterFile(disk, found);
   }
 
+  /**
+   * Marks a folder as that of a log that is yet to begin, so that {@link #isLogLost} can tell it
+   * from an emptied one.
+   */
+  public static void prepare(Disk disk) throws IOException {
+    open(disk);
+  }
+
+  /** Whether a folder has no segment, and is not as {@link #prepare} left it. Writes nothing. */
+  public static boolean isLogLost(Disk disk) throws IOException {
+    return disk.list().stream().noneMatch(name -> Segment.numberOf(name) > 0)
+        && !Content.NOTHING.equals(read(disk, 0));
+  }
+
   /** What is durable. */
   public Content content() {
     return content;

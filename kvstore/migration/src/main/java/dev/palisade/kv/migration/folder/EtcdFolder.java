@@ -14,20 +14,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A data folder that etcd and Palisade may both have used. Nothing here writes to etcd's files.
  *
  * <pre>
- * member/           etcd's
+ * member/           etcd's, until the node exists; then see {@link OutdatedFiles}
  * proxy             etcd ends at once if this name exists, wherever its log is
  * takeover/record   which data was taken over, and how far that has come
  * takeover/copy     the converted state, until the node exists
+ * takeover/retired  etcd's files have moved, so whatever is in their place came later
  * </pre>
  *
  * @param walDir etcd's flag; null if it is not set
  */
 public record EtcdFolder(Path data, @Nullable Path walDir) {
+  private static final Logger LOG = LoggerFactory.getLogger("palisade.node");
   private static final int RECORD_VERSION = 1;
   private static final int MOST_RECORD_BYTES = 4 << 20;
   private static final String BAR_TEXT =
@@ -43,6 +47,11 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
     return hasDatabase() || (Files.isDirectory(wal()) && !EtcdLog.filesIn(wal()).isEmpty());
   }
 
+  /** Whether Palisade has locked etcd out of this folder or its wal-dir. */
+  public boolean wasReserved() {
+    return isBarred() || new OutdatedFiles(this).hasTraces();
+  }
+
   /**
    * Checks the folder before a node opens it. A node that an earlier version began beside etcd's
    * data still opens.
@@ -50,6 +59,12 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
    * @throws TakeoverException if the node would hide data of etcd
    */
   public void requireUsableByNode() throws IOException {
+    if (new OutdatedFiles(this).hasTraces()
+        && !hasData()
+        && DurableFiles.names(data.resolve("log")).isEmpty()) {
+      throw new TakeoverException(
+          "a node has taken over etcd's data here, but its log is missing; mount its volume, or replace the node with one that has an empty folder");
+    }
     if (Files.exists(recordFile()) && Files.exists(data.resolve("log"))) {
       requireNothingNewer();
     } else if (hasData()
@@ -61,7 +76,8 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
   }
 
   /**
-   * Keeps etcd out of a folder that has a node, and frees the space that a takeover used.
+   * Keeps etcd out of a folder that has a node, moves its outdated files, and frees the space that
+   * a takeover used.
    *
    * @throws TakeoverException if etcd's data here is not what the node began with
    */
@@ -69,10 +85,32 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
     requireNothingNewer();
     bar();
     DurableFiles.delete(copy());
+    if (Files.exists(recordFile())) {
+      retireFiles();
+    }
+  }
+
+  /** The node needs none of these files, so it also starts beside a read-only wal-dir. */
+  private void retireFiles() {
+    OutdatedFiles files = new OutdatedFiles(this);
+    try {
+      if (Files.exists(retiredFile())) {
+        files.blockMember();
+      } else {
+        files.move();
+        DurableFiles.replace(retiredFile(), ByteBuffer.allocate(0));
+      }
+    } catch (IOException | TakeoverException e) {
+      LOG.warn(
+          "etcd's data needs attention: {}",
+          "cannot put its outdated files out of reach (%s). Make no backup from %s or %s. Correct the cause; the next start tries again"
+              .formatted(e, snap(), wal()));
+    }
   }
 
   private void requireNothingNewer() throws IOException {
-    if (hasDatabase() && !isUnchangedSince(record().getDatabase())) {
+    if (hasDatabase()
+        && (Files.exists(retiredFile()) || !isUnchangedSince(record().getDatabase()))) {
       throw new TakeoverException(
           "it holds a node, and in 'member' data of etcd that the node did not begin with: etcd has run here too, or a snapshot was restored. Each may have writes that the other lacks. To go on with Palisade's data, move 'member' out of the folder. To go on with etcd's, stop all members, and on each move 'log', 'state', 'bootstrap', 'takeover' and 'proxy' out of it");
     }
@@ -162,6 +200,7 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
   }
 
   public void save(TakeoverReport report, Stamp database) throws IOException {
+    Files.deleteIfExists(retiredFile());
     ByteString content =
         TakeoverRecord.newBuilder()
             .setVersion(RECORD_VERSION)
@@ -185,6 +224,10 @@ public record EtcdFolder(Path data, @Nullable Path walDir) {
     for (String name : DurableFiles.names(own())) {
       DurableFiles.delete(own().resolve(name));
     }
+  }
+
+  private Path retiredFile() {
+    return own().resolve("retired");
   }
 
   private Path recordFile() {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * entry whose index occurred before replaces that entry and all after it. No entry stays in memory.
  */
 public final class EtcdLog {
+  /** The note that Palisade leaves in the place of a log. No real file gets this name. */
+  public static final String NOTE = "7fffffffffffffff-7fffffffffffffff.wal";
+
   private static final Pattern FILE = Pattern.compile("[0-7][0-9a-f]{15}-[0-7][0-9a-f]{15}\\.wal");
   private static final int MOST_REWINDS = 100_000;
 
@@ -56,6 +59,7 @@ public final class EtcdLog {
   public static List<Path> filesIn(Path walFolder) throws IOException {
     try (Stream<Path> all = Files.list(walFolder)) {
       return all.filter(each -> FILE.matcher(each.getFileName().toString()).matches())
+          .filter(each -> !each.endsWith(NOTE))
           .sorted()
           .toList();
     } catch (NoSuchFileException e) {

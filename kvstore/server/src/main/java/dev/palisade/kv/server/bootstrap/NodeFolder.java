@@ -71,15 +71,23 @@ public final class NodeFolder implements AutoCloseable {
     return Files.exists(log);
   }
 
+  /** After {@link #tidy}, this shows that the folder has or had a node. */
+  public boolean hasIdentity() {
+    return Files.exists(identity);
+  }
+
   /** Removes what a bootstrap has left, whether it has finished or was killed. */
   public void tidy() throws IOException {
     if (hasNode()) {
       requireOwnLog();
+      requireLogFiles();
       DurableFiles.sync(data);
       Files.deleteIfExists(vote);
     } else if (Files.exists(draft.resolve("log"))) {
       DurableFiles.delete(state);
       DurableFiles.sync(data);
+      Files.deleteIfExists(identity);
+      DurableFiles.sync(data.resolve("bootstrap"));
     } else if (Files.exists(state)) {
       throw new BootstrapException(
           "it has a state, but its log is missing. " + InitialCluster.AFTER_REFUSAL);
@@ -139,8 +147,12 @@ public final class NodeFolder implements AutoCloseable {
 
   /** Makes this the folder of an empty node. */
   void install(Identity found) throws IOException {
+    Path newLog = draft.resolve("log");
+    try (FileDisk disk = FileDisk.open(newLog)) {
+      RosterFile.prepare(disk);
+    }
     write(identity, BootstrapCodec.bytesOf(found));
-    DurableFiles.createFolder(log);
+    Files.move(newLog, log, StandardCopyOption.ATOMIC_MOVE);
     tidy();
   }
 
@@ -168,6 +180,15 @@ public final class NodeFolder implements AutoCloseable {
         && (!Files.isDirectory(log) || LogInspection.identityOf(new ReadOnlyDisk(log)) == null)) {
       throw new BootstrapException(
           "its entry 'log' is not the log of a node, and a node needs that name; move it out of the folder");
+    }
+  }
+
+  /** A new log would begin with the first members, and this node may have been the only one. */
+  private void requireLogFiles() throws IOException {
+    if (RosterFile.isLogLost(new ReadOnlyDisk(log))) {
+      throw new BootstrapException(
+          "it belongs to a member, but the files of its log are missing. "
+              + InitialCluster.AFTER_REFUSAL);
     }
   }
 

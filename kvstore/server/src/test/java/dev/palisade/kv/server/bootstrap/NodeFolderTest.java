@@ -56,6 +56,33 @@ class NodeFolderTest {
   }
 
   @Test
+  void anEmptiedLogIsRefusedButOneThatNeverBeganIsNot(@TempDir Path data) throws IOException {
+    try (NodeFolder folder = new NodeFolder(data)) {
+      folder.install(IDENTITY);
+      Files.createDirectory(data.resolve("state"));
+      folder.tidy();
+
+      DurableFiles.delete(data.resolve("log"));
+      Files.createDirectories(data.resolve("log/lost+found"));
+      assertThatThrownBy(folder::tidy).hasMessageContaining("the files of its log are missing");
+      Files.delete(data.resolve("state"));
+      assertThatThrownBy(folder::tidy).hasMessageContaining("the files of its log are missing");
+    }
+  }
+
+  @Test
+  void aKillBeforeTheLogIsInPlaceLeavesNoTraceOfANode(@TempDir Path data) throws IOException {
+    try (NodeFolder folder = new NodeFolder(data)) {
+      folder.install(IDENTITY);
+      Files.move(
+          data.resolve("log"),
+          Files.createDirectory(data.resolve("bootstrap/draft")).resolve("log"));
+      folder.tidy();
+      assertThat(folder.hasIdentity()).isFalse();
+    }
+  }
+
+  @Test
   void theMessagesOfEtcdAreNotTakenForANode(@TempDir Path data) throws IOException {
     Path messages =
         Files.createFile(Files.createDirectory(data.resolve("log")).resolve("etcd.log"));

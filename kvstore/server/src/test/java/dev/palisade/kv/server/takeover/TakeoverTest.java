@@ -181,8 +181,7 @@ class TakeoverTest {
     EtcdFolder folder = folder("restored/a");
     Files.createDirectory(folder.data().resolve("log"));
     Files.setLastModifiedTime(folder.database(), FileTime.fromMillis(0));
-    folder.reserveForNode();
-    assertThat(folder.copy()).doesNotExist();
+    folder.requireUsableByNode();
 
     changeDatabase(folder);
 
@@ -190,13 +189,14 @@ class TakeoverTest {
     assertThatThrownBy(folder::requireUsableByNode).hasMessageContaining("etcd has run here too");
     Files.move(folder.data().resolve("member"), root.resolve("moved"));
     folder.reserveForNode();
+    assertThat(folder.copy()).doesNotExist();
   }
 
   @Test
   void aMemberThatHasLostItsNodeDoesNotReturnToEtcdsData() throws Exception {
     rounds(3, "restored/a");
     EtcdFolder folder = folder("restored/a");
-    folder.reserveForNode();
+    Files.delete(folder.copy()); // As release 0.3.0 leaves the folder.
 
     assertThatThrownBy(() -> start("restored/a")).hasMessageContaining("That data is outdated");
 
