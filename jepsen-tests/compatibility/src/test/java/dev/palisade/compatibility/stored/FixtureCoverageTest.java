@@ -233,7 +233,8 @@ class FixtureCoverageTest {
     assertThat(data.resolve("takeover/record")).isNotEmptyFile();
     assertThat(data.resolve("takeover/copy")).doesNotExist();
     assertThat(Coverage.of(Internals.rowsOf(data))).contains("meta row 16");
-    assertThat(data.resolve("member/snap/db"))
+    String ofEtcd = Files.exists(data.resolve("takeover/retired")) ? "outdated-etcd" : "member";
+    assertThat(data.resolve(ofEtcd + "/snap/db"))
         .content(ISO_8859_1)
         .contains("mutex/7")
         .doesNotContain(MemberFolders.ONLY_LOGGED);

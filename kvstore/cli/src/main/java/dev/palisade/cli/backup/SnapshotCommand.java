@@ -320,7 +320,7 @@ public final class SnapshotCommand extends ParentCommand {
             + " revisions and fencing tokens start above all that the old one can have issued"
             + " since. The folder must be empty or not exist.",
         "",
-        "FILE may be a snapshot file of etcd 3.4 to 3.6. Data that was never in Palisade goes on at its revision, unless you give --revision-jump."
+        "FILE may be a snapshot file of etcd 3.4 to 3.7. Data that was never in Palisade goes on at its revision, unless you give --revision-jump."
       })
   void restore(
       @Parameters(
