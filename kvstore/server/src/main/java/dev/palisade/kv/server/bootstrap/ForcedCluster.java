@@ -16,6 +16,7 @@ import dev.palisade.raft.log.LogInspection;
 import dev.palisade.raft.log.LoggedMembership;
 import dev.palisade.raft.log.format.LogIdentity;
 import dev.palisade.raft.replica.bootstrap.Charter;
+import dev.palisade.raft.replica.bootstrap.ClusterIds;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import dev.palisade.raft.replica.bootstrap.Newcomer;
 import dev.palisade.raft.replica.bootstrap.PeerState;
@@ -174,7 +175,7 @@ public final class ForcedCluster {
     MemberAddress own =
         members.addresses().getOrDefault(self, initial.ownAt(initial.advertisedPeerUrls()));
     return new NewNode(
-        RANDOM.nextLong(1, Long.MAX_VALUE),
+        ClusterIds.of(RANDOM.nextLong()),
         FIRST,
         Membership.ofVoters(List.of(FIRST)).withAddresses(Map.of(FIRST, own)),
         Continuation.NEW_EPOCH);

@@ -52,7 +52,7 @@ final class IdAgreement {
     this.save = save;
     voters = vote.charter().members().voters();
     rank = voters.indexOf(vote.node());
-    ownId = Math.max(1, random >>> 1);
+    ownId = ClusterIds.of(random);
   }
 
   Founding vote() {
