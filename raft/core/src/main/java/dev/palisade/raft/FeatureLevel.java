@@ -19,6 +19,7 @@ package dev.palisade.raft;
  *   <li>9: {@link #BLOB_FILES}
  *   <li>10: {@link #TRAILING_SLASH}
  *   <li>11: {@link #SWEEP_IN_STEPS}
+ *   <li>12: {@link #ETCD_LEASES}
  * </ul>
  */
 public final class FeatureLevel {
@@ -72,7 +73,10 @@ public final class FeatureLevel {
   /** From this level on, an entry drops a limited number of the versions that are compacted. */
   public static final int SWEEP_IN_STEPS = 11;
 
-  private static final int NEWEST = 11;
+  /** From this level on, the leases that came from etcd keep etcd's rule of rights. */
+  public static final int ETCD_LEASES = 12;
+
+  private static final int NEWEST = 12;
 
   private FeatureLevel() {}
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a caller may do: the union of all rules of its roles. Immutable. It has no copies of the
@@ -67,6 +68,21 @@ public final class Rights {
       }
     }
     return Intervals.cover(allowed, range);
+  }
+
+  /** A range that has this key, and on all of which a verb is allowed; null if there is none. */
+  public @Nullable Interval allowedAround(Verb verb, byte[] key) {
+    if (isAdmin()) {
+      return Interval.ALL;
+    }
+    Interval only = Interval.of(key);
+    for (Rule rule : rules) {
+      Interval keys = rule.keys();
+      if (keys != null && rule.verbs().contains(verb) && keys.contains(only)) {
+        return keys;
+      }
+    }
+    return null;
   }
 
   /** Whether a verb is allowed on all fences with these names. */

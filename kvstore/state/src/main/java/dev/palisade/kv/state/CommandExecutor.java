@@ -2,6 +2,7 @@ package dev.palisade.kv.state;
 
 import dev.palisade.kv.access.Caller;
 import dev.palisade.kv.access.Policy;
+import dev.palisade.kv.access.Rights;
 import dev.palisade.kv.access.Verb;
 import dev.palisade.kv.state.auth.Access;
 import dev.palisade.kv.state.auth.Authorizer;
@@ -30,6 +31,7 @@ import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Revisions;
 import dev.palisade.kv.state.keys.Transaction;
 import dev.palisade.kv.state.keys.TxnPath;
+import dev.palisade.kv.state.lease.ForeignLeases;
 import dev.palisade.kv.state.lease.Lease;
 import dev.palisade.kv.state.lease.LeasedKeys;
 import dev.palisade.kv.state.legacy.FlatTransaction;
@@ -67,6 +69,7 @@ final class CommandExecutor {
   private final Fences fences;
   private final Protections protections;
   private final Access access;
+  private final ForeignLeases foreignLeases;
   private final Sessions sessions;
   private final Ownership ownership;
   private final LeasedKeys leased;
@@ -102,6 +105,7 @@ final class CommandExecutor {
     this.fences = guarding.fences();
     this.protections = guarding.protections();
     this.access = guarding.access();
+    this.foreignLeases = guarding.foreignLeases();
     this.sessions = sessions;
     this.ownership = ownership;
     leased = ownership.leased();
@@ -123,7 +127,8 @@ final class CommandExecutor {
   record Versions(Keyspace keyspace, RevisionHistory past, RevisionLog log) {}
 
   /** The parts that decide whether a write is allowed. */
-  record Guarding(Fences fences, Protections protections, Access access) {}
+  record Guarding(
+      Fences fences, Protections protections, Access access, ForeignLeases foreignLeases) {}
 
   /** Who owns the leases and sessions after the last command. */
   private final Authorizer.Owners owners =
@@ -136,6 +141,11 @@ final class CommandExecutor {
         @Override
         public @Nullable String ofSession(long session) {
           return sessions.ownerOf(session);
+        }
+
+        @Override
+        public boolean barsFromLease(long lease, Rights rights) {
+          return foreignLeases.bars(lease, rights);
         }
       };
 

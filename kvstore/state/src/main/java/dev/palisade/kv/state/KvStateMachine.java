@@ -29,6 +29,7 @@ import dev.palisade.kv.state.keys.Quota;
 import dev.palisade.kv.state.keys.RevisionHistory;
 import dev.palisade.kv.state.keys.RevisionLog;
 import dev.palisade.kv.state.keys.Sweep;
+import dev.palisade.kv.state.lease.ForeignLeases;
 import dev.palisade.kv.state.lease.LeasesAhead;
 import dev.palisade.kv.state.lock.Ownership;
 import dev.palisade.kv.state.session.Session;
@@ -100,6 +101,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
   private final Protections protections;
   private final Access access;
   private final Ownership ownership;
+  private final ForeignLeases foreignLeases;
   private final Sessions sessions;
   private final CommandExecutor executor;
   private final Reads reads;
@@ -170,7 +172,10 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     access = new Access(hash, membership::drains, () -> position.revision);
     ownership = new Ownership(store, hash, bounds, fences, membership);
     sessions = new Sessions(hash, bounds, membership::drains);
-    CommandExecutor.Guarding guarding = new CommandExecutor.Guarding(fences, protections, access);
+    boolean isFromEtcd = store.get(Layout.IMPORTED_KEY) != null;
+    foreignLeases =
+        new ForeignLeases(isFromEtcd, membership, ownership.leases(), ownership.leased());
+    var guarding = new CommandExecutor.Guarding(fences, protections, access, foreignLeases);
     CommandExecutor.Versions versions = new CommandExecutor.Versions(keyspace, history, log);
     executor = new CommandExecutor(position, versions, guarding, sessions, ownership, membership);
     reads = new Reads(store, fences, executor.liveTokens());
@@ -373,7 +378,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
    */
   public boolean isBeforeMove(long hlc) {
     return position.compactedHlc <= ForeignState.HIGHEST_REVISION
-        && store.get(Layout.IMPORTED_KEY) != null
+        && foreignLeases.isFromEtcd()
         && !termStarts.all().isEmpty()
         && termStarts.all().stream()
             .noneMatch(start -> start.hlc() > ForeignState.HIGHEST_REVISION && start.hlc() <= hlc);
@@ -425,11 +430,16 @@ public final class KvStateMachine implements StateMachine<Outcome> {
     }
   }
 
-  /** Whether an entry of the {@link #preview} may change the answer to this renewal. */
+  /**
+   * Whether an entry of the {@link #preview} may change the answer to this renewal. Any entry may
+   * delete the key that bars a caller from a lease. As in etcd, a key bars nobody until it is
+   * applied.
+   */
   public boolean mayChangeSoon(Caller caller, Collection<Long> leases) {
 
     return leasesAhead.concern(caller, policy())
-        || leases.stream().anyMatch(lease -> leasesAhead.concern(lease, ownership.leases()));
+        || leases.stream().anyMatch(lease -> leasesAhead.concern(lease, ownership.leases()))
+        || foreignLeases.barsAny(leases, caller, policy());
   }
 
   /** The leases and locks. */
@@ -676,7 +686,7 @@ public final class KvStateMachine implements StateMachine<Outcome> {
               + ", and the cluster runs at "
               + featureLevel());
     }
-    if (executor.readsRows(request.command())) {
+    if (executor.readsRows(request.command()) || foreignLeases.readsRows(request, policy())) {
       writeOut();
     }
     Request.Once once = request.once();

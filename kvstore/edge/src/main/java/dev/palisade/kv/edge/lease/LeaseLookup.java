@@ -42,7 +42,7 @@ final class LeaseLookup extends Reading {
   protected List<Need> needs() {
     return operation.hasListLeases()
         ? List.of(new Need.OfCluster(Verb.ADMIN)) // It shows the leases of everybody.
-        : Needs.ofLeases(List.of(operation.getLeaseTimeToLive().getLease()));
+        : Needs.ofTimeToLive(operation.getLeaseTimeToLive().getLease());
   }
 
   @Override

@@ -26,6 +26,9 @@ public final class Authorizer {
 
     /** The principal; empty for everybody; null if there is no such session. */
     @Nullable String ofSession(long session);
+
+    /** Whether these rights lack a key that a caller must be able to write to hold the lease. */
+    boolean barsFromLease(long lease, Rights rights);
   }
 
   /** Only the applying thread knows them. */
@@ -39,6 +42,11 @@ public final class Authorizer {
         @Override
         public @Nullable String ofSession(long session) {
           return null;
+        }
+
+        @Override
+        public boolean barsFromLease(long lease, Rights rights) {
+          return false;
         }
       };
 
@@ -84,6 +92,7 @@ public final class Authorizer {
       case Need.OfCluster(var verb) -> rights.allows(verb);
       case Need.UseOfLease(var lease) ->
           rights.isAdmin() || isOwner(principal, owners.ofLease(lease));
+      case Need.HoldOfLease(var lease) -> !owners.barsFromLease(lease, rights);
       case Need.EndOfLease(_, var keys, var locks) ->
           StreamSupport.stream(keys.spliterator(), false)
                   .allMatch(key -> rights.allowsKeys(Verb.WRITE, Interval.of(key)))
@@ -111,6 +120,8 @@ public final class Authorizer {
       case Need.OfCluster(var verb) -> "do this without the verb " + verb.word();
       case Need.UseOfLease(var lease) -> "use lease " + lease + ", which it does not own";
       // The caller may not be allowed to see the names.
+      case Need.HoldOfLease(var lease) ->
+          "use lease " + lease + " without the right to write all of its keys";
       case Need.EndOfLease(var lease, _, _) ->
           "revoke lease " + lease + " without the right to write its keys and release its locks";
       case Need.UseOfSession(var session) -> "use session " + session + ", which it does not own";

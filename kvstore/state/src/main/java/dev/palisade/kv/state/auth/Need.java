@@ -19,6 +19,9 @@ public sealed interface Need {
   /** To renew a lease, read it, attach something to it, or end it with all that is attached. */
   record UseOfLease(long lease) implements Need {}
 
+  /** To renew a lease or attach something to it, which may need rights to its keys. */
+  record HoldOfLease(long lease) implements Need {}
+
   /** To end a lease without an owner, which deletes these keys and releases these locks. */
   record EndOfLease(long lease, Iterable<byte[]> keys, List<String> locks) implements Need {}
 

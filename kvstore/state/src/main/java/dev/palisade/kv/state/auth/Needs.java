@@ -13,6 +13,8 @@ import dev.palisade.kv.state.command.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Lists everything that a caller must be allowed to do for an operation, by one walk over the
@@ -22,6 +24,9 @@ import java.util.Objects;
  */
 public final class Needs {
   private final List<Need> found = new ArrayList<>();
+
+  /** Each is judged once, however many steps name it. */
+  private final Set<Long> heldLeases = new TreeSet<>();
 
   private Needs() {}
 
@@ -82,12 +87,17 @@ public final class Needs {
     return needs.found;
   }
 
-  /** The needs of renewing leases, or reading their time. */
+  /** The needs of renewing leases. */
   public static List<Need> ofLeases(List<Long> leases) {
     Needs needs = new Needs();
     needs.cluster(Verb.LEASE);
-    leases.forEach(lease -> needs.found.add(new Need.UseOfLease(lease)));
+    leases.forEach(needs::hold);
     return needs.found;
+  }
+
+  /** The needs of reading the time of a lease. */
+  public static List<Need> ofTimeToLive(long lease) {
+    return List.of(new Need.OfCluster(Verb.LEASE), new Need.UseOfLease(lease));
   }
 
   /** The needs of seeing who holds a lock, and who waits for it. */
@@ -223,7 +233,14 @@ public final class Needs {
 
   private void useLease(long lease) {
     cluster(Verb.LEASE);
-    found.add(new Need.UseOfLease(lease));
+    hold(lease);
+  }
+
+  private void hold(long lease) {
+    if (heldLeases.add(lease)) {
+      found.add(new Need.UseOfLease(lease));
+      found.add(new Need.HoldOfLease(lease));
+    }
   }
 
   /** A guard can raise the mark of an external fence, and its refusal shows who holds the fence. */

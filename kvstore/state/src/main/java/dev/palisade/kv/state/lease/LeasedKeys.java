@@ -91,6 +91,14 @@ public final class LeasedKeys {
     return key.length == 0 ? of(lease).iterator() : after(store, lease.id, key);
   }
 
+  /** The first key of a lease that the store has from this one on; null if there is none. */
+  public byte @Nullable [] firstFrom(long lease, byte[] key) {
+    try (Store.Cursor rows =
+        store.scan(rowKey(lease, key), endOfRows(lease), Store.Direction.ASCENDING)) {
+      return rows.valid() ? Layout.restAfterNumber(rows.key()) : null;
+    }
+  }
+
   /** Takes keys until they have this size, each with the overhead of a pair. */
   public static List<byte[]> page(Iterator<byte[]> keys, int bytes) {
     List<byte[]> page = new ArrayList<>();
@@ -135,11 +143,7 @@ public final class LeasedKeys {
     }
 
     private void read(byte[] first) {
-      byte[] toExclusive =
-          lease == -1 // The highest id, as an unsigned number.
-              ? Layout.endOf(Layout.LEASED_KEYS)
-              : Layout.key(Layout.LEASED_KEYS, lease + 1);
-      try (Store.Cursor rows = store.scan(first, toExclusive, Store.Direction.ASCENDING)) {
+      try (Store.Cursor rows = store.scan(first, endOfRows(lease), Store.Direction.ASCENDING)) {
         for (; rows.valid() && page.size() < PAGE_KEYS; rows.next()) {
           page.add(Layout.restAfterNumber(rows.key()));
         }
@@ -160,6 +164,12 @@ public final class LeasedKeys {
       throw RowDamage.missing("lease " + id, "key " + Keys.show(key) + " is attached to it");
     }
     return lease;
+  }
+
+  private static byte[] endOfRows(long lease) {
+    return lease == -1 // The highest id, as an unsigned number.
+        ? Layout.endOf(Layout.LEASED_KEYS)
+        : Layout.key(Layout.LEASED_KEYS, lease + 1);
   }
 
   private static byte[] rowKey(long lease, byte[] key) {

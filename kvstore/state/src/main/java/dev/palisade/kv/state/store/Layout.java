@@ -48,7 +48,7 @@ public final class Layout {
   /** The feature level of a restored state, until its new cluster has reached that level. */
   public static final byte[] INHERITED_LEVEL_KEY = {META, 5};
 
-  /** The compacted revision with which the state came from etcd. No entry reads or changes it. */
+  /** The compacted revision with which the state came from etcd. No entry changes it. */
   public static final byte[] IMPORTED_KEY = {META, 16};
 
   /** The identity of the cluster before its first restore; see {@link Lineage}. */
