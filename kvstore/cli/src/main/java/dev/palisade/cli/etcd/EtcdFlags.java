@@ -92,7 +92,10 @@ public final class EtcdFlags {
               flag("tls-max-version")),
           row("The setting of the same name; 10 unless given.", flag("bcrypt-cost")),
           row(
-              "A login always lasts 300 s after its last use. A shorter time is refused, and a longer one gets a warning.",
+              "With `jwt`, its `ttl` sets `login-seconds`, by default to 300. Logins get Palisade's own tokens, so the keys are not used, and a warning says so. `jwt` without `priv-key` is refused.",
+              flag("auth-token")),
+          row(
+              "Without `jwt`, a login lasts 300 s after its last use. A shorter time is refused, and a longer one gets a warning.",
               flag("auth-token-ttl")),
           row(
               "Set `election-timeout-millis` and `heartbeat-millis`; if only one is given, the other has etcd's default. `disk-deadline-millis` grows to two election timeouts.",
@@ -246,10 +249,6 @@ public final class EtcdFlags {
               flag("experimental-enable-v2v3")),
           row("there is no proxy; give clients the URLs of the members", flag("proxy"))
               .unless("off"),
-          row(
-                  "tokens are not JWTs; remove the flag, since every member accepts the tokens of the others",
-                  flag("auth-token"))
-              .unless("simple"),
           row(
                   "the header Host is not checked; remove the flag, since calls from web pages are always refused",
                   flag("host-whitelist"))

@@ -1,6 +1,5 @@
 package dev.palisade.cli.etcd;
 
-import dev.palisade.kv.etcd.auth.LoginTokens;
 import dev.palisade.kv.server.config.ConfigKey;
 import java.util.List;
 import java.util.Locale;
@@ -102,14 +101,7 @@ record SecurityFlags(GivenFlags given, TranslatedSettings settings) {
         .filter(cost -> cost.number() != 0)
         .ifPresent(cost -> settings.set(ConfigKey.BCRYPT_COST, cost.number(), cost));
     settings.setDefault(ConfigKey.BCRYPT_COST, USUAL_BCRYPT_COST);
-    FlagValue life = given.get("auth-token-ttl", "0");
-    long seconds = LoginTokens.LIFE.toSeconds();
-    String rule = "a login lasts %d s after its last use".formatted(seconds);
-    if (life.number() > seconds) {
-      settings.warn("ignoring %s: %s".formatted(life.source(), rule));
-    } else if (life.number() != 0 && life.number() < seconds) {
-      throw life.refused(rule + "; remove the flag to accept that");
-    }
+    new TokenFlags(given, settings).translate();
   }
 
   private void copy(List<String> flags) {

@@ -59,6 +59,9 @@ class TranslationTest {
           --auto-compaction-mode=revision --auto-compaction-retention=5m | keep-revisions=300000000000
           --experimental-watch-progress-notify-interval=1.5s | watch-progress-millis=1500
           --enable-v2=False --proxy=off --auth-token=simple --host-whitelist=* --discovery= | insecure=true
+          --auth-token=jwt,priv-key=k,sign-method=RS512,ttl=10m | login-seconds=600
+          --auth-token=jwt,priv-key=k,ttl=0 | login-seconds=1
+          --auth-token=jwt,priv-key=k --auth-token-ttl=60 | login-seconds=300
           ETCD_LOG_LEVEL= --log-level=warn | log-level=warn
           PALISADE_LOG_LEVEL=debug --log-level=warn | log-level=warn
           PALISADE_BACKUP_TO=/backups PALISADE_BCRYPT_COST=12 PALISADE_TLS=x | backup-to=/backups bcrypt-cost=12 tls=
@@ -103,7 +106,10 @@ class TranslationTest {
           HTTPS --client-cert-auth | give --trusted-ca-file
           PEERS --peer-client-cert-auth | give --peer-trusted-ca-file
           PEERS --peer-cert-allowed-cn=a | peer-cert-allowed-cn
-          --auth-token=jwt,priv-key=k | cannot honour flag --auth-token
+          --auth-token=jwt,pub-key=k | cannot honour flag --auth-token
+          --auth-token=jwt,priv-key=k,ttl=5 | invalid value '5' of ttl in flag --auth-token
+          --auth-token=jwt,priv-key | expected simple, or jwt
+          --auth-token=signed | expected simple, or jwt
           --auth-token-ttl=60 | a login lasts 300 s
           --host-whitelist=a | cannot honour flag --host-whitelist
           --enable-grpc-gateway=0 | cannot honour flag --enable-grpc-gateway
@@ -188,6 +194,12 @@ class TranslationTest {
     assertThat(translate(variables).initialCluster().isExisting()).isTrue();
     assertThat(translate(variables).ignored()).hasSize(4);
     assertThat(translate(variables).warnings()).isEmpty();
+  }
+
+  @Test
+  void aWarningSaysThatTokensAreNoJwts() throws IOException {
+    assertThat(translate("--auth-token=jwt,priv-key=k,ttl=1h").warnings())
+        .anyMatch(each -> each.contains("a token of Palisade, which ends after 3600 s"));
   }
 
   @Test

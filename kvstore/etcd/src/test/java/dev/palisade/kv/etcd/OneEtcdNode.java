@@ -11,6 +11,7 @@ import dev.palisade.kv.edge.admission.Connection;
 import dev.palisade.kv.edge.admission.Space;
 import dev.palisade.kv.etcd.auth.CurrentRoles;
 import dev.palisade.kv.etcd.auth.EtcdAuth;
+import dev.palisade.kv.etcd.auth.LoginLife;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import dev.palisade.kv.etcd.auth.PasswordChecks;
 import dev.palisade.kv.etcd.call.EtcdNode;
@@ -265,7 +266,7 @@ public final class OneEtcdNode implements Scheduler {
         new EtcdWatches(served, 5_000),
         new EtcdLocks(served),
         new EtcdElections(served),
-        new EtcdAuth(served, new CurrentRoles(served), new NoPasswords()),
+        new EtcdAuth(served, new CurrentRoles(served), new NoPasswords(), LoginLife.USUAL),
         new EtcdMembers(served, node.replica, "http", _ -> ""),
         new EtcdMaintenance(served, node.replica, noFiles));
   }

@@ -71,11 +71,13 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
   private final EtcdNode node;
   private final CurrentRoles roles;
   private final PasswordChecks passwords;
+  private final LoginLife life;
 
-  public EtcdAuth(EtcdNode node, CurrentRoles roles, PasswordChecks passwords) {
+  public EtcdAuth(EtcdNode node, CurrentRoles roles, PasswordChecks passwords, LoginLife life) {
     this.node = node;
     this.roles = roles;
     this.passwords = passwords;
+    this.life = life;
   }
 
   @Override
@@ -83,21 +85,32 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
     EtcdCall<AuthenticateResponse> call = new EtcdCall<>(node, observer);
     Login login = new Login(request.getName(), request.getPassword());
+    withCurrentRoles(
+        call,
+        () -> {
+          if (!policy().isEnforced()) {
+            call.fail(AuthError.NOT_ENABLED.exception());
+          } else if (isTooLong(login.name())) {
+            call.fail(AuthError.WRONG_PASSWORD.exception()); // The queue must not hold so much.
+          } else if (isTooLong(login.password())) {
+            call.fail(passwordTooLong());
+          } else {
+            call.whenOver(
+                passwords.check(
+                    call.caller().connection(), login, proof -> checked(call, login, proof)));
+          }
+        });
+  }
+
+  /** For the calls that strangers may make. */
+  private void withCurrentRoles(EtcdCall<?> call, Runnable then) {
     call.whenOver(
         roles.await(
             isCurrent -> {
-              if (!isCurrent) {
-                call.fail(roles.unconfirmed(call.caller().needsLeader()));
-              } else if (!policy().isEnforced()) {
-                call.fail(AuthError.NOT_ENABLED.exception());
-              } else if (isTooLong(login.name())) {
-                call.fail(AuthError.WRONG_PASSWORD.exception()); // The queue must not hold so much.
-              } else if (isTooLong(login.password())) {
-                call.fail(passwordTooLong());
+              if (isCurrent) {
+                then.run();
               } else {
-                call.whenOver(
-                    passwords.check(
-                        call.caller().connection(), login, proof -> checked(call, login, proof)));
+                call.fail(roles.unconfirmed(call.caller().needsLeader()));
               }
             }));
   }
@@ -110,7 +123,7 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
     Policy policy = policy();
     String token =
         policy.isKnown(policy.callerOf(proof))
-            ? LoginTokens.seal(login, policy, Instant.now())
+            ? LoginTokens.seal(login, policy, Instant.now().plus(life.time()))
             : null;
     if (token == null) {
       call.fail(AuthError.WRONG_PASSWORD.exception());
@@ -140,13 +153,13 @@ public final class EtcdAuth extends AuthGrpc.AuthImplBase {
   @Override
   public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
     EtcdCall<AuthStatusResponse> call = new EtcdCall<>(node, observer);
-    who(
+    withCurrentRoles(
         call,
-        who ->
+        () ->
             call.answer(
                 AuthStatusResponse.newBuilder()
                     .setHeader(node.header())
-                    .setEnabled(who.getEnforced())
+                    .setEnabled(policy().isEnforced())
                     .setAuthRevision(node.state().get().accessVersion())
                     .build()));
   }

@@ -8,7 +8,6 @@ import dev.palisade.kv.access.Principal;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import javax.crypto.AEADBadTagException;
@@ -33,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Stateless, thread-safe.
  */
 public final class LoginTokens {
-  /** As in etcd. */
-  public static final Duration LIFE = Duration.ofMinutes(5);
 
   /** A token must fit into the headers of a call. */
   static final int MOST_PASSWORD_BYTES = 1_024;
@@ -61,7 +58,7 @@ public final class LoginTokens {
   }
 
   /** The token for a login; null if its principal has no password. */
-  public static @Nullable String seal(Login login, Policy policy, Instant now) {
+  public static @Nullable String seal(Login login, Policy policy, Instant expiry) {
     Credential.Hashed stored = passwordOf(login.name(), policy);
     if (stored == null) {
       return null;
@@ -69,7 +66,7 @@ public final class LoginTokens {
     byte[] password = login.password().getBytes(UTF_8);
     int bytes = Long.BYTES + Integer.BYTES + password.length;
     ByteBuffer plain = ByteBuffer.allocate(Math.ceilDiv(bytes, PADDED_BYTES) * PADDED_BYTES);
-    plain.putLong(now.plus(LIFE).getEpochSecond()).putInt(password.length).put(password);
+    plain.putLong(expiry.getEpochSecond()).putInt(password.length).put(password);
     byte[] sealed = new byte[NONCE_BYTES + plain.capacity() + TAG_BYTES];
     RANDOM.nextBytes(sealed);
     try {

@@ -91,10 +91,20 @@ final class UserEdits {
         : new Step.Finish(ChangeAccessRequest.newBuilder().setDropPrincipal(name));
   }
 
+  /** As in etcd, this succeeds for a user that was added without a password, and gives it none. */
   static Step changePassword(Listing listing, String name, AccessCredential password) {
-    return listing.user(name) == null
-        ? new Step.Refused(AuthError.NO_SUCH_USER)
-        : new Step.Finish(give(name, password));
+    AccessPrincipal user = listing.user(name);
+    if (user == null) {
+      return new Step.Refused(AuthError.NO_SUCH_USER);
+    }
+    return isWithoutPassword(user) ? Step.DONE : new Step.Finish(give(name, password));
+  }
+
+  private static boolean isWithoutPassword(AccessPrincipal user) {
+    List<AccessCredential> credentials = user.getCredentialsList();
+    return user.getRolesList().contains(EVERY_USER)
+        && credentials.stream().anyMatch(each -> each.getCertificate().equals(user.getName()))
+        && credentials.stream().noneMatch(AccessCredential::hasPassword);
   }
 
   static Step grantRole(Listing listing, String name, String role) {

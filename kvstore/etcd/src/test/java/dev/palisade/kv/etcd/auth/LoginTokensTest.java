@@ -33,13 +33,13 @@ class LoginTokensTest {
   }
 
   private static String tokenOf(Login login) {
-    return Objects.requireNonNull(LoginTokens.seal(login, POLICY, NOW));
+    return Objects.requireNonNull(LoginTokens.seal(login, POLICY, NOW.plusSeconds(300)));
   }
 
   @Test
   void everyNodeWithTheSameRolesOpensATokenUntilItExpires() {
     String token = tokenOf(ANN);
-    Instant expiry = NOW.plus(LoginTokens.LIFE);
+    Instant expiry = NOW.plusSeconds(300);
 
     assertThat(LoginTokens.open(token, policyOf(1, 1), expiry.minusSeconds(1))).isEqualTo(ANN);
     assertThat(LoginTokens.open(token, POLICY, expiry)).isNull();

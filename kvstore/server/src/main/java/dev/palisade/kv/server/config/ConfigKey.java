@@ -105,6 +105,11 @@ public enum ConfigKey {
       number(0, Credential.Bcrypt.MOST_COST).byDefault(0),
       "passwords that are set through etcd's API are hashed by bcrypt with this cost, so that they"
           + " can go back to etcd; 0 is for PBKDF2, and bcrypt needs at least 4"),
+  LOGIN_SECONDS(
+      Group.ETCD,
+      number(0, Integer.MAX_VALUE).byDefault(0),
+      "a login through etcd's API ends after this time, even if it is in use; with 0, it ends 300 s"
+          + " after its last use; give all nodes the same"),
   WATCH_PROGRESS_MILLIS(
       Group.ETCD,
       number(100, 86_400_000).byDefault(5_000),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the callers of the etcd port, and refuses them with the texts of etcd. Strangers reach
- * nothing but Authenticate and health checks.
+ * nothing but Authenticate, AuthStatus and health checks.
  *
  * <p>These clients take a refusal as final. So a call that this node's roles do not allow waits
  * until they are current, and is judged again. Only for the thread that serves clients.
@@ -29,13 +29,23 @@ record EtcdAccess(
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final String AUTH_STATUS = "etcdserverpb.Auth/AuthStatus";
+
   /** After this code, a client logs in again and opens another stream. */
   private static final Status REVOKED =
       EtcdErrors.own(Status.UNAVAILABLE, "the caller lost its right to this stream; log in again")
           .getStatus();
 
   ServerInterceptor interceptor() {
-    return guard.interceptor((call, rule) -> identify(call, rule.withoutStrangers()));
+    return guard.interceptor((call, rule) -> identify(call, ruleOf(call, rule)));
+  }
+
+  /** AuthStatus needs no login, but a client with an invalid token learns that it must log in. */
+  private static MethodRule ruleOf(GuardedCall<?, ?> call, MethodRule rule) {
+    return call.getMethodDescriptor().getFullMethodName().equals(AUTH_STATUS)
+            && headerOf(call) == null
+        ? MethodRule.EVERYBODY
+        : rule.withoutStrangers();
   }
 
   private void identify(GuardedCall<?, ?> call, MethodRule rule) {

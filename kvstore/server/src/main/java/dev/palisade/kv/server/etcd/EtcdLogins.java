@@ -3,6 +3,7 @@ package dev.palisade.kv.server.etcd;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Proof;
 import dev.palisade.kv.edge.admission.Connection;
+import dev.palisade.kv.etcd.auth.LoginLife;
 import dev.palisade.kv.etcd.auth.LoginTokens;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import dev.palisade.kv.server.port.AuthorizationHeader;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds out what the passwords and tokens of etcd's clients prove.
  *
  * <p>Some clients never log in twice, because etcd keeps a token alive while it is used. So a node
- * accepts a token beyond its expiry while the pauses between its calls are shorter than its life.
- * Only for the thread that serves clients.
+ * accepts a token beyond its expiry while the pauses between its calls are shorter than its life,
+ * unless that life is fixed. Only for the thread that serves clients.
  */
 final class EtcdLogins {
   private static final int MOST_IN_USE = 4_096;
@@ -30,15 +31,17 @@ final class EtcdLogins {
   private final Supplier<Policy> policy;
   private final Passwords passwords;
 
+  private final LoginLife life;
   private final InstantSource clock;
 
   /** By the digest of the token; the one that was used last is at the end. */
   private final LinkedHashMap<Proof.Token, Use> inUse = new LinkedHashMap<>();
 
-  EtcdLogins(Supplier<Policy> policy, Passwords passwords, InstantSource clock) {
+  EtcdLogins(Supplier<Policy> policy, Passwords passwords, LoginLife life, InstantSource clock) {
     this.policy = policy;
     this.passwords = passwords;
 
+    this.life = life;
     this.clock = clock;
   }
 
@@ -52,7 +55,7 @@ final class EtcdLogins {
     Instant now = clock.instant();
     Use last = inUse.remove(digest);
     Proof proof;
-    if (last != null && now.isBefore(last.at().plus(LoginTokens.LIFE))) {
+    if (last != null && now.isBefore(life.afterUseAt(last.at()))) {
       proof = last.proof();
     } else {
       Login login = loginIn(header);

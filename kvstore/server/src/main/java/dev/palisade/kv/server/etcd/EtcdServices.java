@@ -2,6 +2,7 @@ package dev.palisade.kv.server.etcd;
 
 import dev.palisade.kv.etcd.auth.CurrentRoles;
 import dev.palisade.kv.etcd.auth.EtcdAuth;
+import dev.palisade.kv.etcd.auth.LoginLife;
 import dev.palisade.kv.etcd.call.EtcdNode;
 import dev.palisade.kv.etcd.cluster.EtcdMaintenance;
 import dev.palisade.kv.etcd.cluster.EtcdMembers;
@@ -42,8 +43,9 @@ public record EtcdServices(
 
   public EtcdPort.Served on(EtcdNode node) {
     CurrentRoles roles = new CurrentRoles(node);
+    LoginLife life = config.etcd().loginLife();
     EtcdLogins logins =
-        new EtcdLogins(() -> node.state().get().policy(), passwords, InstantSource.system());
+        new EtcdLogins(() -> node.state().get().policy(), passwords, life, InstantSource.system());
     EtcdMaintenance.Storage disk =
         new EtcdMaintenance.Storage(
             then -> reclaim.accept(() -> clients.run(then)),
@@ -57,7 +59,7 @@ public record EtcdServices(
             new EtcdWatches(node, config.etcd().watchProgressMillis()),
             new EtcdLocks(node),
             new EtcdElections(node),
-            new EtcdAuth(node, roles, passwords),
+            new EtcdAuth(node, roles, passwords, life),
             new EtcdMembers(node, raft.replica(), schemeOf(config), raft.announcements()::of),
             new EtcdMaintenance(node, raft.replica(), disk));
     EtcdAccess access = new EtcdAccess(guard, node, roles, logins, clients);

@@ -6,6 +6,7 @@ import dev.palisade.kv.access.Credential;
 import dev.palisade.kv.access.Policy;
 import dev.palisade.kv.access.Principal;
 import dev.palisade.kv.access.Proof;
+import dev.palisade.kv.etcd.auth.LoginLife;
 import dev.palisade.kv.etcd.auth.LoginTokens;
 import dev.palisade.kv.etcd.auth.LoginTokens.Login;
 import dev.palisade.kv.server.port.ClientConnection;
@@ -29,7 +30,8 @@ class EtcdLoginsTest {
   private final ClientConnection connection = new ClientConnection(null, 0);
   private final Jobs jobs = Jobs.withoutNode();
   private final Passwords passwords = new Passwords(jobs, () -> policy, Runnable::run, 4);
-  private final EtcdLogins logins = new EtcdLogins(() -> policy, passwords, () -> now);
+  private LoginLife life = LoginLife.USUAL;
+  private EtcdLogins logins = new EtcdLogins(() -> policy, passwords, life, () -> now);
 
   @AfterEach
   void stop() {
@@ -46,13 +48,27 @@ class EtcdLoginsTest {
   }
 
   private String tokenWith(String password) {
-    return Objects.requireNonNull(LoginTokens.seal(new Login("ann", password), policy, now));
+    return Objects.requireNonNull(
+        LoginTokens.seal(new Login("ann", password), policy, now.plus(life.time())));
   }
 
   private Proof identify(String header) throws Exception {
     CompletableFuture<Proof> proof = new CompletableFuture<>();
     logins.identify(connection, header, proof::complete);
     return proof.get(5, TimeUnit.MINUTES);
+  }
+
+  @Test
+  void noUseExtendsAFixedLife() throws Exception {
+    life = new LoginLife(Duration.ofMinutes(10), true);
+    logins = new EtcdLogins(() -> policy, passwords, life, () -> now);
+    giveAnn("secret");
+    String token = tokenWith("secret");
+
+    now = now.plusMillis(599_999);
+    assertThat(identify(token)).isEqualTo(ANN);
+    now = now.plusMillis(1);
+    assertThat(identify(token)).isEqualTo(Proof.NOTHING);
   }
 
   @Test
@@ -67,7 +83,7 @@ class EtcdLoginsTest {
       assertThat(identify(i == 1 ? "Bearer " + used : used)).isEqualTo(ANN);
     }
     assertThat(identify(unused)).isEqualTo(Proof.NOTHING);
-    now = now.plus(LoginTokens.LIFE);
+    now = now.plus(Duration.ofMinutes(5));
     assertThat(identify(used)).isEqualTo(Proof.NOTHING);
   }
 }

@@ -18,6 +18,7 @@ import dev.palisade.proto.etcd.AuthUserChangePasswordRequest;
 import dev.palisade.proto.etcd.AuthUserDeleteRequest;
 import dev.palisade.proto.etcd.AuthUserGetRequest;
 import dev.palisade.proto.etcd.AuthUserGrantRoleRequest;
+import dev.palisade.proto.etcd.AuthUserListRequest;
 import dev.palisade.proto.etcd.AuthenticateRequest;
 import dev.palisade.proto.etcd.UserAddOptions;
 import dev.palisade.raft.NodeId;
@@ -74,6 +75,56 @@ class EtcdPasswordsTest {
 
   private static String status(Channel channel) {
     return outcomeOf(() -> auth(channel).authStatus(AuthStatusRequest.getDefaultInstance()));
+  }
+
+  private static String users(Channel channel) {
+    return outcomeOf(() -> auth(channel).userList(AuthUserListRequest.getDefaultInstance()));
+  }
+
+  @Test
+  void aUserWithoutAPasswordStaysWithout(@TempDir Path directory) throws Exception {
+    try (EtcdCluster cluster = new EtcdCluster(directory, 1, Map.of("bcrypt-cost", "4"))) {
+      Channel channel = cluster.channel();
+      add(channel, "root", "old");
+      cluster.users().add("ann");
+      for (String name : List.of("root", "ann")) {
+        auth(channel)
+            .userChangePassword(
+                AuthUserChangePasswordRequest.newBuilder()
+                    .setName(name)
+                    .setPassword("new")
+                    .build());
+      }
+      enable(channel);
+
+      assertThat(outcomeOf(() -> logIn(channel, "root", "new"))).isEqualTo(OK);
+      assertThat(outcomeOf(() -> logIn(channel, "ann", "new"))).isEqualTo(WRONG);
+      assertThat(outcomeOf(() -> logIn(channel, "ann", ""))).isEqualTo(WRONG);
+    }
+  }
+
+  @Test
+  void expiredTokensAndThoseOfEtcdMakeClientsLogInAgain(@TempDir Path directory) throws Exception {
+    try (EtcdCluster cluster =
+        new EtcdCluster(directory, 1, Map.of("bcrypt-cost", "4", "login-seconds", "1"))) {
+      Channel channel = cluster.channel();
+      add(channel, "root", "secret");
+      enable(channel);
+      Channel root = as(logIn(channel, "root", "secret"), channel);
+
+      for (String old :
+          List.of("aBcDeFgHiJkLmNoP.17", "eyJhbGciOiJSUzUxMiJ9.e30." + "A".repeat(683))) {
+        assertThat(users(as(old, channel))).isEqualTo(INVALID_TOKEN);
+        assertThat(status(withHeader("authorization", old, channel))).isEqualTo(INVALID_TOKEN);
+        assertThat(logIn(as(old, channel), "root", "secret")).isNotEmpty();
+      }
+      assertThat(auth(channel).authStatus(AuthStatusRequest.getDefaultInstance()).getEnabled())
+          .as("without a login")
+          .isTrue();
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> users(root), INVALID_TOKEN::equals);
+    }
   }
 
   @Test
@@ -178,8 +229,8 @@ class EtcdPasswordsTest {
           .contains("without a certificate");
       enable(root);
 
-      assertThat(status(root)).isEqualTo(OK);
-      assertThat(status(connect(cluster, ofOther.toServers()))).isEqualTo(NO_NAME);
+      assertThat(users(root)).isEqualTo(OK);
+      assertThat(users(connect(cluster, ofOther.toServers()))).isEqualTo(NO_NAME);
       logIn(root, "ann", "secret"); // On a busy machine, hashing outlasts a connection without one.
       Channel anonymous = connect(cluster, without);
       assertThat(status(anonymous)).isEqualTo(NO_NAME);

@@ -128,7 +128,7 @@ class EtcdRolesTest {
   }
 
   @Test
-  void cve202633413OnlyAuthenticateAnswersAStranger() throws Exception {
+  void cve202633413OnlyAuthenticateAndAuthStatusAnswerAStranger() throws Exception {
     List<MethodDescriptor<?, ?>> methods =
         Stream.of(
                 KVGrpc.getServiceDescriptor(),
@@ -146,7 +146,7 @@ class EtcdRolesTest {
     for (MethodDescriptor<?, ?> method : methods) {
       assertThat(MethodRule.of(method.getFullMethodName())).isPresent();
       if (method != AuthGrpc.getAuthenticateMethod()) {
-        expect(NO_NAME, null, method, "{}");
+        expect(method == AuthGrpc.getAuthStatusMethod() ? OK : NO_NAME, null, method, "{}");
       }
     }
     expect(INVALID_TOKEN, "guessed", ClusterGrpc.getMemberListMethod(), "{}");
