@@ -8,6 +8,7 @@ import dev.palisade.cli.etcd.DryRun;
 import dev.palisade.cli.etcd.EtcdFlag;
 import dev.palisade.cli.etcd.EtcdFlags;
 import dev.palisade.cli.etcd.GivenFlags;
+import dev.palisade.cli.etcd.ReadyLines;
 import dev.palisade.cli.etcd.Translation;
 import dev.palisade.kv.etcd.cluster.EtcdVersion;
 import dev.palisade.kv.server.Bootstrap;
@@ -15,6 +16,7 @@ import dev.palisade.kv.server.NodeSupervisor;
 import dev.palisade.kv.server.bootstrap.InitialCluster;
 import dev.palisade.kv.server.config.ServerConfig;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -80,7 +82,7 @@ final class EtcdCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     GivenFlags given = GivenFlags.read(words, environment.variables(), environment.workingFolder());
     switch (given.action()) {
-      case RUN -> run(translate(given));
+      case RUN -> run(given);
       case DRY_RUN -> new DryRun(translate(given)).run(environment.out(), environment.err());
       case HELP -> printHelp();
       // Installers look for the first line.
@@ -99,10 +101,11 @@ final class EtcdCommand implements Callable<Integer> {
     return new Translation(given, environment.variables(), environment.workingFolder());
   }
 
-  private void run(Translation flags) throws IOException, InterruptedException {
+  private void run(GivenFlags given) throws IOException, InterruptedException {
     // The bootstrap has nothing to hand over, and goes on after a crash at any point.
     whenAskedToStop(() -> Runtime.getRuntime().halt(ExitCode.OK));
     NodeProcess process = new NodeProcess(environment.variables());
+    Translation flags = translate(given);
     Function<Map<String, String>, ServerConfig> settings =
         ids -> flags.config(ids, process.memory());
     process.begin(Bootstrap.provisional(settings), flags.warnings());
@@ -118,7 +121,7 @@ final class EtcdCommand implements Callable<Integer> {
     whenAskedToStop(() -> System.exit(ExitCode.OK));
     NodeSupervisor node = process.start(config);
     notices.started(System.nanoTime(), 2 * config.timeouts().electionNanos());
-    Thread.ofPlatform().daemon().name("start-notices").start(() -> follow(node, notices));
+    Thread.ofPlatform().daemon().name("start-notices").start(() -> follow(node, notices, config));
     if (node.await() == NodeSupervisor.End.REMOVED) {
       environment
           .err()
@@ -133,11 +136,17 @@ final class EtcdCommand implements Callable<Integer> {
     Stream.of("TERM", "INT").forEach(name -> Signal.handle(new Signal(name), _ -> exit.run()));
   }
 
-  private static void follow(NodeSupervisor node, StartNotices notices) {
+  private void follow(NodeSupervisor node, StartNotices notices, ServerConfig config) {
     try {
       while (!node.servesEtcdClients()) {
         notices.missesPeers(System.nanoTime());
         Thread.sleep(POLL_MILLIS);
+      }
+
+      if (LOG.isInfoEnabled()) {
+        ReadyLines.of(config.listen().etcdUrls(), Instant.now())
+            .forEach(environment.err()::println);
+        environment.err().flush();
       }
       notices.serves();
     } catch (InterruptedException e) {

@@ -95,10 +95,16 @@ class StartedAsEtcdIT {
   void membersStartInTurnLeaveReturnEmptyAndRestart() throws Exception {
     Service first = byFlags(flags(1));
     first.awaitNotice("STATUS=waiting for other members");
+    assertThat(first.log()).content().doesNotContain("ready to serve", "SERVING");
     Service second = byVariables(flags(2));
     second.awaitNotice(SERVES);
     first.awaitNotice(SERVES);
-    assertThat(first.log()).content().contains("ignoring flag --snapshot-count");
+    assertThat(first.log())
+        .content()
+        .contains(
+            "ignoring flag --snapshot-count",
+            "ready to serve client requests",
+            "\"status\":\"SERVING\"");
     palisade(2, "put", "greeting", "hello");
 
     long formerId = idOf("m2");

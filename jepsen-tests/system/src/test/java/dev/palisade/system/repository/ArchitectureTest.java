@@ -284,6 +284,7 @@ class ArchitectureTest {
           SERVER,
           RAFT,
           JOBS,
+          SOCKETS,
           CORE,
           LOG,
           CLOCK,
@@ -314,8 +315,8 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule theAdminPortImportsFigures =
       room(
-          ADMIN, HTTP, INTERNALS, RAFT, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS, EDGE,
-          ROCKS, PROTO_KV);
+          ADMIN, HTTP, INTERNALS, RAFT, SOCKETS, CORE, DETECT, REPLICA, TRANSPORT, RUNTIME, JOBS,
+          EDGE, ROCKS, PROTO_KV);
 
   @ArchTest
   static final ArchRule tracesAreOfStages = room(TRACE, JOBS, RAFT, REPLICA, EDGE, PROTO_KV);

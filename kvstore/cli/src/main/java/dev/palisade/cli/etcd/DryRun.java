@@ -11,10 +11,14 @@ import dev.palisade.kv.server.config.NodeTls;
 import dev.palisade.kv.server.config.ServerConfig;
 import dev.palisade.kv.server.memory.ProcessMemory;
 import dev.palisade.raft.NodeId;
+import dev.palisade.raft.sockets.UnixPort;
 import dev.palisade.tls.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -60,13 +64,14 @@ public final class DryRun {
     if (config != null) {
       checkCertificates(config, hasClientFiles, hasPeerFiles);
       findings.check(() -> Exposure.check(config));
+      checkSockets(config.listen());
       initial.ifPresent(cluster -> checkFolder(config, cluster));
       warnings.addAll(config.warnings());
       warnings.addAll(config.memory().warnings());
     }
     initial.filter(_ -> findings.isEmpty()).ifPresent(cluster -> printSettings(cluster, out));
     flags.ignored().forEach(each -> err.println("ignoring " + each));
-    warnings.forEach(each -> err.println("warning: " + each));
+    warnings.stream().distinct().forEach(each -> err.println("warning: " + each));
     findings.requireNone(err);
   }
 
@@ -86,6 +91,27 @@ public final class DryRun {
         .map(config.data()::resolve)
         .allMatch(Files::notExists)) {
       findings.check(initial::requireFitForEmptyFolder);
+    }
+  }
+
+  /**
+   * A unit may create an address or a folder just before the start, so their lack is only a
+   * warning.
+   */
+  private void checkSockets(ServerConfig.Listen listen) {
+    for (SocketAddress socket : listen.sockets()) {
+      if (socket instanceof InetSocketAddress tcp && !OwnAddresses.contain(tcp.getHostString())) {
+        warnings.add(
+            "the start fails unless %s becomes an address of this machine"
+                .formatted(tcp.getHostString()));
+      } else if (socket instanceof UnixDomainSocketAddress unix) {
+        findings.check(() -> UnixPort.requireNoOtherFile(unix.getPath()));
+        if (unix.getPath().getParent() instanceof Path parent && !Files.isWritable(parent)) {
+          warnings.add(
+              "the start fails unless it can create the socket %s; check its folder"
+                  .formatted(unix));
+        }
+      }
     }
   }
 
@@ -122,9 +148,7 @@ public final class DryRun {
   private void judge(@Nullable Tls tls) {
     if (tls != null) {
       try (tls) {
-        tls.problem(Instant.now())
-            .filter(text -> !warnings.contains(text))
-            .ifPresent(warnings::add);
+        tls.problem(Instant.now()).ifPresent(warnings::add);
       }
     }
   }

@@ -38,12 +38,15 @@ public final class EtcdFlags {
               "Where etcd's log is read from. Palisade's own log lies in the data folder.",
               flag("wal-dir")),
           row(
-              "Set `listen-etcd`; http://localhost:2379 unless given. Each URL serves gRPC, JSON and the native API. Unix sockets are refused.",
+              "Set `listen-etcd`; http://localhost:2379 unless given. Each URL serves gRPC, JSON and the native API. It may have port 0, or be a Unix socket.",
               flag("listen-client-urls"),
               flag("listen-client-http-urls")),
           row(
-              "Sets `advertise-etcd`; http://localhost:2379 unless given.",
+              "Sets `advertise-etcd`; http://localhost:2379 unless given, or the machine's address if the node listens on 0.0.0.0.",
               flag("advertise-client-urls")),
+          row(
+              "Gets a warning. Calls of the v2 API fail with 404 and the reason, and a folder with its keys is refused.",
+              toggle("enable-v2")),
           row("Sets `listen-metrics`.", flag("listen-metrics-urls")),
           row(
               "Where the node listens for peers, and where they reach it; http://localhost:2380 unless given. All must have one scheme.",
@@ -242,8 +245,6 @@ public final class EtcdFlags {
               flag("discovery-srv"),
               flag("discovery-endpoints"),
               flag("discovery-token")),
-          row("there is no v2 API; remove the flag if no client needs it", toggle("enable-v2"))
-              .unless("false"),
           row(
               "there is no v2 API; remove the flag if no client needs it",
               flag("experimental-enable-v2v3")),

@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a node that stands in the place of an etcd with these flags. */
 public final class Translation {
-  private static final String CLIENT_URL = "http://localhost:2379";
-  private static final String PEER_URL = "http://localhost:2380";
+  static final String CLIENT_URL = "http://localhost:2379";
+  static final String PEER_URL = "http://localhost:2380";
   private static final String NAME = "default";
 
   private final GivenFlags given;
   private final Path folder;
   private final TranslatedSettings settings;
+  private final AdvertisedUrls advertised;
 
   /**
    * Translates them. {@link #config} reports what is invalid, or cannot be honoured.
@@ -35,9 +36,11 @@ public final class Translation {
     for (EtcdFlags.Row row : EtcdFlags.REFUSED) {
       row.flags().forEach(flag -> findings().check(() -> refuse(row, flag)));
     }
+    findings().check(this::warnOfV2);
+    advertised = AdvertisedUrls.of(given, listedUrls(), OwnAddresses::ofDefaultRoute);
     FlagValue data = given.get("data-dir", name() + ".etcd");
     settings.set(ConfigKey.DATA, folder.resolve(data.text()), data);
-    List<String> clients = findings().attempt(this::clientPorts).orElse(List.of());
+    List<String> clients = clientPorts();
     List<String> peers = findings().attempt(this::peerPorts).orElse(List.of());
     findings().check(this::initialCluster);
     findings()
@@ -50,20 +53,16 @@ public final class Translation {
 
   /** What the bootstrap needs to find the node's cluster. */
   public InitialCluster initialCluster() {
-    List<String> own = given.get("initial-advertise-peer-urls", PEER_URL).urls();
+    List<String> own = advertised.peers().urls();
     List<String> members =
-        given
-            .get("initial-cluster")
-            .filter(value -> !value.text().equals(NAME + "=" + PEER_URL))
-            .map(FlagValue::items)
-            .orElseGet(() -> own.stream().map(url -> name() + "=" + url).toList());
+        listedMembers().orElseGet(() -> own.stream().map(url -> name() + "=" + url).toList());
     return new InitialCluster(
         name(),
         String.join(",", members),
         given.get("initial-cluster-state", "new").oneOf("new", "existing").equals("existing"),
         given.get("initial-cluster-token", "etcd-cluster").text(),
         own,
-        given.get("advertise-client-urls", CLIENT_URL).urls(),
+        advertised.clients().urls(),
         given.get("force-new-cluster", "false").isTrue());
   }
 
@@ -114,6 +113,32 @@ public final class Translation {
     return given.get("name", NAME).text();
   }
 
+  private Optional<List<String>> listedMembers() {
+    return given
+        .get("initial-cluster")
+        .filter(value -> !value.text().equals(NAME + "=" + PEER_URL))
+        .map(FlagValue::items);
+  }
+
+  private List<String> listedUrls() {
+    String prefix = name() + "=";
+    return listedMembers().orElse(List.of()).stream()
+        .filter(entry -> entry.startsWith(prefix))
+        .map(entry -> entry.substring(prefix.length()))
+        .toList();
+  }
+
+  private void warnOfV2() {
+    given
+        .get("enable-v2")
+        .filter(FlagValue::isTrue)
+        .ifPresent(
+            flag ->
+                settings.warn(
+                    "ignoring %s: there is no v2 API, so its calls fail; check that all clients use v3"
+                        .formatted(flag.source())));
+  }
+
   private void refuse(EtcdFlags.Row row, EtcdFlag flag) {
     FlagValue value = given.get(flag.name(), row.harmless());
     String text = flag.isSwitch() ? Boolean.toString(value.isTrue()) : value.text();
@@ -125,27 +150,38 @@ public final class Translation {
   /** Sets the addresses for clients and probes; returns all on which the node listens. */
   private List<String> clientPorts() {
     FlagValue listen = given.get("listen-client-urls", CLIENT_URL);
-    List<String> urls = new ArrayList<>(listen.urls());
+    List<String> urls = new ArrayList<>(urlsOf(listen));
     if (given.has("listen-client-urls")
         && !given.has("advertise-client-urls")
         && !given.has("config-file")) {
-      throw new IllegalArgumentException(
-          listen.source()
-              + " needs advertise-client-urls; give the URLs at which clients reach this node");
+      findings()
+          .add(
+              new IllegalArgumentException(
+                  listen.source()
+                      + " needs advertise-client-urls; give the URLs at which clients reach this node"));
     }
-    given.get("listen-client-http-urls").ifPresent(more -> urls.addAll(more.urls()));
-    settings.set(ConfigKey.LISTEN_ETCD, String.join(",", urls), listen);
-    settings.set(ConfigKey.LISTEN_CLIENTS, "etcd", listen);
-    FlagValue advertised = given.get("advertise-client-urls", CLIENT_URL);
-    settings.set(ConfigKey.ADVERTISE_ETCD, String.join(",", advertised.urls()), advertised);
+    given.get("listen-client-http-urls").ifPresent(more -> urls.addAll(urlsOf(more)));
+    if (!urls.isEmpty()) {
+      settings.set(ConfigKey.LISTEN_ETCD, String.join(",", urls), listen);
+      settings.set(ConfigKey.LISTEN_CLIENTS, "etcd", listen);
+      settings.set(
+          ConfigKey.ADVERTISE_ETCD,
+          String.join(",", urlsOf(advertised.clients())),
+          advertised.clients());
+    }
     given
         .get("listen-metrics-urls")
         .ifPresent(
             metrics -> {
-              settings.set(ConfigKey.LISTEN_METRICS, String.join(",", metrics.urls()), metrics);
-              urls.addAll(metrics.urls());
+              settings.set(ConfigKey.LISTEN_METRICS, String.join(",", urlsOf(metrics)), metrics);
+              urls.addAll(metrics.items());
             });
-    return urls;
+    // An invalid URL also says whether certificates must be checked.
+    return Stream.concat(urls.stream(), listen.items().stream()).toList();
+  }
+
+  private List<String> urlsOf(FlagValue flag) {
+    return findings().attempt(flag::urls).orElse(List.of());
   }
 
   /** The same for peers. */

@@ -19,7 +19,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,7 +117,7 @@ class TranslationTest {
           --host-whitelist=a | cannot honour flag --host-whitelist
           --enable-grpc-gateway=0 | cannot honour flag --enable-grpc-gateway
           --discovery-srv=example.com | list the members in initial-cluster
-          ETCD_ENABLE_V2=True | no v2 API
+          --experimental-enable-v2v3=/a | no v2 API
           """)
   void whatCannotBeHonouredIsRefusedWithTheReason(String line, String reason) {
     assertThatIllegalArgumentException()
@@ -126,6 +129,52 @@ class TranslationTest {
   void onlyATrueFlagForcesANewCluster() throws IOException {
     assertThat(translate("--force-new-cluster").initialCluster().forcesNew()).isTrue();
     assertThat(translate("ETCD_FORCE_NEW_CLUSTER=false").initialCluster().forcesNew()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --listen-peer-urls=http://0.0.0.0:7 | | http://192.0.2.1:7 http://localhost:2379
+          --listen-client-urls=https://0.0.0.0:7 | | http://localhost:2380 https://192.0.2.1:7
+          --listen-peer-urls=http://0.0.0.0:0 | | http://localhost:2380 http://localhost:2379
+          --listen-peer-urls=http://127.0.0.1:7 | | http://localhost:2380 http://localhost:2379
+          --listen-peer-urls=http://0.0.0.0:7 | http://127.0.0.9:7 | http://127.0.0.9:7 http://localhost:2379
+          --listen-peer-urls=http://0.0.0.0:7 | http://127.0.0.9:8 | http://localhost:2380 http://localhost:2379
+          --listen-peer-urls=http://0.0.0.0:7 | http://203.0.113.9:7 | http://localhost:2380 http://localhost:2379
+          """)
+  void aMemberOnTheWildcardAdvertisesItsOwnMachine(
+      String flag, @Nullable String listed, String expected) throws IOException {
+    AdvertisedUrls urls =
+        AdvertisedUrls.of(
+            GivenFlags.read(List.of(flag), Map.of(), folder),
+            Stream.ofNullable(listed).toList(),
+            () -> Optional.of("192.0.2.1"));
+
+    assertThat(urls.peers().text() + " " + urls.clients().text()).isEqualTo(expected);
+  }
+
+  @Test
+  void theDefaultRouteWithTheLowestMetricNamesTheInterface() {
+    assertThat(
+            OwnAddresses.defaultInterfaceIn(
+                List.of(
+                    "Iface Destination Gateway Flags RefCnt Use Metric Mask",
+                    "tun0 00000000 0100080A 0003 0 0 0 00000080",
+                    "wlan0 00000000 0100A8C0 0003 0 0 600 00000000",
+                    "eth0 00000000 010200C0 0003 0 0 100 00000000")))
+        .contains("eth0");
+  }
+
+  @Test
+  void theFlagForV2OnlyGetsAWarning() throws IOException {
+    assertThat(settingsOf("ETCD_ENABLE_V2=True")).isEqualTo(settingsOf("--"));
+    assertThat(translate("ETCD_ENABLE_V2=True").warnings())
+        .singleElement()
+        .asString()
+        .contains("no v2 API");
+    assertThat(translate("--enable-v2=false").warnings()).isEmpty();
   }
 
   @Test

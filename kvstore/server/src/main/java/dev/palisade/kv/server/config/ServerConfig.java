@@ -14,6 +14,7 @@ import dev.palisade.raft.jobs.Jobs;
 import dev.palisade.raft.replica.bootstrap.Identity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,14 @@ public record ServerConfig(
       List<PortUrl> metrics) {
     public boolean hasMetricsBesideNativeApi() {
       return clients == null && etcd != null && etcd.hasAllPages();
+    }
+
+    /** Those of all ports. */
+    public List<SocketAddress> sockets() {
+      List<SocketAddress> all = new ArrayList<>(peers);
+      Stream.of(clients, admin).flatMap(Stream::ofNullable).forEach(all::add);
+      Stream.of(etcdUrls(), metrics).flatMap(List::stream).map(PortUrl::socket).forEach(all::add);
+      return all;
     }
 
     /** Where the etcd port listens; empty if there is none. */
